@@ -44,6 +44,7 @@ import type {
 import type { StaffApi } from './staff/staff-api.js';
 import type { Amendment, Cancellation } from './types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
+import type { DelayReport } from './types/delay-types.js';
 import type {
   BuyRequest,
   FareRecordChange,
@@ -213,6 +214,13 @@ export interface TicketsApi {
    * @throws RailkvError RUN_NOT_FOUND or VERSION_TOO_OLD.
    */
   setSaleTimes(run: RunKey, sale: SaleTimes, options?: CommandOptions): Promise<void>;
+
+  /**
+   * Reports how late a run is. The report replaces the previous one, unless that one is newer. Offers and orders show the delay, and a
+   * buyer is notified when it first reaches 15, 30, 60 or 120 minutes. The sale still ends at the timetabled departure.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD if a node or a connected notification service is too old.
+   */
+  setDelays(run: RunKey, report: DelayReport, options?: CommandOptions): Promise<void>;
 
   /**
    * Changes the stops or coaches of a published run. The new plan applies immediately. The run's orders are adjusted in the following

@@ -22,6 +22,7 @@ export type * from './staff/staff-api.js';
 export { planHash } from './tickets/ticket-results.js';
 export type * from './types/amendment-requests.js';
 export type * from './types/amendment-types.js';
+export type * from './types/delay-types.js';
 export type * from './types/money-types.js';
 export type * from './types/ticket-types.js';
 

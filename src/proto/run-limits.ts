@@ -13,3 +13,5 @@ export const SHORT_RUN = { stopsMax: 64, stopTimeSMax: 7 * 86_400 } as const;
 export const SEAL_AFTER_MS = 2 * 24 * 3_600_000;
 /** How long a provider can report a refund as failed after it was issued. Its run cannot be sealed meanwhile. Part of the entry format. */
 export const REFUND_MAY_FAIL_MS = 30 * 24 * 3_600_000;
+/** The longest delay at a stop. A train that is later than that should be retimed or cancelled. */
+export const DELAY_S_MAX = 86_400;

@@ -1,4 +1,5 @@
 /** Converts between the protobuf messages of the Tickets service and the SDK's plain types. */
+
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { hashOfPlan } from '../../proto/plan-hash.js';
@@ -24,6 +25,7 @@ import type {
   Ticket,
 } from '../types/ticket-types.js';
 import { amendedOrderFrom, amendedRunFrom, saleTimesToWire } from './amendment-results.js';
+import { journeyDelayFrom, runDelaysFrom } from './delay-results.js';
 import { ledgerFieldsFrom } from './money-results.js';
 
 type Maybe<T> = T | null | undefined;
@@ -44,6 +46,7 @@ export function offerFrom(offer: pb.TrainOffer.$Properties, asOf: AsOf, nowMs: n
     open: (offer.open ?? false) && nowMs >= (opensMs ?? 0) && (!closesMs || nowMs < closesMs),
     ...(opensMs && { opensMs }),
     ...(closesMs && { closesMs }),
+    ...(offer.delay && { delay: journeyDelayFrom(offer.delay) }),
     ...(planVersion && { planVersion }),
     classes: (offer.classes ?? []).map((each) => ({
       class: each.class ?? '',
@@ -124,6 +127,7 @@ export function orderFrom(order: Maybe<pb.Order.$Properties>): Order {
     ...(state === 'held' && { holdUntilMs: order.deadlineMs ?? 0 }),
     ...ledgerFieldsFrom(order),
     ...amendedOrderFrom(order),
+    ...(order.delay && { delay: journeyDelayFrom(order.delay) }),
   };
 }
 
@@ -162,6 +166,7 @@ export function runDetailFrom(response: pb.GetRunResponse): RunDetail {
     open: response.open,
     planVersion: response.planVersion,
     ...amendedRunFrom(response),
+    ...(response.delays && { delays: runDelaysFrom(response.delays) }),
     inventory: response.inventory.map(inventoryFrom),
     asOf: asOfFrom(response.asOf),
   };
@@ -222,7 +227,12 @@ export function runSummaryFrom(run: pb.RunSummary.$Properties): RunSummary {
 }
 
 export function lineFrom(line: pb.Line.$Properties): Line {
-  const found = { line: line.line ?? '', name: line.name ?? '', group: line.group ?? 0, ...(line.stations ? { stations: line.stations } : {}) };
+  const found = {
+    line: line.line ?? '',
+    name: line.name ?? '',
+    group: line.group ?? 0,
+    ...(line.stations ? { stations: line.stations } : {}),
+  };
   if (!line.fares) return found;
   return { ...found, fares: line.fares === pb.LineFares.LINE_FARES_RECORDED ? 'recorded' : 'assumed' };
 }

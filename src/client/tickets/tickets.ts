@@ -1,4 +1,5 @@
 /** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
+
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
@@ -20,6 +21,7 @@ import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
 import type { Amendment, Cancellation } from '../types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from '../types/amendment-types.js';
+import type { DelayReport } from '../types/delay-types.js';
 import type {
   BuyRequest,
   FareRecordChange,
@@ -38,6 +40,7 @@ import type {
   StationLines,
 } from '../types/ticket-types.js';
 import { previewFrom, saleTimesToWire } from './amendment-results.js';
+import { delaysToWire } from './delay-results.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
 import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
@@ -240,6 +243,13 @@ export class Tickets implements TicketsApi {
     // An older node would ignore the times and read the command as closing the sale.
     await this.#requireLifeCycle('the run would have sale times', options);
     await this.commands.execute(runSubject(run), { setSale }, options, NO_RESULT);
+  }
+
+  async setDelays(run: RunKey, report: DelayReport, options: CommandOptions = {}): Promise<void> {
+    const { line, train, date } = run;
+    const setRunning = { run: { line, train, date }, delays: delaysToWire(report) };
+    await this.#requireLifeCycle('the run would have delays', options);
+    await this.commands.execute(runSubject(run), { setRunning }, options, NO_RESULT);
   }
 
   async amend(amendment: Amendment, options: CommandOptions = {}): Promise<Amended> {

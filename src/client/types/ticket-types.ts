@@ -1,6 +1,8 @@
 /** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
+
 import type { AsOf, ReadCallOptions } from '../call-options.js';
 import type { AmendmentEffects, AmendmentSummary, SaleTimes } from './amendment-types.js';
+import type { JourneyDelay, RunDelays } from './delay-types.js';
 import type { FailedNotification, OrderChange, OrderMoney } from './money-types.js';
 
 /** Identifies a run: one train on one date of origin. */
@@ -81,6 +83,8 @@ export interface Offer {
   readonly classes: readonly ClassOffer[];
   /** How fresh this data is. */
   readonly asOf: AsOf;
+  /** Present if the journey is late. `departureMs` and `arrivalMs` remain the times of the timetable. */
+  readonly delay?: JourneyDelay;
 }
 
 /** The stop at one end of a journey. */
@@ -204,6 +208,8 @@ export interface Order {
   readonly withdrawn?: string;
   /** The times at which the order was bought. Present only if an amendment has changed one of them. */
   readonly boughtTimes?: { readonly departureMs: number; readonly arrivalMs: number };
+  /** Present if the journey is late. `departureMs` and `arrivalMs` remain the times of the timetable. */
+  readonly delay?: JourneyDelay;
 }
 
 /**
@@ -312,6 +318,8 @@ export interface RunDetail extends RunPlan {
   readonly adjusting?: true;
   /** What the latest amendment has done to the orders so far. Absent if the run has never been amended. */
   readonly effects?: AmendmentEffects;
+  /** The latest report of delays. Absent if there has been none. */
+  readonly delays?: RunDelays;
   /** The seat counts of each class. */
   readonly inventory: readonly ClassInventory[];
   /** How fresh this data is. */

@@ -89,7 +89,12 @@ function subjectOf(command: pb.Command): string {
 }
 
 /** @returns what an administrative command does to its run, with a leading space; empty for other commands */
-function detailOf({ setSale, amend }: pb.Command): string {
+function detailOf({ setSale, setRunning, amend }: pb.Command): string {
+  if (setRunning) {
+    const { arrivalS, departureS } = setRunning.delays ?? {};
+    const largestS = [arrivalS ?? [], departureS ?? []].flat().reduce((a, b) => Math.max(a, b), 0);
+    return ` up to ${largestS} s late`;
+  }
   if (setSale)
     return setSale.sale ? ` times ${JSON.stringify(setSale.sale)}` : ` ${setSale.open ? 'open' : 'closed'}`;
   if (!amend) return '';

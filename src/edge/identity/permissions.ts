@@ -161,6 +161,7 @@ export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
   publish: { field: 10, roles: PUBLISHERS, audited: true, does: 'publish trains' },
   setSale: { field: 11, roles: PUBLISHERS, audited: true, does: 'open and close sales' },
   amend: { field: 40, roles: PUBLISHERS, audited: true, does: 'amend and cancel trains' },
+  setRunning: { field: 48, roles: PUBLISHERS, audited: true, does: 'report delays' },
   seal: { field: 60, roles: OPERATORS, audited: true, does: 'seal runs' },
   retire: { field: 61, roles: OPERATORS, audited: true, does: 'retire runs' },
   purchase: { field: 12, roles: SALES, forOthers: true, does: 'buy' },

@@ -13978,6 +13978,9 @@ export namespace railkv {
             /** Command amend. */
             amend?: (railkv.v1.Amend.$Properties|null);
 
+            /** Command setRunning. */
+            setRunning?: (railkv.v1.SetRunning.$Properties|null);
+
             /** Command seal. */
             seal?: (railkv.v1.Seal.$Properties|null);
 
@@ -13985,7 +13988,7 @@ export namespace railkv {
             retire?: (railkv.v1.Retire.$Properties|null);
 
             /** Command body. */
-            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"seal"|"retire");
+            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -14076,6 +14079,9 @@ export namespace railkv {
                 /** Command amend */
                 amend?: (railkv.v1.Amend.$Properties|null);
 
+                /** Command setRunning */
+                setRunning?: (railkv.v1.SetRunning.$Properties|null);
+
                 /** Command seal */
                 seal?: (railkv.v1.Seal.$Properties|null);
 
@@ -14083,7 +14089,7 @@ export namespace railkv {
                 retire?: (railkv.v1.Retire.$Properties|null);
 
                 /** Command body */
-                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"seal"|"retire");
+                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14110,11 +14116,12 @@ export namespace railkv {
               kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
               kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
               amend?: railkv.v1.Amend.$Shape|null;
+              setRunning?: railkv.v1.SetRunning.$Shape|null;
               seal?: railkv.v1.Seal.$Shape|null;
               retire?: railkv.v1.Retire.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
             );
         }
 
@@ -14811,6 +14818,243 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a SetRunning.
+         * @deprecated Use railkv.v1.SetRunning.$Properties instead.
+         */
+        interface ISetRunning extends railkv.v1.SetRunning.$Properties {
+        }
+
+        /** Represents a SetRunning. */
+        class SetRunning {
+
+            /**
+             * Constructs a new SetRunning.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetRunning.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetRunning run. */
+            run?: (railkv.v1.RunKey.$Properties|null);
+
+            /** SetRunning delays. */
+            delays?: (railkv.v1.Delays.$Properties|null);
+
+            /**
+             * Creates a new SetRunning instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetRunning instance
+             */
+            static create(properties: railkv.v1.SetRunning.$Shape): railkv.v1.SetRunning & railkv.v1.SetRunning.$Shape;
+            static create(properties?: railkv.v1.SetRunning.$Properties): railkv.v1.SetRunning;
+
+            /**
+             * Encodes the specified SetRunning message. Does not implicitly {@link railkv.v1.SetRunning.verify|verify} messages.
+             * @param message SetRunning message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetRunning.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetRunning message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetRunning & railkv.v1.SetRunning.$Shape} SetRunning
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetRunning & railkv.v1.SetRunning.$Shape;
+        }
+
+        namespace SetRunning {
+
+            /** Properties of a SetRunning. */
+            interface $Properties {
+
+                /** SetRunning run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** SetRunning delays */
+                delays?: (railkv.v1.Delays.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetRunning. */
+            type $Shape = railkv.v1.SetRunning.$Properties;
+        }
+
+        /**
+         * Properties of a Delays.
+         * @deprecated Use railkv.v1.Delays.$Properties instead.
+         */
+        interface IDelays extends railkv.v1.Delays.$Properties {
+        }
+
+        /** Represents a Delays. */
+        class Delays {
+
+            /**
+             * Constructs a new Delays.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Delays.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Delays asOfMs. */
+            asOfMs: number;
+
+            /** Delays arrivalS. */
+            arrivalS: number[];
+
+            /** Delays departureS. */
+            departureS: number[];
+
+            /** Delays reason. */
+            reason: string;
+
+            /**
+             * Creates a new Delays instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Delays instance
+             */
+            static create(properties: railkv.v1.Delays.$Shape): railkv.v1.Delays & railkv.v1.Delays.$Shape;
+            static create(properties?: railkv.v1.Delays.$Properties): railkv.v1.Delays;
+
+            /**
+             * Encodes the specified Delays message. Does not implicitly {@link railkv.v1.Delays.verify|verify} messages.
+             * @param message Delays message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Delays.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Delays message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Delays & railkv.v1.Delays.$Shape} Delays
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Delays & railkv.v1.Delays.$Shape;
+        }
+
+        namespace Delays {
+
+            /** Properties of a Delays. */
+            interface $Properties {
+
+                /** Delays asOfMs */
+                asOfMs?: (number|null);
+
+                /** Delays arrivalS */
+                arrivalS?: (number[]|null);
+
+                /** Delays departureS */
+                departureS?: (number[]|null);
+
+                /** Delays reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Delays. */
+            type $Shape = railkv.v1.Delays.$Properties;
+        }
+
+        /**
+         * Properties of a JourneyDelay.
+         * @deprecated Use railkv.v1.JourneyDelay.$Properties instead.
+         */
+        interface IJourneyDelay extends railkv.v1.JourneyDelay.$Properties {
+        }
+
+        /** Represents a JourneyDelay. */
+        class JourneyDelay {
+
+            /**
+             * Constructs a new JourneyDelay.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.JourneyDelay.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JourneyDelay departureS. */
+            departureS: number;
+
+            /** JourneyDelay arrivalS. */
+            arrivalS: number;
+
+            /** JourneyDelay asOfMs. */
+            asOfMs: number;
+
+            /** JourneyDelay reason. */
+            reason: string;
+
+            /**
+             * Creates a new JourneyDelay instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JourneyDelay instance
+             */
+            static create(properties: railkv.v1.JourneyDelay.$Shape): railkv.v1.JourneyDelay & railkv.v1.JourneyDelay.$Shape;
+            static create(properties?: railkv.v1.JourneyDelay.$Properties): railkv.v1.JourneyDelay;
+
+            /**
+             * Encodes the specified JourneyDelay message. Does not implicitly {@link railkv.v1.JourneyDelay.verify|verify} messages.
+             * @param message JourneyDelay message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.JourneyDelay.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JourneyDelay message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.JourneyDelay & railkv.v1.JourneyDelay.$Shape} JourneyDelay
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JourneyDelay & railkv.v1.JourneyDelay.$Shape;
+        }
+
+        namespace JourneyDelay {
+
+            /** Properties of a JourneyDelay. */
+            interface $Properties {
+
+                /** JourneyDelay departureS */
+                departureS?: (number|null);
+
+                /** JourneyDelay arrivalS */
+                arrivalS?: (number|null);
+
+                /** JourneyDelay asOfMs */
+                asOfMs?: (number|null);
+
+                /** JourneyDelay reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JourneyDelay. */
+            type $Shape = railkv.v1.JourneyDelay.$Properties;
+        }
+
+        /**
          * Properties of a Passenger.
          * @deprecated Use railkv.v1.Passenger.$Properties instead.
          */
@@ -15040,6 +15284,9 @@ export namespace railkv {
             /** RefundTerms freePerDay. */
             freePerDay: number;
 
+            /** RefundTerms freeFromDelayS. */
+            freeFromDelayS: number;
+
             /**
              * Creates a new RefundTerms instance using the specified properties.
              * @param [properties] Properties to set
@@ -15086,6 +15333,9 @@ export namespace railkv {
 
                 /** RefundTerms freePerDay */
                 freePerDay?: (number|null);
+
+                /** RefundTerms freeFromDelayS */
+                freeFromDelayS?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16516,6 +16766,9 @@ export namespace railkv {
             /** Order boughtArrivalMs. */
             boughtArrivalMs: number;
 
+            /** Order delay. */
+            delay?: (railkv.v1.JourneyDelay.$Properties|null);
+
             /**
              * Creates a new Order instance using the specified properties.
              * @param [properties] Properties to set
@@ -16628,6 +16881,9 @@ export namespace railkv {
 
                 /** Order boughtArrivalMs */
                 boughtArrivalMs?: (number|null);
+
+                /** Order delay */
+                delay?: (railkv.v1.JourneyDelay.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17484,6 +17740,9 @@ export namespace railkv {
             /** TrainOffer planVersion. */
             planVersion: number;
 
+            /** TrainOffer delay. */
+            delay?: (railkv.v1.JourneyDelay.$Properties|null);
+
             /**
              * Creates a new TrainOffer instance using the specified properties.
              * @param [properties] Properties to set
@@ -17572,6 +17831,9 @@ export namespace railkv {
 
                 /** TrainOffer planVersion */
                 planVersion?: (number|null);
+
+                /** TrainOffer delay */
+                delay?: (railkv.v1.JourneyDelay.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17885,6 +18147,9 @@ export namespace railkv {
             /** GetRunResponse effects. */
             effects?: (railkv.v1.AmendmentEffects.$Properties|null);
 
+            /** GetRunResponse delays. */
+            delays?: (railkv.v1.Delays.$Properties|null);
+
             /**
              * Creates a new GetRunResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -17958,6 +18223,9 @@ export namespace railkv {
 
                 /** GetRunResponse effects */
                 effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
+                /** GetRunResponse delays */
+                delays?: (railkv.v1.Delays.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22783,6 +23051,12 @@ export namespace railkv {
             /** RunRow deleting. */
             deleting: boolean;
 
+            /** RunRow delays. */
+            delays?: (railkv.v1.Delays.$Properties|null);
+
+            /** RunRow delayPass. */
+            delayPass?: (railkv.v1.PassRow.$Properties|null);
+
             /**
              * Creates a new RunRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -22844,6 +23118,12 @@ export namespace railkv {
 
                 /** RunRow deleting */
                 deleting?: (boolean|null);
+
+                /** RunRow delays */
+                delays?: (railkv.v1.Delays.$Properties|null);
+
+                /** RunRow delayPass */
+                delayPass?: (railkv.v1.PassRow.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23568,6 +23848,9 @@ export namespace railkv {
             /** AmendedOrderRow withdrawnVersion. */
             withdrawnVersion: number;
 
+            /** AmendedOrderRow delayStep. */
+            delayStep: number;
+
             /**
              * Creates a new AmendedOrderRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -23611,6 +23894,9 @@ export namespace railkv {
 
                 /** AmendedOrderRow withdrawnVersion */
                 withdrawnVersion?: (number|null);
+
+                /** AmendedOrderRow delayStep */
+                delayStep?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

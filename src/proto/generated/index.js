@@ -35343,9 +35343,10 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.KvCompareAndSet.$Properties|null} [kvCompareAndSet] Command kvCompareAndSet
              * @property {railkv.v1.KvDecrement.$Properties|null} [kvDecrement] Command kvDecrement
              * @property {railkv.v1.Amend.$Properties|null} [amend] Command amend
+             * @property {railkv.v1.SetRunning.$Properties|null} [setRunning] Command setRunning
              * @property {railkv.v1.Seal.$Properties|null} [seal] Command seal
              * @property {railkv.v1.Retire.$Properties|null} [retire] Command retire
-             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"seal"|"retire"} [body] Command body
+             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire"} [body] Command body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -35379,11 +35380,12 @@ export const railkv = $root.railkv = (() => {
              *   kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
              *   kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
              *   amend?: railkv.v1.Amend.$Shape|null;
+             *   setRunning?: railkv.v1.SetRunning.$Shape|null;
              *   seal?: railkv.v1.Seal.$Shape|null;
              *   retire?: railkv.v1.Retire.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
              * )} railkv.v1.Command.$Shape
              */
 
@@ -35555,6 +35557,14 @@ export const railkv = $root.railkv = (() => {
             Command.prototype.amend = null;
 
             /**
+             * Command setRunning.
+             * @member {railkv.v1.SetRunning.$Properties|null|undefined} setRunning
+             * @memberof railkv.v1.Command
+             * @instance
+             */
+            Command.prototype.setRunning = null;
+
+            /**
              * Command seal.
              * @member {railkv.v1.Seal.$Properties|null|undefined} seal
              * @memberof railkv.v1.Command
@@ -35575,12 +35585,12 @@ export const railkv = $root.railkv = (() => {
 
             /**
              * Command body.
-             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"seal"|"retire"|undefined} body
+             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire"|undefined} body
              * @memberof railkv.v1.Command
              * @instance
              */
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "seal", "retire"]),
+                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "setRunning", "seal", "retire"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35654,6 +35664,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.KvDecrement.encode(message.kvDecrement, writer.uint32(/* id 33, wireType 2 =*/266).fork(), _depth + 1).ldelim();
                 if (message.amend != null)
                     $root.railkv.v1.Amend.encode(message.amend, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
+                if (message.setRunning != null)
+                    $root.railkv.v1.SetRunning.encode(message.setRunning, writer.uint32(/* id 48, wireType 2 =*/386).fork(), _depth + 1).ldelim();
                 if (message.seal != null)
                     $root.railkv.v1.Seal.encode(message.seal, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.retire != null)
@@ -35837,6 +35849,13 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.amend = $root.railkv.v1.Amend.decode(reader, reader.size(), $undefined, _depth + 1, message.amend);
                             if (members++ || _target) message.body = "amend";
+                            continue;
+                        }
+                    case 48: {
+                            if (wireType !== 2)
+                                break;
+                            message.setRunning = $root.railkv.v1.SetRunning.decode(reader, reader.size(), $undefined, _depth + 1, message.setRunning);
+                            if (members++ || _target) message.body = "setRunning";
                             continue;
                         }
                     case 60: {
@@ -37623,6 +37642,608 @@ export const railkv = $root.railkv = (() => {
             return Retire;
         })();
 
+        v1.SetRunning = (function() {
+
+            /**
+             * Properties of a SetRunning.
+             * @typedef {Object} railkv.v1.SetRunning.$Properties
+             * @property {railkv.v1.RunKey.$Properties|null} [run] SetRunning run
+             * @property {railkv.v1.Delays.$Properties|null} [delays] SetRunning delays
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SetRunning.
+             * @memberof railkv.v1
+             * @interface ISetRunning
+             * @augments railkv.v1.SetRunning.$Properties
+             * @deprecated Use railkv.v1.SetRunning.$Properties instead.
+             */
+
+            /**
+             * Shape of a SetRunning.
+             * @typedef {railkv.v1.SetRunning.$Properties} railkv.v1.SetRunning.$Shape
+             */
+
+            /**
+             * Constructs a new SetRunning.
+             * @memberof railkv.v1
+             * @classdesc Represents a SetRunning.
+             * @constructor
+             * @param {railkv.v1.SetRunning.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SetRunning = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SetRunning run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.SetRunning
+             * @instance
+             */
+            SetRunning.prototype.run = null;
+
+            /**
+             * SetRunning delays.
+             * @member {railkv.v1.Delays.$Properties|null|undefined} delays
+             * @memberof railkv.v1.SetRunning
+             * @instance
+             */
+            SetRunning.prototype.delays = null;
+
+            /**
+             * Creates a new SetRunning instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.SetRunning
+             * @static
+             * @param {railkv.v1.SetRunning.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.SetRunning} SetRunning instance
+             * @type {{
+             *   (properties: railkv.v1.SetRunning.$Shape): railkv.v1.SetRunning & railkv.v1.SetRunning.$Shape;
+             *   (properties?: railkv.v1.SetRunning.$Properties): railkv.v1.SetRunning;
+             * }}
+             */
+            SetRunning.create = function(properties) {
+                return new SetRunning(properties);
+            };
+
+            /**
+             * Encodes the specified SetRunning message. Does not implicitly {@link railkv.v1.SetRunning.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.SetRunning
+             * @static
+             * @param {railkv.v1.SetRunning.$Properties} message SetRunning message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetRunning.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.delays != null)
+                    $root.railkv.v1.Delays.encode(message.delays, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SetRunning message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.SetRunning
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.SetRunning & railkv.v1.SetRunning.$Shape} SetRunning
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetRunning.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.SetRunning();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.delays = $root.railkv.v1.Delays.decode(reader, reader.size(), $undefined, _depth + 1, message.delays);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SetRunning;
+        })();
+
+        v1.Delays = (function() {
+
+            /**
+             * Properties of a Delays.
+             * @typedef {Object} railkv.v1.Delays.$Properties
+             * @property {number|null} [asOfMs] Delays asOfMs
+             * @property {Array.<number>|null} [arrivalS] Delays arrivalS
+             * @property {Array.<number>|null} [departureS] Delays departureS
+             * @property {string|null} [reason] Delays reason
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Delays.
+             * @memberof railkv.v1
+             * @interface IDelays
+             * @augments railkv.v1.Delays.$Properties
+             * @deprecated Use railkv.v1.Delays.$Properties instead.
+             */
+
+            /**
+             * Shape of a Delays.
+             * @typedef {railkv.v1.Delays.$Properties} railkv.v1.Delays.$Shape
+             */
+
+            /**
+             * Constructs a new Delays.
+             * @memberof railkv.v1
+             * @classdesc Represents a Delays.
+             * @constructor
+             * @param {railkv.v1.Delays.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Delays = function (properties) {
+                this.arrivalS = [];
+                this.departureS = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Delays asOfMs.
+             * @member {number} asOfMs
+             * @memberof railkv.v1.Delays
+             * @instance
+             */
+            Delays.prototype.asOfMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Delays arrivalS.
+             * @member {Array.<number>} arrivalS
+             * @memberof railkv.v1.Delays
+             * @instance
+             */
+            Delays.prototype.arrivalS = $util.emptyArray;
+
+            /**
+             * Delays departureS.
+             * @member {Array.<number>} departureS
+             * @memberof railkv.v1.Delays
+             * @instance
+             */
+            Delays.prototype.departureS = $util.emptyArray;
+
+            /**
+             * Delays reason.
+             * @member {string} reason
+             * @memberof railkv.v1.Delays
+             * @instance
+             */
+            Delays.prototype.reason = "";
+
+            /**
+             * Creates a new Delays instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Delays
+             * @static
+             * @param {railkv.v1.Delays.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Delays} Delays instance
+             * @type {{
+             *   (properties: railkv.v1.Delays.$Shape): railkv.v1.Delays & railkv.v1.Delays.$Shape;
+             *   (properties?: railkv.v1.Delays.$Properties): railkv.v1.Delays;
+             * }}
+             */
+            Delays.create = function(properties) {
+                return new Delays(properties);
+            };
+
+            /**
+             * Encodes the specified Delays message. Does not implicitly {@link railkv.v1.Delays.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Delays
+             * @static
+             * @param {railkv.v1.Delays.$Properties} message Delays message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Delays.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.asOfMs != null && (typeof message.asOfMs === "object" ? message.asOfMs.low || message.asOfMs.high : message.asOfMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.asOfMs);
+                if (message.arrivalS != null && message.arrivalS.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).uint32s(message.arrivalS);
+                if (message.departureS != null && message.departureS.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.departureS);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.reason);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Delays message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Delays
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Delays & railkv.v1.Delays.$Shape} Delays
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Delays.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Delays();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.asOfMs = value;
+                            else
+                                delete message.asOfMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType === 2) {
+                                if (!(message.arrivalS && message.arrivalS.length))
+                                    message.arrivalS = [];
+                                reader.uint32s(message.arrivalS);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.arrivalS && message.arrivalS.length))
+                                message.arrivalS = [];
+                            message.arrivalS.push(reader.uint32());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType === 2) {
+                                if (!(message.departureS && message.departureS.length))
+                                    message.departureS = [];
+                                reader.uint32s(message.departureS);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.departureS && message.departureS.length))
+                                message.departureS = [];
+                            message.departureS.push(reader.uint32());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Delays;
+        })();
+
+        v1.JourneyDelay = (function() {
+
+            /**
+             * Properties of a JourneyDelay.
+             * @typedef {Object} railkv.v1.JourneyDelay.$Properties
+             * @property {number|null} [departureS] JourneyDelay departureS
+             * @property {number|null} [arrivalS] JourneyDelay arrivalS
+             * @property {number|null} [asOfMs] JourneyDelay asOfMs
+             * @property {string|null} [reason] JourneyDelay reason
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a JourneyDelay.
+             * @memberof railkv.v1
+             * @interface IJourneyDelay
+             * @augments railkv.v1.JourneyDelay.$Properties
+             * @deprecated Use railkv.v1.JourneyDelay.$Properties instead.
+             */
+
+            /**
+             * Shape of a JourneyDelay.
+             * @typedef {railkv.v1.JourneyDelay.$Properties} railkv.v1.JourneyDelay.$Shape
+             */
+
+            /**
+             * Constructs a new JourneyDelay.
+             * @memberof railkv.v1
+             * @classdesc Represents a JourneyDelay.
+             * @constructor
+             * @param {railkv.v1.JourneyDelay.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const JourneyDelay = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * JourneyDelay departureS.
+             * @member {number} departureS
+             * @memberof railkv.v1.JourneyDelay
+             * @instance
+             */
+            JourneyDelay.prototype.departureS = 0;
+
+            /**
+             * JourneyDelay arrivalS.
+             * @member {number} arrivalS
+             * @memberof railkv.v1.JourneyDelay
+             * @instance
+             */
+            JourneyDelay.prototype.arrivalS = 0;
+
+            /**
+             * JourneyDelay asOfMs.
+             * @member {number} asOfMs
+             * @memberof railkv.v1.JourneyDelay
+             * @instance
+             */
+            JourneyDelay.prototype.asOfMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * JourneyDelay reason.
+             * @member {string} reason
+             * @memberof railkv.v1.JourneyDelay
+             * @instance
+             */
+            JourneyDelay.prototype.reason = "";
+
+            /**
+             * Creates a new JourneyDelay instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.JourneyDelay
+             * @static
+             * @param {railkv.v1.JourneyDelay.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.JourneyDelay} JourneyDelay instance
+             * @type {{
+             *   (properties: railkv.v1.JourneyDelay.$Shape): railkv.v1.JourneyDelay & railkv.v1.JourneyDelay.$Shape;
+             *   (properties?: railkv.v1.JourneyDelay.$Properties): railkv.v1.JourneyDelay;
+             * }}
+             */
+            JourneyDelay.create = function(properties) {
+                return new JourneyDelay(properties);
+            };
+
+            /**
+             * Encodes the specified JourneyDelay message. Does not implicitly {@link railkv.v1.JourneyDelay.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.JourneyDelay
+             * @static
+             * @param {railkv.v1.JourneyDelay.$Properties} message JourneyDelay message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            JourneyDelay.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.departureS != null && message.departureS !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.departureS);
+                if (message.arrivalS != null && message.arrivalS !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.arrivalS);
+                if (message.asOfMs != null && (typeof message.asOfMs === "object" ? message.asOfMs.low || message.asOfMs.high : message.asOfMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.asOfMs);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.reason);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a JourneyDelay message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.JourneyDelay
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.JourneyDelay & railkv.v1.JourneyDelay.$Shape} JourneyDelay
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            JourneyDelay.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.JourneyDelay();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.departureS = value;
+                            else
+                                delete message.departureS;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.arrivalS = value;
+                            else
+                                delete message.arrivalS;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.asOfMs = value;
+                            else
+                                delete message.asOfMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return JourneyDelay;
+        })();
+
         v1.Passenger = (function() {
 
             /**
@@ -38161,6 +38782,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [freeAfterPayingS] RefundTerms freeAfterPayingS
              * @property {number|null} [freeBeforeS] RefundTerms freeBeforeS
              * @property {number|null} [freePerDay] RefundTerms freePerDay
+             * @property {number|null} [freeFromDelayS] RefundTerms freeFromDelayS
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38235,6 +38857,14 @@ export const railkv = $root.railkv = (() => {
             RefundTerms.prototype.freePerDay = 0;
 
             /**
+             * RefundTerms freeFromDelayS.
+             * @member {number} freeFromDelayS
+             * @memberof railkv.v1.RefundTerms
+             * @instance
+             */
+            RefundTerms.prototype.freeFromDelayS = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new RefundTerms instance using the specified properties.
              * @function create
              * @memberof railkv.v1.RefundTerms
@@ -38276,6 +38906,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.freeBeforeS);
                 if (message.freePerDay != null && message.freePerDay !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.freePerDay);
+                if (message.freeFromDelayS != null && (typeof message.freeFromDelayS === "object" ? message.freeFromDelayS.low || message.freeFromDelayS.high : message.freeFromDelayS !== 0))
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.freeFromDelayS);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38373,6 +39005,15 @@ export const railkv = $root.railkv = (() => {
                                 message.freePerDay = value;
                             else
                                 delete message.freePerDay;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.freeFromDelayS = value;
+                            else
+                                delete message.freeFromDelayS;
                             continue;
                         }
                     }
@@ -41723,6 +42364,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [withdrawn] Order withdrawn
              * @property {number|null} [boughtDepartureMs] Order boughtDepartureMs
              * @property {number|null} [boughtArrivalMs] Order boughtArrivalMs
+             * @property {railkv.v1.JourneyDelay.$Properties|null} [delay] Order delay
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -41974,6 +42616,14 @@ export const railkv = $root.railkv = (() => {
             Order.prototype.boughtArrivalMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * Order delay.
+             * @member {railkv.v1.JourneyDelay.$Properties|null|undefined} delay
+             * @memberof railkv.v1.Order
+             * @instance
+             */
+            Order.prototype.delay = null;
+
+            /**
              * Creates a new Order instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Order
@@ -42062,6 +42712,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 32, wireType 0 =*/256).uint64(message.boughtDepartureMs);
                 if (message.boughtArrivalMs != null && (typeof message.boughtArrivalMs === "object" ? message.boughtArrivalMs.low || message.boughtArrivalMs.high : message.boughtArrivalMs !== 0))
                     writer.uint32(/* id 33, wireType 0 =*/264).uint64(message.boughtArrivalMs);
+                if (message.delay != null)
+                    $root.railkv.v1.JourneyDelay.encode(message.delay, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42338,6 +42990,12 @@ export const railkv = $root.railkv = (() => {
                                 message.boughtArrivalMs = value;
                             else
                                 delete message.boughtArrivalMs;
+                            continue;
+                        }
+                    case 45: {
+                            if (wireType !== 2)
+                                break;
+                            message.delay = $root.railkv.v1.JourneyDelay.decode(reader, reader.size(), $undefined, _depth + 1, message.delay);
                             continue;
                         }
                     }
@@ -44368,6 +45026,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [opensMs] TrainOffer opensMs
              * @property {number|null} [closesMs] TrainOffer closesMs
              * @property {number|null} [planVersion] TrainOffer planVersion
+             * @property {railkv.v1.JourneyDelay.$Properties|null} [delay] TrainOffer delay
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -44553,6 +45212,14 @@ export const railkv = $root.railkv = (() => {
             TrainOffer.prototype.planVersion = 0;
 
             /**
+             * TrainOffer delay.
+             * @member {railkv.v1.JourneyDelay.$Properties|null|undefined} delay
+             * @memberof railkv.v1.TrainOffer
+             * @instance
+             */
+            TrainOffer.prototype.delay = null;
+
+            /**
              * Creates a new TrainOffer instance using the specified properties.
              * @function create
              * @memberof railkv.v1.TrainOffer
@@ -44623,6 +45290,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 18, wireType 0 =*/144).uint64(message.closesMs);
                 if (message.planVersion != null && message.planVersion !== 0)
                     writer.uint32(/* id 19, wireType 0 =*/152).uint32(message.planVersion);
+                if (message.delay != null)
+                    $root.railkv.v1.JourneyDelay.encode(message.delay, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -44832,6 +45501,12 @@ export const railkv = $root.railkv = (() => {
                                 message.planVersion = value;
                             else
                                 delete message.planVersion;
+                            continue;
+                        }
+                    case 45: {
+                            if (wireType !== 2)
+                                break;
+                            message.delay = $root.railkv.v1.JourneyDelay.decode(reader, reader.size(), $undefined, _depth + 1, message.delay);
                             continue;
                         }
                     }
@@ -45502,6 +46177,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [cancelled] GetRunResponse cancelled
              * @property {boolean|null} [adjusting] GetRunResponse adjusting
              * @property {railkv.v1.AmendmentEffects.$Properties|null} [effects] GetRunResponse effects
+             * @property {railkv.v1.Delays.$Properties|null} [delays] GetRunResponse delays
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -45650,6 +46326,14 @@ export const railkv = $root.railkv = (() => {
             GetRunResponse.prototype.effects = null;
 
             /**
+             * GetRunResponse delays.
+             * @member {railkv.v1.Delays.$Properties|null|undefined} delays
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.delays = null;
+
+            /**
              * Creates a new GetRunResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetRunResponse
@@ -45713,6 +46397,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.adjusting);
                 if (message.effects != null)
                     $root.railkv.v1.AmendmentEffects.encode(message.effects, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
+                if (message.delays != null)
+                    $root.railkv.v1.Delays.encode(message.delays, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -45865,6 +46551,12 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.effects = $root.railkv.v1.AmendmentEffects.decode(reader, reader.size(), $undefined, _depth + 1, message.effects);
+                            continue;
+                        }
+                    case 45: {
+                            if (wireType !== 2)
+                                break;
+                            message.delays = $root.railkv.v1.Delays.decode(reader, reader.size(), $undefined, _depth + 1, message.delays);
                             continue;
                         }
                     }
@@ -57862,6 +58554,8 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [refundedMs] RunRow refundedMs
              * @property {boolean|null} [sealed] RunRow sealed
              * @property {boolean|null} [deleting] RunRow deleting
+             * @property {railkv.v1.Delays.$Properties|null} [delays] RunRow delays
+             * @property {railkv.v1.PassRow.$Properties|null} [delayPass] RunRow delayPass
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -57975,6 +58669,22 @@ export const railkv = $root.railkv = (() => {
             RunRow.prototype.deleting = false;
 
             /**
+             * RunRow delays.
+             * @member {railkv.v1.Delays.$Properties|null|undefined} delays
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.delays = null;
+
+            /**
+             * RunRow delayPass.
+             * @member {railkv.v1.PassRow.$Properties|null|undefined} delayPass
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.delayPass = null;
+
+            /**
              * Creates a new RunRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.RunRow
@@ -58021,6 +58731,10 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.PassRow.encode(message.pass, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.effects != null)
                     $root.railkv.v1.AmendmentEffects.encode(message.effects, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.delays != null)
+                    $root.railkv.v1.Delays.encode(message.delays, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
+                if (message.delayPass != null)
+                    $root.railkv.v1.PassRow.encode(message.delayPass, writer.uint32(/* id 31, wireType 2 =*/250).fork(), _depth + 1).ldelim();
                 if (message.refundedMs != null && (typeof message.refundedMs === "object" ? message.refundedMs.low || message.refundedMs.high : message.refundedMs !== 0))
                     writer.uint32(/* id 40, wireType 0 =*/320).uint64(message.refundedMs);
                 if (message.sealed != null && message.sealed !== false)
@@ -58146,6 +58860,18 @@ export const railkv = $root.railkv = (() => {
                                 message.deleting = value;
                             else
                                 delete message.deleting;
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.delays = $root.railkv.v1.Delays.decode(reader, reader.size(), $undefined, _depth + 1, message.delays);
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            message.delayPass = $root.railkv.v1.PassRow.decode(reader, reader.size(), $undefined, _depth + 1, message.delayPass);
                             continue;
                         }
                     }
@@ -59966,6 +60692,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [timedVersion] AmendedOrderRow timedVersion
              * @property {Array.<number>|null} [boughtSeats] AmendedOrderRow boughtSeats
              * @property {number|null} [withdrawnVersion] AmendedOrderRow withdrawnVersion
+             * @property {number|null} [delayStep] AmendedOrderRow delayStep
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -60031,6 +60758,14 @@ export const railkv = $root.railkv = (() => {
             AmendedOrderRow.prototype.withdrawnVersion = 0;
 
             /**
+             * AmendedOrderRow delayStep.
+             * @member {number} delayStep
+             * @memberof railkv.v1.AmendedOrderRow
+             * @instance
+             */
+            AmendedOrderRow.prototype.delayStep = 0;
+
+            /**
              * Creates a new AmendedOrderRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.AmendedOrderRow
@@ -60070,6 +60805,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).uint32s(message.boughtSeats);
                 if (message.withdrawnVersion != null && message.withdrawnVersion !== 0)
                     writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.withdrawnVersion);
+                if (message.delayStep != null && message.delayStep !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.delayStep);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -60153,6 +60890,15 @@ export const railkv = $root.railkv = (() => {
                                 message.withdrawnVersion = value;
                             else
                                 delete message.withdrawnVersion;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.delayStep = value;
+                            else
+                                delete message.delayStep;
                             continue;
                         }
                     }

@@ -399,7 +399,7 @@ export class TicketState {
     if (run.restartFutureHolds(this.timeMs)) this.runs.touch(run);
     const hold = run.requests.firstHold();
     const holdMs = hold && heldUntilMs(hold.outcome.order);
-    const deadlineMs = run.isAdjusting ? Math.min(holdMs ?? Infinity, this.timeMs + 1) : holdMs;
+    const deadlineMs = run.hasPass ? Math.min(holdMs ?? Infinity, this.timeMs + 1) : holdMs;
     this.setDue(run, deadlineMs);
   }
 

@@ -132,7 +132,7 @@ export class Gates {
     if (old === undefined) return undefined;
     return new RailkvError(
       'VERSION_TOO_OLD',
-      `the notification service ${old} is too old to notify passengers of an amendment: upgrade or stop it, and try again`,
+      `the notification service ${old} is too old to notify passengers of an amendment or a delay: upgrade or stop it, and try again`,
     );
   }
 

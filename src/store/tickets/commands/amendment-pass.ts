@@ -2,14 +2,20 @@
  * The pass that adjusts the orders of a run to an amendment. Amend itself touches no order. The following log entries each adjust a
  * limited number, in the order of their rows, so that the group keeps selling its other runs. A command on an order adjusts that order
  * first, so no payment or refund can get ahead of the pass.
+ *
+ * A pass of the same kind notifies buyers of a delay. It has its own cursor, so that a report of a delay neither restarts nor blocks an
+ * amendment.
  */
+
 import { fail } from '../../../env/invariant.js';
+import type { RowKey } from '../../state/bucket.js';
 import { adjustmentOf, type Revision, type Withdrawal } from '../orders/adjustment.js';
 import { debtOf } from '../orders/money.js';
-import { amendedOf, HELD, orderState } from '../orders/order.js';
+import { amendedOf, HELD, isLive, orderState } from '../orders/order.js';
 import { CHANGES } from '../orders/order-history.js';
 import { transitionFor } from '../orders/order-states.js';
 import type { OrderRecord } from '../requests/request-record.js';
+import { delayStep, journeyDelay } from '../runs/delays.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { expireHold } from './holds.js';
@@ -28,28 +34,63 @@ export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
 }
 
 /**
- * Adjusts the orders of the next rows, and ends the pass if none is left.
+ * Handles the orders of the next rows, and ends the pass if none is left. An amendment goes first, because it may end the orders.
  * @param ordersMax how many orders it may examine
  * @returns how many it examined
  */
 export function continuePass(at: Applying, run: Run, ordersMax: number): number {
-  const { version } = run.presentPlan;
-  let examined = 0;
   at.state.runs.touch(run);
-  for (const { key, orders } of run.requests.orderRowsAfter(run.passCursor ?? fail('a run has no pass'))) {
-    if (examined + orders.length > ordersMax) return examined;
-    examined += orders.length;
-    for (const record of orders) {
-      catchUp(at, run, record);
-      const { order } = record.outcome;
-      if (order.amended?.boughtVersion !== version) run.changeEffects().addKept(order);
-    }
-    run.setPassCursor(key);
+  if (run.passCursor === undefined) {
+    const { examined, cursor } = walk(
+      run,
+      run.delayCursor ?? fail('a run has no pass'),
+      ordersMax,
+      (record) => noteDelay(at, run, record),
+    );
+    run.setDelayCursor(cursor);
+    return examined;
   }
-  run.setPassCursor(undefined);
-  for (const inventory of run.classes.values())
-    if (inventory.hasDisplaced) fail('a ticket still has a removed seat after the pass of an amendment');
+  const { version } = run.presentPlan;
+  const { examined, cursor } = walk(run, run.passCursor, ordersMax, (record) => {
+    catchUp(at, run, record);
+    const { order } = record.outcome;
+    if (order.amended?.boughtVersion !== version) run.changeEffects().addKept(order);
+  });
+  run.setPassCursor(cursor);
+  if (cursor === undefined && [...run.classes.values()].some(({ hasDisplaced }) => hasDisplaced))
+    fail('a ticket still has a removed seat after the pass of an amendment');
   return examined;
+}
+
+/** Visits the orders of whole rows after a row key. The returned cursor is undefined if no row is left. */
+function walk(
+  run: Run,
+  after: RowKey,
+  ordersMax: number,
+  visit: (record: OrderRecord) => void,
+): { examined: number; cursor: RowKey | undefined } {
+  let examined = 0;
+  let cursor = after;
+  for (const { key, orders } of run.requests.orderRowsAfter(after)) {
+    if (examined + orders.length > ordersMax) return { examined, cursor };
+    examined += orders.length;
+    for (const record of orders) visit(record);
+    cursor = key;
+  }
+  return { examined, cursor: undefined };
+}
+
+/** Records the change `delayed` if the order's journey is not over and its delay has reached a threshold for the first time. */
+function noteDelay(at: Applying, run: Run, record: OrderRecord): void {
+  expireHold(at, run, record);
+  const { order } = record.outcome;
+  const delay = run.delays && journeyDelay(run.delays, order.fromStop, order.toStop);
+  if (delay === undefined || !at.state.notes || !order.states.some(isLive)) return;
+  if (at.nowMs >= run.presentPlan.arrivalMs(order.toStop) + 1000 * delay.arrivalS) return;
+  const step = delayStep(Math.max(delay.departureS, delay.arrivalS));
+  if (step <= (order.amended?.delayStep ?? 0)) return;
+  amendedOf(order).delayStep = step;
+  changed(at, run, record, CHANGES.delayed);
 }
 
 /** A hold ends as if it were cancelled, so money that still arrives is refunded. Sold tickets are refunded without a fee. */

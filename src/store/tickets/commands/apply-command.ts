@@ -23,6 +23,7 @@ import { endHold, refund } from './order-commands.js';
 import { getOutcome, recordAnswer, recordedAnswer } from './outcomes.js';
 import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
 import { purchase } from './purchase.js';
+import { setRunning } from './set-running.js';
 
 /** The run or key store that records a command's request id, and a function that gives the row key for a request id. */
 type Home =
@@ -164,6 +165,7 @@ function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Proper
   if (command.refund) return refund(at, run, command.refund);
   if (command.publish) return publish(at, run, command.publish);
   if (command.amend) return amend(at, run, command.amend);
+  if (command.setRunning) return setRunning(at, run, command.setRunning);
   if (!command.setSale) fail('unknown kind of command on a run');
   return setSale(at, run, command.setSale);
 }

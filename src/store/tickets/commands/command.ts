@@ -21,7 +21,7 @@ import {
 import type { CommandHash } from '../requests/command-hash.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { priceProblem, reportProblem, undecodableTermsProblem } from './ledger-rules.js';
-import { amendProblem, saleProblem } from './life-cycle-rules.js';
+import { amendProblem, runningProblem, saleProblem } from './life-cycle-rules.js';
 import { planProblem } from './plan-rules.js';
 
 const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
@@ -135,6 +135,7 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
   }
   if (command.setSale) return runProblem('run', command.setSale.run) ?? saleProblem(command.setSale.sale);
   if (command.amend) return amendProblem(command.amend);
+  if (command.setRunning) return runningProblem(command.setRunning);
   if (command.seal ?? command.retire) return runProblem('run', commandRun(command));
   if (command.kvPut) return keyProblem(command.kvPut.key) ?? valueProblem('value', command.kvPut.value);
   if (command.kvDelete) return keyProblem(command.kvDelete.key);

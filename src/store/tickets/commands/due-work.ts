@@ -32,7 +32,7 @@ export function doDueWork(at: Applying): void {
       deletesLeft -= clearRows(state, run, deletesLeft);
       continue;
     }
-    if (run.isAdjusting && isFirstVisit) {
+    if (run.hasPass && isFirstVisit) {
       if (adjustsLeft > 0) adjustsLeft -= continuePass(at, run, adjustsLeft);
       state.noteDue(run);
       continue;

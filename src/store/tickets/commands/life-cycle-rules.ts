@@ -1,6 +1,8 @@
 /** Validates the commands and fields of LIFE_CYCLE_ENTRY_FORMAT, and removes them for entry formats that predate them. */
+
 import type { pb } from '../../../proto/index.js';
 import { lifeCycleBodyOf } from '../../../proto/life-cycle-commands.js';
+import { DELAY_S_MAX } from '../../../proto/run-limits.js';
 import {
   AMENDMENT_REASON_LENGTH_MAX,
   COACHES_MAX,
@@ -61,4 +63,19 @@ export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
     (stops.length > 0 ? stopsProblem(stops) : undefined) ??
     (added.length > 0 ? coachesProblem(added, 'add_coaches') : undefined)
   );
+}
+
+export function runningProblem({ run, delays }: pb.SetRunning.$Properties): Problem | undefined {
+  if (!delays) return { field: 'delays', message: 'is missing' };
+  const [arrivalS, departureS] = [delays.arrivalS ?? [], delays.departureS ?? []];
+  if (arrivalS.length > STOPS_MAX || arrivalS.length !== departureS.length)
+    return { field: 'delays', message: 'must have an arrival and a departure for each stop, or none' };
+  if ([...arrivalS, ...departureS].some((delayS) => delayS > DELAY_S_MAX))
+    return { field: 'delays', message: 'must be at most 24 hours: retime or cancel the run instead' };
+  if (delays.reason && !REASON.test(delays.reason))
+    return {
+      field: 'reason',
+      message: `must be at most ${AMENDMENT_REASON_LENGTH_MAX} printable characters`,
+    };
+  return runProblem('run', run);
 }

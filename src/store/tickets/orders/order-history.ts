@@ -32,6 +32,7 @@ export const CHANGES = {
   withdrawn: kind(12, 'withdrawn', true),
   retimed: kind(13, 'retimed', true),
   reseated: kind(14, 'reseated', true),
+  delayed: kind(20, 'delayed', true),
 } as const satisfies Record<string, ChangeKind>;
 
 const BY_NUMBER = new Map<number, ChangeKind>(Object.values(CHANGES).map((each) => [each.number, each]));

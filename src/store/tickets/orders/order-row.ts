@@ -48,6 +48,7 @@ const decodeAmended = (row: pb.AmendedOrderRow.$Properties): AmendedOrder => ({
   timedVersion: row.timedVersion ?? 0,
   boughtSeats: row.boughtSeats ?? [],
   withdrawnVersion: row.withdrawnVersion ?? 0,
+  delayStep: row.delayStep ?? 0,
 });
 
 const isMoneyState = (state: number): state is MoneyState => state <= UNPAID;

@@ -5,6 +5,7 @@ import type { pb } from '../../../proto/index.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
 import { CLOSING_MS } from '../limits.js';
 import type { RunPlan } from '../run-plan.js';
+import { type Delays, journeyDelay } from '../runs/delays.js';
 import type { Holding } from '../seats/inventory.js';
 import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
@@ -41,7 +42,7 @@ export interface Order {
   money: Money | undefined;
   /** The change history. Undefined unless notifications were enabled when the order changed. */
   history: OrderHistory | undefined;
-  /** Undefined if the order was bought under the published plan and no amendment has changed it. */
+  /** Undefined if the order was bought under the published plan and neither an amendment nor a delay has changed it. */
   amended: AmendedOrder | undefined;
 }
 
@@ -54,6 +55,8 @@ export interface AmendedOrder {
   boughtSeats: readonly number[];
   /** The version of the amendment that ended the order, or 0. */
   withdrawnVersion: number;
+  /** The `delayStep` of the longest delay of which the buyer was notified. */
+  delayStep: number;
 }
 
 export const boughtUnder = (version: number): AmendedOrder => ({
@@ -61,6 +64,7 @@ export const boughtUnder = (version: number): AmendedOrder => ({
   timedVersion: version,
   boughtSeats: [],
   withdrawnVersion: 0,
+  delayStep: 0,
 });
 
 /** Returns `order.amended`, and creates it if necessary. */
@@ -139,7 +143,12 @@ export function moveTicket(order: Order, at: number, to: TicketStatus): void {
  * that a retry gets the same bytes.
  */
 export function describeOrder(
-  run: { readonly line: string; readonly train: string; readonly date: string },
+  run: {
+    readonly line: string;
+    readonly train: string;
+    readonly date: string;
+    readonly delays?: Delays | undefined;
+  },
   orderId: string,
   order: Order,
   present: RunPlan,
@@ -186,6 +195,8 @@ export function describeOrder(
   };
   if (plan.version > 1) described.planVersion = plan.version;
   if (when === 'bought') return described;
+  const delay = run.delays && journeyDelay(run.delays, order.fromStop, order.toStop);
+  if (delay !== undefined) described.delay = delay;
   return {
     ...described,
     ...(money !== undefined && { money: describeMoney(money) }),

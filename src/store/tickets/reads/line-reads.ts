@@ -8,6 +8,7 @@ import { refuseProblem } from '../commands/command.js';
 import { isDate, isName } from '../commands/field-rules.js';
 import { LIST_LIMIT_MAX } from '../limits.js';
 import { mayAlight, mayBoard, type Stop } from '../run-plan.js';
+import { type Delays, journeyDelay } from '../runs/delays.js';
 import { type LineIndex, patternOf, type RunDate, type Train, type Trip } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import { closesAt, opensAt, type SaleTimes } from '../runs/sale-times.js';
@@ -81,6 +82,7 @@ class Offer {
   readonly #left: number[] = [];
   #closed: boolean | undefined;
   #sale: SaleTimes | undefined;
+  #delays: Delays | undefined;
 
   constructor(line: string, leg: Leg) {
     this.#from = leg.from;
@@ -90,8 +92,8 @@ class Offer {
 
   /** Updates the offer from the run. @returns whether it changed */
   follow(run: Run): boolean {
-    const { classes, closed, sale } = run;
-    let changed = this.#closed !== closed || this.#sale !== sale;
+    const { classes, closed, delays, sale } = run;
+    let changed = this.#closed !== closed || this.#sale !== sale || this.#delays !== delays;
     let at = 0;
     for (const inventory of classes.values()) {
       const left = inventory.remaining(this.#from, this.#to);
@@ -102,6 +104,7 @@ class Offer {
     if (!changed) return false;
     this.#closed = closed;
     this.#sale = sale;
+    this.#delays = delays;
     const seats = [...classes].map(([name, { published }], which) => ({
       class: name,
       seatsLeft: this.#left[which] ?? 0,
@@ -116,6 +119,7 @@ class Offer {
       classes: seats.filter(({ seatsTotal }) => seatsTotal > 0),
       open: !closed,
       ...times,
+      delay: (delays && journeyDelay(delays, this.#from, this.#to)) ?? null,
       $unknowns: [this.#journey],
     };
     this.encoded = pb.QueryLineResponse.encode({ offers: [offer] }).finish();

@@ -51,6 +51,7 @@ class RunAnswer implements PreparedAnswer {
       open: !run.closed && !run.presentPlan.cancelled,
       inventory: inventoryOf(run),
       sale: run.sale ?? null,
+      delays: run.delays ?? null,
       adjusting: run.isAdjusting,
       effects: run.effects?.describe() ?? null,
     }).finish();

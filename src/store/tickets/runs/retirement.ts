@@ -56,7 +56,7 @@ function sealBlocker(run: Run, nowMs: number): Cause | undefined {
   const arrivalMs = dayStartMs + 1000 * Math.max(...stops.map(({ arrivalS }) => arrivalS));
   // Nothing ties a run's date to its times. Retiring a run that is dated 2099 would bar its line from publishing until then.
   if (!(nowMs >= Math.max(arrivalMs, Date.parse(run.date)) + SEAL_AFTER_MS)) return 'recent';
-  if (run.isAdjusting) return 'adjusting';
+  if (run.hasPass) return 'adjusting';
   if (run.requests.firstHold() !== undefined) return 'holds';
   const tally = run.requests.tally();
   const owed = (['failedMoney', 'money', 'messages'] as const).find((kind) => countOf(tally, kind) > 0);

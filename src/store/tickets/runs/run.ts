@@ -4,6 +4,7 @@
  * A query needs only the plan and the inventory. A command needs the table too, which is opened separately. `run-loading.ts` makes a
  * run from its rows.
  */
+
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { decodeKey } from '../../../proto/keys.js';
@@ -36,6 +37,7 @@ import type { RequestTable } from '../requests/request-table.js';
 import { RunPlan } from '../run-plan.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
+import { type Delays, delaysFor, delaysOf } from './delays.js';
 import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
 
 /** The estimated memory use of a run, without its plan, inventories and orders. */
@@ -53,6 +55,10 @@ export class Run {
   passCursor: RowKey | undefined;
   /** What the latest amendment has done so far. Undefined if the run has never been amended. */
   effects: Effects | undefined;
+  /** The latest report of delays. */
+  delays: Delays | undefined;
+  /** Like `passCursor`, for the pass that notifies buyers of a delay. */
+  delayCursor: RowKey | undefined;
   /** When the last refund was recorded as paid out, or 0. */
   refundedMs = 0;
   /** Whether the run is frozen for archiving. */
@@ -101,7 +107,7 @@ export class Run {
 
   /** Takes the plan, the sale and the state of the latest amendment from the run's stored row. */
   adoptRow(value: Uint8Array): RunPlan | undefined {
-    const { plan, closed, sale, amendments, pass, effects, refundedMs, sealed, deleting } =
+    const { plan, closed, sale, amendments, pass, effects, delays, delayPass, refundedMs, sealed, deleting } =
       pb.RunRow.decode(value);
     this.isDeleting = deleting;
     if (deleting) return undefined;
@@ -113,6 +119,8 @@ export class Run {
     this.sale = saleTimesOf(sale);
     this.passCursor = pass ? toLatin1(pass.afterRow ?? new Uint8Array()) : undefined;
     this.effects = effects ? new Effects(effects) : undefined;
+    this.delays = delays ? delaysOf(delays) : undefined;
+    this.delayCursor = delayPass ? toLatin1(delayPass.afterRow ?? new Uint8Array()) : undefined;
     return this.plan;
   }
 
@@ -127,6 +135,8 @@ export class Run {
       amendments: [...plan.amendments],
       pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor) },
       effects: this.effects?.describe() ?? null,
+      delays: this.delays ?? null,
+      delayPass: this.delayCursor === undefined ? null : { afterRow: fromLatin1(this.delayCursor) },
       refundedMs: this.refundedMs,
       sealed: this.isSealed,
     }).finish();
@@ -140,6 +150,7 @@ export class Run {
   /** Switches to the next version of the plan, and starts the pass that adjusts the orders, if there are any. */
   amend(plan: RunPlan): void {
     this.sale &&= saleTimesFor(this.sale, this.presentPlan, plan);
+    this.delays &&= delaysFor(this.delays, this.presentPlan, plan);
     this.#setPlan(plan);
     this.effects = new Effects();
     this.passCursor = this.requests.orderRowsAfter('').next().done ? undefined : '';
@@ -169,6 +180,21 @@ export class Run {
 
   get isAdjusting(): boolean {
     return this.passCursor !== undefined;
+  }
+
+  /** Whether later entries have to visit the run's orders, for an amendment or for a delay. */
+  get hasPass(): boolean {
+    return this.passCursor !== undefined || this.delayCursor !== undefined;
+  }
+
+  setDelays(delays: Delays): void {
+    this.delays = delays;
+    this.#dirtyPlan = true;
+  }
+
+  setDelayCursor(cursor: RowKey | undefined): void {
+    this.delayCursor = cursor;
+    this.#dirtyPlan = true;
   }
 
   setPassCursor(cursor: RowKey | undefined): void {

@@ -1,0 +1,40 @@
+/** The SetRunning command, which reports how late a run is. `amendment-pass.ts` notifies the buyers. */
+import type { pb } from '../../../proto/index.js';
+import { type Result, refuseCancelled, refuseWith } from '../refusals.js';
+import { delaysOf, reachesNewStep } from '../runs/delays.js';
+import type { Run } from '../runs/run.js';
+import type { Applying } from './applying.js';
+import { runNotFound } from './purchase.js';
+
+/** How far the time of a report may be ahead of the group's. A report from further ahead would block the correct ones after it. */
+const REPORT_AHEAD_MS_MAX = 5 * 60_000;
+
+const invalid = (field: string, message: string): Result =>
+  refuseWith('INVALID_REQUEST', `${field} ${message}`, { field });
+
+/** Replaces the delays of a run, unless it has a later report. The following entries notify the buyers. */
+export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Properties): Result {
+  const { plan, delays: previous } = run;
+  if (plan === undefined) return runNotFound(at, run);
+  if (plan.cancelled) return refuseCancelled(plan.reason);
+  const report = command.delays ?? {};
+  const stops = report.arrivalS?.length ?? 0;
+  if (stops > 0 && stops !== plan.stops.length)
+    return invalid('delays', `has ${stops} stops, but the run has ${plan.stops.length}: read the run again`);
+  const latestMs = at.nowMs + REPORT_AHEAD_MS_MAX;
+  if ((report.asOfMs ?? 0) > latestMs)
+    return invalid('delays.as_of_ms', "is more than 5 minutes in the future: check the sender's clock");
+
+  // The previous report can be too far ahead only if the group's time was set back. It must not block new reports then.
+  const previousMs = previous !== undefined && previous.asOfMs <= latestMs ? previous.asOfMs : 0;
+  const asOfMs = report.asOfMs || Math.max(at.nowMs, previousMs);
+  if (asOfMs < previousMs) return {};
+  const delays = delaysOf({ ...report, asOfMs });
+  run.setDelays(delays);
+  if (at.state.notes && reachesNewStep(previous, delays) && run.requests.hasOrders()) {
+    run.setDelayCursor('');
+    at.state.noteDue(run);
+  }
+  at.state.runs.touch(run);
+  return {};
+}

@@ -1,0 +1,61 @@
+/**
+ * How late a run is at each stop, according to the latest report. A delay is an estimate that can shrink again, so it is not part of the
+ * plan: the sale still ends at the timetabled departure, and no order ends because of a delay.
+ */
+import type { pb } from '../../../proto/index.js';
+import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
+
+/** A buyer is notified when the delay of the journey first reaches each of these, in seconds. An order thus gets at most four messages. */
+const DELAY_STEPS_S = [15 * 60, 30 * 60, 60 * 60, 120 * 60];
+
+/** A report is never modified, so a reader can detect a new one by comparing references. */
+export interface Delays {
+  readonly asOfMs: number;
+  /** The delay at each stop. Both lists are empty if the train is on time everywhere. */
+  readonly arrivalS: number[];
+  readonly departureS: number[];
+  readonly reason: string;
+}
+
+export function delaysOf({ asOfMs, arrivalS, departureS, reason }: pb.Delays.$Properties): Delays {
+  const delays = { asOfMs: asOfMs ?? 0, arrivalS: arrivalS ?? [], departureS: departureS ?? [] };
+  const isLate = [...delays.arrivalS, ...delays.departureS].some((delayS) => delayS > 0);
+  return isLate ? { ...delays, reason: reason ?? '' } : onTime(delays.asOfMs);
+}
+
+/** The time of the report is kept, so that an older report cannot bring the delay back. */
+const onTime = (asOfMs: number): Delays => ({ asOfMs, arrivalS: [], departureS: [], reason: '' });
+
+/** How many of the notification thresholds a delay has reached. */
+export const delayStep = (delayS: number): number => DELAY_STEPS_S.filter((stepS) => delayS >= stepS).length;
+
+/** Whether any arrival or departure has reached a higher notification threshold than in the previous report. */
+export function reachesNewStep(previous: Delays | undefined, next: Delays): boolean {
+  return (['arrivalS', 'departureS'] as const).some((times) =>
+    next[times].some((delayS, stop) => delayStep(delayS) > delayStep(previous?.[times][stop] ?? 0)),
+  );
+}
+
+/** The delay of a journey between two stops, or undefined if it is on time at both ends. */
+export function journeyDelay(
+  delays: Delays,
+  from: number,
+  to: number,
+): { departureS: number; arrivalS: number; asOfMs: number; reason: string } | undefined {
+  const [departureS, arrivalS] = [delays.departureS[from] ?? 0, delays.arrivalS[to] ?? 0];
+  if (departureS + arrivalS === 0) return undefined;
+  return { departureS, arrivalS, asOfMs: delays.asOfMs, reason: delays.reason };
+}
+
+/** Carries a report over to an amended plan. New times replace it, because its delays were counted from the old times. */
+export function delaysFor(delays: Delays, before: RunPlan, after: RunPlan): Delays {
+  const keepsTimes =
+    !after.cancelled &&
+    before.hasStationsOf(after.stops) &&
+    after.stops.every(
+      (stop, at) =>
+        (!mayBoard(stop) || after.departureMs(at) === before.departureMs(at)) &&
+        (!mayAlight(stop) || after.arrivalMs(at) === before.arrivalMs(at)),
+    );
+  return keepsTimes ? delays : onTime(delays.asOfMs);
+}
