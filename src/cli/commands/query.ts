@@ -11,6 +11,7 @@ import {
 import { EXIT } from '../../proto/exit-codes.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
+import { type CancelledTrain, cancelledTrains } from '../cancelled-trains.js';
 import { type Cli, examples } from '../cli.js';
 import { checkDate } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -18,7 +19,7 @@ import { onLocalDate, zoneOfOffers } from '../local-date.js';
 import { clusterOptions, readOption, timezoneOption } from '../options.js';
 import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';
-import { onRequest, timeOfDay } from '../output/order.js';
+import { dateAndTime, onRequest, timeOfDay } from '../output/order.js';
 import { renderTable, right } from '../output/table.js';
 
 interface QueryValues {
@@ -69,8 +70,17 @@ export function addQuery(parent: Command, cli: Cli): void {
           });
         const { date, answer: found } = await onLocalDate(values.date, invocation, ask, zoneOfOffers);
         const shown = onlyClass(found, values.class);
-        const fares = await faresOf(client, shown.offers);
-        return present({ found: shown, from, to, date, read, only: onlyOf(values), fares }, invocation);
+        const [fares, cancelled] = await Promise.all([
+          faresOf(client, shown.offers),
+          // A line that did not answer the search would delay the result a second time.
+          found.unanswered.length > 0
+            ? []
+            : cancelledTrains(client, { from, to, date, train }, invocation.call),
+        ]);
+        return present(
+          { found: shown, from, to, date, read, only: onlyOf(values), fares, cancelled },
+          invocation,
+        );
       }),
     );
 }
@@ -93,6 +103,7 @@ interface Answer {
   readonly only: readonly string[];
   /** The fares of each offer. A string explains why they are missing. Undefined means that there is no order service. */
   readonly fares: readonly TripFares[] | string | undefined;
+  readonly cancelled: readonly CancelledTrain[];
 }
 
 const onlyOf = ({ train, class: wanted }: QueryValues): string[] => [
@@ -109,7 +120,7 @@ function present(answer: Answer, invocation: Invocation): Result {
   const whole = found.unanswered.length === 0;
   return {
     human: found.offers.length === 0 ? '' : renderOffers(found.offers, fares, nowMs, invocation),
-    aside: sayBeside(answer, invocation.asideColours),
+    aside: `${answer.cancelled.map((train) => cancelledLine(train, invocation.asideColours)).join('')}${sayBeside(answer, invocation.asideColours)}`,
     json: {
       from,
       to,
@@ -117,12 +128,23 @@ function present(answer: Answer, invocation: Invocation): Result {
       read,
       ageMs: found.ageMs,
       offers: found.offers.map((offer, at) => offerJson(offer, quoted?.[at], nowMs)),
+      cancelled: answer.cancelled.map(({ run, departureMs, timezone, reason }) => ({
+        ...run,
+        departure: isoIn(timezone, departureMs),
+        reason,
+      })),
       notSearched: (found.notSearched ?? []).map(({ code, name }) => ({ code, name })),
       unanswered: found.unanswered.map((line) => ({ ...line })),
     },
     exitCode: whole ? EXIT.ok : EXIT.unavailable,
   };
 }
+
+const cancelledLine = (
+  { run, from, departureMs, timezone, reason }: CancelledTrain,
+  colours: Colours,
+): string =>
+  `${colours.red('cancelled:')} ${run.train}, ${timeIn(timezone, departureMs)} from ${from}: ${reason}\n`;
 
 const hasDeparted = ({ departureMs }: Offer, nowMs: number): boolean => departureMs <= nowMs;
 
@@ -137,6 +159,8 @@ function offerJson(offer: Offer, fares: TripFares | undefined, nowMs: number) {
     arrival: isoIn(offer.to.timezone ?? offer.timezone, offer.arrivalMs),
     durationMinutes: Math.round((offer.arrivalMs - offer.departureMs) / 60_000),
     open: offer.open,
+    ...(offer.opensMs && { opens: isoIn(offer.from.timezone ?? offer.timezone, offer.opensMs) }),
+    ...(offer.closesMs && { closes: isoIn(offer.from.timezone ?? offer.timezone, offer.closesMs) }),
     departed: hasDeparted(offer, nowMs),
     classes: offer.classes.map((each) => ({
       ...each,
@@ -199,7 +223,7 @@ function renderOffers(
       ]),
       { title: 'LINE', spare: 3 },
     ],
-    offers.map((offer, at) => offerRow(offer, fares?.[at], classes, hasDeparted(offer, nowMs), colours)),
+    offers.map((offer, at) => offerRow(offer, fares?.[at], classes, nowMs, colours)),
     colours,
     terminal.columns,
   );
@@ -226,9 +250,10 @@ function offerRow(
   offer: Offer,
   fares: TripFares | undefined,
   classes: readonly string[],
-  departed: boolean,
+  nowMs: number,
   colours: Colours,
 ): string[] {
+  const departed = hasDeparted(offer, nowMs);
   const [fromZone, toZone] = [offer.from.timezone ?? offer.timezone, offer.to.timezone ?? offer.timezone];
   return [
     colours.bold(offer.run.train),
@@ -238,7 +263,7 @@ function offerRow(
     timeOfDay(toZone, dateIn(fromZone, offer.departureMs), offer.arrivalMs),
     formatJourney(offer.arrivalMs - offer.departureMs),
     ...classes.flatMap((name) => [
-      seatsLeft(offer, name, departed, colours),
+      seatsLeft(offer, name, nowMs, colours),
       ...(fares ? [departed ? colours.dim('-') : priceText(fares, name, colours)] : []),
     ]),
     offer.run.line,
@@ -246,13 +271,15 @@ function offerRow(
 }
 
 /**
- * Formats the number of free seats in a class. Returns `-` if the train has no such class, and `departed` or `closed` if the train is
- * not on sale.
+ * Formats the number of free seats in a class. Returns `-` if the train has no such class, and `departed`, the opening time or `closed`
+ * if the train is not on sale.
  */
-function seatsLeft(offer: Offer, name: string, departed: boolean, colours: Colours): string {
+function seatsLeft(offer: Offer, name: string, nowMs: number, colours: Colours): string {
   const found = offer.classes.find((each) => each.class === name);
   if (found === undefined) return colours.dim('-');
-  if (departed) return colours.dim('departed');
+  if (hasDeparted(offer, nowMs)) return colours.dim('departed');
+  if (offer.opensMs !== undefined && nowMs < offer.opensMs)
+    return colours.yellow(`opens ${dateAndTime(offer.from.timezone ?? offer.timezone, offer.opensMs)}`);
   if (!offer.open) return colours.dim('closed');
   return found.seatsLeft === 0 ? colours.red('0') : colours.green(String(found.seatsLeft));
 }

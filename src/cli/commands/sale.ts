@@ -1,15 +1,14 @@
-/** `railkv sale open|close`: starts or stops ticket sales for a run (one train on one date). */
+/** `railkv sale open|close|times`: starts, stops or schedules ticket sales for a run (one train on one date). */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../cli.js';
 import { checkDate } from '../dates.js';
 import { findRun } from '../find-run.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../options.js';
 import { settled } from '../purchase.js';
+import { type RunValues, runOptions } from './run/run-options.js';
+import { addSaleTimes } from './run/sale-times.js';
 
-interface SaleValues {
-  readonly train: string;
-  readonly date: string;
-  readonly line?: string;
+interface SaleValues extends RunValues {
   readonly requestId?: string;
 }
 
@@ -17,7 +16,7 @@ export function addSale(parent: Command, cli: Cli): void {
   const sale = parent
     .command('sale')
     .helpGroup('Timetable:')
-    .description('Open or close the sale of a train on a date. Existing orders are not changed.');
+    .description('Open, close or schedule the sale of a train on a date. Existing orders are not changed.');
   addSetSale(sale, cli, 'open', 'Put a run on sale again.', true);
   addSetSale(
     sale,
@@ -26,15 +25,11 @@ export function addSale(parent: Command, cli: Cli): void {
     'Take a run off sale. Holds can still be confirmed, and tickets can still be refunded.',
     false,
   );
+  addSaleTimes(sale, cli);
 }
 
 function addSetSale(sale: Command, cli: Cli, name: string, description: string, open: boolean): void {
-  const command = sale
-    .command(name)
-    .description(description)
-    .requiredOption('--train <number>', 'train number')
-    .requiredOption('--date <date>', 'date on which the train begins its journey')
-    .option('--line <line>', 'the line (default: search all lines)');
+  const command = runOptions(sale.command(name).description(description));
   clusterOptions(timezoneOption(requestIdOption(command)))
     .addHelpText('after', examples([`railkv sale ${name} --train G1 --date +14d`]))
     .action((values: SaleValues) =>

@@ -18,12 +18,12 @@ export function renderHistory(
   const timezone = order.from.timezone ?? standard;
   return (order.changes ?? [])
     .map((change, at) => {
-      const { kind, atMs, amount, passengers } = change;
+      const { kind, atMs, amount, passengers, reason } = change;
       const money = amount === undefined ? '' : `  ${formatAmount(amount, currencyOfChange(change, order))}`;
       const whose = passengers === undefined ? '' : `  of ${passengers.join(', ')}`;
       const message = messages.find(({ revision }) => revision === at + 1);
       const delivery = message === undefined ? '' : `  ${colours.dim(deliveryText(message))}`;
-      return `  ${timeOf(timezone, atMs)}  ${kind}${money}${whose}${delivery}\n`;
+      return `  ${timeOf(timezone, atMs)}  ${kind}${money}${whose}${reason === undefined ? '' : `  (${reason})`}${delivery}\n`;
     })
     .join('');
 }
@@ -56,12 +56,13 @@ export function historyJson({ money, changes }: Order, timezone: string): { read
       },
     }),
     ...(changes && {
-      changes: changes.map(({ kind, atMs, amount, passengers }, at) => ({
+      changes: changes.map(({ kind, atMs, amount, passengers, reason }, at) => ({
         revision: at + 1,
         kind,
         at: isoIn(timezone, atMs),
         amount: amount ?? null,
         passengers: passengers ?? null,
+        ...(reason !== undefined && { reason }),
       })),
     }),
   };

@@ -35,6 +35,13 @@ export function orderJson(order: Order, standard: string): Json {
       seat: ticket.seat,
       state: ticket.state,
     })),
+    ...(order.withdrawn !== undefined && { withdrawn: order.withdrawn }),
+    ...(order.boughtTimes && {
+      booked: {
+        departure: isoIn(timezone, order.boughtTimes.departureMs),
+        arrival: isoIn(order.to.timezone ?? timezone, order.boughtTimes.arrivalMs),
+      },
+    }),
     ...historyJson(order, timezone),
   };
 }
@@ -54,6 +61,27 @@ function journeyLine(order: Order, timezone: string): string {
 export function timeOfDay(timezone: string, date: string, ms: number): string {
   const days = daysBetween(date, dateIn(timezone, ms));
   return days === 0 ? timeIn(timezone, ms) : `${timeIn(timezone, ms)} ${days > 0 ? '+' : ''}${days}`;
+}
+
+/** Formats a local date and time: `2026-12-01 08:00`. */
+export const dateAndTime = (timezone: string, ms: number): string =>
+  `${dateIn(timezone, ms)} ${timeIn(timezone, ms)}`;
+
+/** Describes what amendments of the run have done to the order, as pairs of a label and a text. */
+function amendments(order: Order, standard: string): readonly (readonly [string, string])[] {
+  const { withdrawn, boughtTimes, changes, state, money } = order;
+  if (withdrawn !== undefined) return [['withdrawn by the railway', withdrawn]];
+  const lines: [string, string][] = [];
+  if (boughtTimes !== undefined) {
+    const [fromZone, toZone] = [order.from.timezone ?? standard, order.to.timezone ?? standard];
+    const { departureMs, arrivalMs } = boughtTimes;
+    const times = `${dateAndTime(fromZone, departureMs)} - ${timeOfDay(toZone, dateIn(fromZone, departureMs), arrivalMs)}`;
+    const free = state === 'sold' && money !== undefined ? '; refundable without a fee until departure' : '';
+    lines.push(['retimed', `booked for ${times}${free}`]);
+  }
+  const reseated = changes?.findLast(({ kind }) => kind === 'reseated');
+  if (reseated !== undefined) lines.push(['reseated', reseated.reason ?? '']);
+  return lines;
 }
 
 /** Returns instructions for the passenger if either station is a request stop, where the train stops only if asked to. */
@@ -80,6 +108,7 @@ export function renderOrder(order: Order, timezone: string, colours: Colours): s
   return [
     `${standing(order, timezone, colours)}  ${journeyLine(order, timezone)}\n`,
     tickets.replace(/^/gm, '  ').replace(/ +$/, ''),
+    ...amendments(order, timezone).map(([label, text]) => `${colours.yellow(`${label}:`)} ${text}\n`),
     ...onRequest(order).map((what) => `${colours.yellow('on request:')} ${what}\n`),
     ...debts(order).map((what) => `refund: ${what}\n`),
     `order ${colours.bold(order.reference)}\n`,

@@ -54,7 +54,7 @@ export class FakeTerminal implements Terminal {
 }
 
 export interface FakeApis {
-  /** If `lines` is omitted, the fake client reports no lines, and therefore none with fares. */
+  /** If `lines` is omitted, the fake client reports no lines, and therefore none with fares. The same holds for `stations`. */
   readonly tickets?: Partial<TicketsApi>;
   readonly kv?: Partial<KvApi>;
   readonly cluster?: Partial<ClusterApi>;
@@ -82,7 +82,10 @@ function strict<T extends object>(api: Partial<T>, name: string): T {
 
 export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
   return {
-    tickets: strict<TicketsApi>({ lines: () => Promise.resolve([]), ...apis.tickets }, 'tickets'),
+    tickets: strict<TicketsApi>(
+      { lines: () => Promise.resolve([]), stations: () => Promise.resolve([]), ...apis.tickets },
+      'tickets',
+    ),
     kv: strict<KvApi>(apis.kv ?? {}, 'kv'),
     cluster: strict<ClusterApi>(apis.cluster ?? {}, 'cluster'),
     operations: strict<OperationsApi>(apis.operations ?? {}, 'operations'),

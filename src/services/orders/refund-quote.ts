@@ -80,6 +80,10 @@ export function quoteRefund(
   const row = terms.fees.find(({ beforeMs }) => leftMs >= beforeMs);
   const fee = feeOf(row?.percent ?? 0);
   const quoted = { paid, currency, passengers };
+  if (order.boughtTimes !== undefined) {
+    const rule = 'without a fee, because the railway changed the times';
+    return { ...quoted, fee: 0, back: paid, rule, goodUntilMs: departureMs, free: false };
+  }
   const freeUntilMs = freeUntil(order, terms);
   if (fee > 0 && freeLeft && nowMs < freeUntilMs)
     return {

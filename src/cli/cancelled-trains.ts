@@ -1,0 +1,90 @@
+/**
+ * Finds the cancelled trains between two stations. A search does not return them, because they serve no stop, but a passenger who
+ * looks for such a train should learn that it was cancelled and why.
+ */
+import {
+  type RailkvClient,
+  RailkvError,
+  type RunDetail,
+  type RunKey,
+  type StationLines,
+} from '../client/index.js';
+import { inParallel } from '../env/in-parallel.js';
+import { addDays } from '../proto/dates.js';
+import { matchesTrainLoosely } from '../proto/train-names.js';
+import { dateIn } from '../text/time-zones.js';
+
+export interface CancelledTrain {
+  readonly run: RunKey;
+  /** The name of the boarding station. */
+  readonly from: string;
+  /** When the train would have left that station, and the station's time zone. */
+  readonly departureMs: number;
+  readonly timezone: string;
+  readonly reason: string;
+}
+
+interface Journey {
+  readonly from: string;
+  readonly to: string;
+  /** The local date of departure from `from`. */
+  readonly date: string;
+  readonly train?: string | undefined;
+  readonly line?: string | undefined;
+}
+
+const CONCURRENCY = 16;
+/** The dates of origin that are checked, relative to the date of the journey, because a night train starts on the day before. */
+const ORIGIN_DAYS = [-1, 0];
+
+/** @returns The trains in order of departure. The list is empty if the cluster does not respond, because it is only a remark. */
+export async function cancelledTrains(
+  { tickets }: RailkvClient,
+  { from, to, date, train, line }: Journey,
+  call: { readonly timeoutMs?: number },
+): Promise<readonly CancelledTrain[]> {
+  const options = { ...call, read: 'stale' } as const;
+  const found: CancelledTrain[] = [];
+  try {
+    const stations = await tickets.stations([from, to], options);
+    const origins = stations.filter(({ asked }) => asked === from);
+    const destinations = stations.filter(({ asked }) => asked === to);
+    const lines = [...new Set(origins.flatMap((each) => each.lines))].filter(
+      (name) => name === (line ?? name) && destinations.some((each) => each.lines.includes(name)),
+    );
+    await inParallel(lines, CONCURRENCY, async (name) => {
+      for (const days of ORIGIN_DAYS)
+        for await (const { run, cancelled } of tickets.runs(name, {
+          ...options,
+          date: addDays(date, days),
+        })) {
+          if (!cancelled || (train !== undefined && !matchesTrainLoosely(run.train, train))) continue;
+          const trip = tripOf(await tickets.run(run, options), origins, destinations);
+          if (trip !== undefined && dateIn(trip.timezone, trip.departureMs) === date) found.push(trip);
+        }
+    });
+  } catch (error) {
+    if (error instanceof RailkvError) return [];
+    throw error;
+  }
+  return found.sort((a, b) => a.departureMs - b.departureMs);
+}
+
+function tripOf(
+  { run, stops, dayStartMs, timezone, amendments }: RunDetail,
+  origins: readonly StationLines[],
+  destinations: readonly StationLines[],
+): CancelledTrain | undefined {
+  const among = (named: readonly StationLines[]) => (stop: { readonly station: string }) =>
+    named.some(({ station }) => station?.code === stop.station);
+  const at = stops.findIndex(among(origins));
+  const origin = stops[at];
+  if (origin === undefined || stops.findLastIndex(among(destinations)) <= at) return undefined;
+  return {
+    run,
+    from: origin.name,
+    departureMs: dayStartMs + 1_000 * origin.departureS,
+    timezone: origin.timezone ?? timezone,
+    reason: amendments?.at(-1)?.reason ?? '',
+  };
+}

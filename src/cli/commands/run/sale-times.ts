@@ -1,0 +1,149 @@
+/** `railkv sale times`: shows or sets when the sale of a run opens and closes. */
+import { type Command, Option } from 'commander';
+import type { RunDetail, SaleTimes } from '../../../client/index.js';
+import { parseDate } from '../../../text/dates.js';
+import { formatDuration } from '../../../text/quantities.js';
+import { dateIn, isoIn, timeIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import { checkDate, parseDurationFlag, parseTime } from '../../dates.js';
+import { findRun } from '../../find-run.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
+import { dateAndTime } from '../../output/order.js';
+import { renderTable } from '../../output/table.js';
+import { settled } from '../../purchase.js';
+import { splitStop, zoneAt } from './named-stops.js';
+import { type RunValues, repeated, runOptions } from './run-options.js';
+
+interface TimesValues extends RunValues {
+  readonly opens?: readonly string[];
+  readonly closesBefore?: string;
+  readonly clear?: true;
+  readonly requestId?: string;
+}
+
+export function addSaleTimes(sale: Command, cli: Cli): void {
+  const command = runOptions(
+    sale.command('times').description('Show or set when the sale of a run opens and closes.'),
+  )
+    .option(
+      '--opens <[station=]date time>',
+      'when the sale opens, for all stations or for one; can be repeated',
+      repeated,
+    )
+    .option('--closes-before <duration>', 'close the sale this long before each departure, such as 5m')
+    .addOption(new Option('--clear', 'sell from now until departure').conflicts(['opens', 'closesBefore']));
+  clusterOptions(timezoneOption(requestIdOption(command)))
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv sale times --train G1 --date +14d',
+          "railkv sale times --train G1 --date +14d --opens 'tomorrow 08:00' --closes-before 5m",
+          "railkv sale times --train G1 --date +14d --opens '南京南=2026-12-01 08:15'",
+        ],
+        'A time is local to the station that it names, or else to the first station. Times that are not given stay as they are.',
+      ),
+    )
+    .action((values: TimesValues) => {
+      const changes = (values.opens ?? values.closesBefore ?? values.clear) !== undefined;
+      return cli.run(command, changes ? 'changes' : 'reads', async (invocation) => {
+        checkDate(values.date);
+        const client = await invocation.client();
+        const run = await findRun(client, values, invocation);
+        const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
+        const times = values.clear ? {} : saleTimesOf(detail, values, invocation.terminal.now());
+        if (changes)
+          await settled(
+            client.tickets.setSaleTimes(run, times, { ...invocation.call, ...requestIdOf(values) }),
+          );
+        return present(detail, times, invocation);
+      });
+    });
+}
+
+/** The opening time of each stop. 0 means that the sale is open from publication. */
+const openingTimes = ({ stops }: RunDetail, { opensMs = 0 }: SaleTimes): number[] =>
+  stops.map((_, at) => (typeof opensMs === 'number' ? opensMs : (opensMs[at] ?? 0)));
+
+/** Applies the flags to the run's present sale times. A time for one station wins over a time for all, in any order. */
+function saleTimesOf(detail: RunDetail, { opens = [], closesBefore }: TimesValues, nowMs: number): SaleTimes {
+  const times = openingTimes(detail, detail.sale ?? {});
+  const given = opens.map((text) => splitStop(detail, text));
+  for (const { stop, value } of given)
+    if (stop === undefined) times.fill(parseInstant(value, zoneAt(detail, 0), nowMs));
+  for (const { stop, value } of given)
+    if (stop !== undefined) times[stop] = parseInstant(value, zoneAt(detail, stop), nowMs);
+  const closesBeforeS =
+    closesBefore === undefined
+      ? (detail.sale?.closesBeforeS ?? 0)
+      : Math.ceil(parseDurationFlag(closesBefore) / 1_000);
+  const [first = 0] = times;
+  if (times.some((each) => each !== first)) return { opensMs: times, closesBeforeS };
+  return first === 0 ? { closesBeforeS } : { opensMs: first, closesBeforeS };
+}
+
+/** Parses a local date and time, such as `2026-12-01 08:00` or `tomorrow 08:00`, into milliseconds since the epoch. */
+function parseInstant(text: string, timezone: string, nowMs: number): number {
+  const [, date, time] = /^(\S+?)[ T]+(\S+)$/.exec(text.trim()) ?? [];
+  if (date === undefined || time === undefined)
+    throw new UsageError(
+      `'${text}' is not a date and a time`,
+      "write it as '2026-12-01 08:00' or 'tomorrow 08:00'",
+    );
+  const local = `${parseDate(date, dateIn(timezone, nowMs))}T${parseTime(time)}`;
+  const errorAt = (ms: number): number =>
+    Date.parse(`${dateIn(timezone, ms)}T${timeIn(timezone, ms)}Z`) - Date.parse(`${local}Z`);
+  // Correct the estimate twice, because the first may lie on the other side of a clock change.
+  let ms = Date.parse(`${local}Z`);
+  ms -= errorAt(ms);
+  ms -= errorAt(ms);
+  if (errorAt(ms) === 0) return ms;
+  throw new UsageError(
+    `'${text}' does not exist in ${timezone}, because the clocks go forward`,
+    'choose another time',
+  );
+}
+
+function present(detail: RunDetail, times: SaleTimes, { colours }: Invocation): Result {
+  const { run, dayStartMs, open } = detail;
+  const { closesBeforeS = 0 } = times;
+  const opens = openingTimes(detail, times);
+  const stops = detail.stops.slice(0, -1).flatMap(({ station, name, departureS, boarding }, at) => {
+    const closesMs = dayStartMs + 1_000 * (departureS - closesBeforeS);
+    return boarding === 'none'
+      ? []
+      : [{ station, name, zone: zoneAt(detail, at), opensMs: opens[at] ?? 0, closesMs }];
+  });
+  const never = stops.filter(({ opensMs, closesMs }) => opensMs >= closesMs).map(({ name }) => name);
+  const warnings = [
+    ...(open
+      ? []
+      : [detail.cancelled ? 'the train is cancelled' : 'the sale stays closed until railkv sale open']),
+    ...(never.length === 0 ? [] : [`the sale closes before it opens at ${never.join(', ')}`]),
+  ];
+  const closes =
+    closesBeforeS === 0 ? 'at departure' : `${formatDuration(1_000 * closesBeforeS)} before departure`;
+  const rows = stops.map(({ name, zone, opensMs, closesMs }) => [
+    name,
+    opensMs === 0 ? '-' : dateAndTime(zone, opensMs),
+    dateAndTime(zone, closesMs),
+  ]);
+  return {
+    human: `sale of ${run.train} on ${run.date} (${run.line}) closes ${closes}\n${renderTable(['BOARDING AT', 'OPENS', 'CLOSES'], rows, colours)}`,
+    aside: warnings.map((text) => `warning: ${text}\n`).join(''),
+    json: {
+      ...run,
+      open,
+      closesBeforeS,
+      stops: stops.map(({ station, name, zone, opensMs, closesMs }) => ({
+        station,
+        name,
+        opens: opensMs === 0 ? null : isoIn(zone, opensMs),
+        closes: isoIn(zone, closesMs),
+      })),
+      warnings,
+    },
+  };
+}

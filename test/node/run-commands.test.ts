@@ -1,0 +1,252 @@
+/** Tests `railkv run` and `railkv sale times`, and what the ticket commands show of changed runs, on a simulated cluster. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runCli } from '../../src/cli/program.js';
+import { FakeTerminal } from '../../src/cli/testing/fakes.js';
+import { type RailkvClient, RailkvError } from '../../src/client/index.js';
+import { silentLogger } from '../../src/env/env.js';
+import { EXIT } from '../../src/proto/exit-codes.js';
+import { salesToWire } from '../../src/proto/placement-names.js';
+import { Contacts } from '../../src/services/contacts.js';
+import type { Channel } from '../../src/services/notifications/channel.js';
+import { Notifications } from '../../src/services/notifications/notifications.js';
+import { Payments } from '../../src/services/payments/payments.js';
+import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
+import type { Cluster } from '../sim/cluster.js';
+import { OrderServices } from '../sim/order-services.js';
+import { connect } from '../sim/split-world.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
+const TRAIN = '--train G1 --date 2026-12-02';
+const AMEND = `run amend ${TRAIN} --reason Works`;
+const CANCEL = `run cancel ${TRAIN} --reason Typhoon`;
+const JOURNEY = '--from VNP --to AOH --date 2026-12-02';
+const FARE = 55_300;
+
+let cluster: Cluster;
+let group: number;
+let shop: OrderServices;
+
+beforeEach(async () => {
+  ({ cluster, group } = await trainOnSale({}, 2));
+  shop = await OrderServices.start(cluster);
+});
+afterEach(() => cluster.shutDown());
+
+interface Setup {
+  /** The reply to a prompt. Without it, the input is not a terminal. */
+  readonly answer?: string;
+  readonly alter?: (client: RailkvClient) => void;
+}
+
+/** Runs a command line in virtual time. A `_` stands for a space within an argument. */
+async function railkv(line: string, { answer, alter }: Setup = {}) {
+  const terminal = Object.assign(new FakeTerminal(), {
+    inIsTty: answer !== undefined,
+    answer,
+    now: () => shop.clock.wallMs(),
+    pause: (ms: number) => new Promise<void>((resolve) => shop.clock.after(ms, resolve)),
+  });
+  const client = await connect(cluster, 'orders');
+  alter?.(client);
+  const host = {
+    terminal,
+    connect: async () => client,
+    defaultCaller: () => 'orders',
+    version: '0',
+    main: '',
+  };
+  const args = line.split(' ').map((word) => word.replaceAll('_', ' '));
+  // The command is loaded first, because virtual time does not wait for an import.
+  const code = await new Promise<number>((resolve, reject) => {
+    const running = runCli(args, {
+      ...host,
+      connect: () => {
+        setImmediate(() => cluster.finish(running).catch(reject));
+        return host.connect();
+      },
+    });
+    running.then((exit) => setImmediate(resolve, exit), reject);
+  });
+  return { code, out: terminal.stdout, err: terminal.stderr };
+}
+
+const read = () => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));
+
+async function enableNotifications(): Promise<void> {
+  await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('told') }));
+  await cluster.until(
+    () => cluster.live().every((node) => node.running.core.view.sales === 'told'),
+    'the mode spreads',
+  );
+}
+
+async function paidOrder(key: string, toStop = 3): Promise<string> {
+  const reference = (await cluster.finish(shop.place(key, { toStop }))).order?.reference ?? '';
+  await cluster.finish(shop.pay(reference));
+  return reference;
+}
+
+describe('run cancel', () => {
+  it('changes nothing in a dry run, without confirmation, or if the user declines', async () => {
+    await paidOrder('a');
+    const dry = await railkv(`${CANCEL} --dry-run`);
+    expect(dry.out).toContain('1 passenger in 1 order will be withdrawn\n  CNY 553.00 will be refunded');
+    expect(dry.err).toContain('no passenger is notified, because the sales mode is open');
+    expect((await railkv(`${CANCEL} -o json`)).out).toContain('CONFIRMATION_NEEDED');
+    const declined = await railkv(CANCEL, { answer: 'n' });
+    expect(declined.err).toMatch(/CNY 553.00 will be refunded.*Go on\?.*nothing was changed/s);
+    expect(await read()).toMatchObject({ planVersion: 1 });
+  });
+
+  it('withdraws the orders, and the ticket commands show the reason', async () => {
+    const reference = await paidOrder('a');
+    expect(JSON.parse((await railkv(`${CANCEL} --yes -o json`)).out)).toMatchObject({
+      applied: true,
+      planVersion: 2,
+      effects: { withdrawn: { orders: 1, passengers: 1 }, refunds: [{ currency: 'CNY', amount: FARE }] },
+    });
+    expect((await railkv(`order ${reference} --buyer alice`)).out).toContain(
+      'withdrawn by the railway: Typhoon',
+    );
+    expect((await railkv(`query ${JOURNEY}`)).err).toMatch(/cancelled: G1, \d\d:\d\d from .*: Typhoon/);
+    expect((await railkv('query --from AOH --to VNP --date 2026-12-02')).err).not.toContain('cancelled');
+    const again = await railkv(`${CANCEL} --yes`);
+    expect([again.code, again.err]).toEqual([EXIT.refused, expect.stringContaining('already cancelled')]);
+  });
+
+  it('refunds each order at the provider and notifies its buyer once, although the leader dies', async () => {
+    await enableNotifications();
+    const references = [await paidOrder('a'), await paidOrder('b')];
+    const client = await connect(cluster, 'services');
+    const env = { clock: shop.clock, random: cluster.random.fork(), log: silentLogger };
+    const sent: string[] = [];
+    const channel: Channel = {
+      name: 'webhook',
+      receiver: () => 'https://shop.invalid',
+      send: async ({ order, kind, change }) => void sent.push(`${order.reference} ${kind} ${change.amount}`),
+    };
+    const contacts = new Contacts(client.kv, env, new WebhookAddresses());
+    new Notifications({ railkv: client, contacts, ways: [channel], env }).start();
+    await cluster.run(2_000);
+    const payments = new Payments(client, shop.bank.provider, { own: 'sim', formerly: [] });
+    client.ledger.follow({ kinds: ['money'], atOnce: 4 }, async (owed) => void (await payments.settle(owed)));
+
+    await cluster.finish(shop.railkv.tickets.cancelRun({ run: RUN, reason: 'Typhoon' }));
+    cluster.leaderOf(group)!.kill();
+    await cluster.run(150_000); // long enough for a task that is still pending to be redelivered
+    const kinds = ['money back', 'sold', 'withdrawn'];
+    expect(sent.sort()).toEqual(
+      references.flatMap((reference) => kinds.map((kind) => `${reference} ${kind} ${FARE}`)),
+    );
+    for (const reference of references) {
+      const order = await cluster.finish(client.tickets.order(reference, { buyer: 'alice' }));
+      expect(order.money?.debts).toMatchObject([{ amount: FARE, state: 'back' }]);
+      const payment = await cluster.finish(shop.bank.provider.get(order.money?.payment ?? ''));
+      expect(payment?.refunds).toMatchObject([{ amount: FARE, state: 'made' }]);
+    }
+  });
+});
+
+describe('run amend', () => {
+  it('retimes, and only an order whose own times moved is refunded without a fee', async () => {
+    shop.rules = {
+      ...shop.rules,
+      refundFee: [{ before: 0, percent: 20 }],
+      freeRefund: { ...shop.rules.freeRefund, aDay: 0 },
+    };
+    const [moved, kept] = [await paidOrder('far'), await paidOrder('near', 1)];
+    const before = await read();
+    const ran = await railkv(`${AMEND} --shift NKH=30m`, { answer: 'y' });
+    expect(ran.out).toContain('plan 2\n  1 passenger in 1 order was retimed\n');
+    const shifts = (await read()).stops.map(({ arrivalS }, at) => arrivalS - before.stops[at]!.arrivalS);
+    expect(shifts).toEqual([0, 0, 1_800, 1_800]);
+    expect(await cluster.finish(shop.quote(moved))).toMatchObject({ fee: 0, back: FARE });
+    expect(await cluster.finish(shop.quote(kept))).toMatchObject({ fee: FARE / 5 });
+    expect((await railkv(`order ${moved} --buyer alice`)).out).toContain('retimed: booked for ');
+    expect((await cluster.finish(shop.refund(moved, FARE))).order?.money?.debts).toMatchObject([
+      { amount: FARE },
+    ]);
+  });
+
+  it('ends short and shifts in one step, and sets one time across midnight', async () => {
+    await paidOrder('far');
+    await paidOrder('near', 1);
+    const { effects } = JSON.parse(
+      (await railkv(`${AMEND} --end-at NKH --drop @0 --shift JNK=3h -y -o json`)).out,
+    );
+    expect(effects.withdrawn.orders).toBe(2);
+    expect((await railkv(`${AMEND} --arrive NKH=00:10 --dry-run`)).out).toContain(
+      'arrives 00:10 +1 instead of',
+    );
+    expect((await railkv(`${AMEND} --end-at NKH -y`)).out).toContain('already has this plan');
+  });
+
+  it('moves passengers out of a removed coach, and swaps a coach for a smaller one', async () => {
+    await enableNotifications();
+    const reference = await paidOrder('a');
+    const { number } = (await read()).coaches[0]!;
+    const ran = await railkv(`${AMEND} --remove-coach ${number} --add-coach 9,like=${number} -y`);
+    expect(ran.out).toContain('1 passenger in 1 order was reseated');
+    expect((await railkv(`order ${reference} --buyer alice`)).out).toMatch(
+      / 9 +\d[A-F] +sold\nreseated: Works/,
+    );
+    await railkv(`${AMEND} --swap-coach 9,rows=1 -y`);
+    expect((await read()).coaches).toMatchObject([{ number: 9, rows: 1, class: 'second' }]);
+  });
+
+  it('rejects bad input with the cause, and changes nothing', async () => {
+    for (const [flags, code, cause] of [
+      ['-y', EXIT.usage, 'no change was given'],
+      ['--drop Paris', EXIT.usage, "does not call at 'Paris'"],
+      ['--shift 30', EXIT.usage, 'write minutes as 30m'],
+      ['--shift -2d', EXIT.usage, 'before its date'],
+      ['--shift NKH=-5h', EXIT.usage, ', and then reach'],
+      ['--depart 08:00', EXIT.usage, 'does not name a station'],
+      ['--end-at VNP', EXIT.usage, 'fewer than two stops'],
+      ['--remove-coach 77', EXIT.refused, 'has no coach 77'],
+      ['--add-coach 9', EXIT.usage, 'needs the setting'],
+      ['--add-coach 9,seats=4', EXIT.usage, 'not one of the coach settings'],
+      ['--shift 5m --base-version 7 -y', EXIT.refused, 'PLAN_CHANGED'],
+    ] as const)
+      expect(await railkv(`${AMEND} ${flags}`), flags).toMatchObject({
+        code,
+        err: expect.stringContaining(cause),
+      });
+    expect(await read()).toMatchObject({ planVersion: 1 });
+  });
+
+  it('can be repeated safely after an unknown outcome', async () => {
+    const alter = ({ tickets }: RailkvClient): void => {
+      const amend = tickets.amend.bind(tickets);
+      tickets.amend = async (amendment) => {
+        await amend(amendment);
+        throw new RailkvError('UNKNOWN', 'no response arrived');
+      };
+    };
+    const lost = await railkv(`${AMEND} --shift 5m -y`, { alter });
+    expect(lost).toMatchObject({ code: 3, err: expect.stringContaining('--base-version 1') });
+    expect((await railkv(`${AMEND} --shift 5m -y --base-version 1`)).code).toBe(EXIT.refused);
+    expect(await read()).toMatchObject({ planVersion: 2 });
+  });
+});
+
+describe('sale times', () => {
+  it('sets local times by station, keeps those that are not given, and clears them', async () => {
+    await railkv(`sale times ${TRAIN} --opens JNK=2026-12-01T23:45 --opens 2026-12-01_23:30`);
+    const { stops } = JSON.parse((await railkv(`sale times ${TRAIN} --closes-before 5m -o json`)).out);
+    expect(stops.map(({ opens }: { opens: string }) => opens.slice(11))).toEqual([
+      '23:30:00+08:00',
+      '23:45:00+08:00',
+      '23:30:00+08:00',
+    ]);
+    expect(await read()).toMatchObject({ sale: { closesBeforeS: 300 } });
+    expect((await railkv(`query ${JOURNEY}`)).out).toContain('opens 2026-12-01 23:30');
+    expect((await railkv(`sale times ${TRAIN} --opens 2027-01-01_08:00`)).err).toContain(
+      'closes before it opens',
+    );
+    expect((await railkv(`sale times ${TRAIN} --opens 08:00`)).code).toBe(EXIT.usage);
+    await railkv(`sale times ${TRAIN} --clear`);
+    expect((await read()).sale).toBeUndefined();
+  });
+});
