@@ -8,10 +8,15 @@ const HOUR_MS = 3_600_000;
 
 /** Returns the start of the service day `date` (YYYY-MM-DD) in `timezone`, in milliseconds since the epoch. */
 export function dayStartMs(date: string, timezone: string): number {
-  const noonUtc = Date.parse(`${date}T12:00:00Z`);
-  // Look up the UTC offset twice, because the first estimate of local noon may fall on the other side of a clock change.
-  const about = noonUtc - offsetMs(timezone, noonUtc);
-  return noonUtc - offsetMs(timezone, about) - 12 * HOUR_MS;
+  return localTimeMs(date, 12 * 3_600, timezone) - 12 * HOUR_MS;
+}
+
+/** Returns the instant at which the clocks of `timezone` show `timeS` seconds past midnight on `date`. */
+export function localTimeMs(date: string, timeS: number, timezone: string): number {
+  const asUtc = Date.parse(`${date}T00:00:00Z`) + 1_000 * timeS;
+  // Look up the UTC offset twice, because the first estimate may fall on the other side of a clock change.
+  const about = asUtc - offsetMs(timezone, asUtc);
+  return asUtc - offsetMs(timezone, about);
 }
 
 function offsetMs(timezone: string, atMs: number): number {

@@ -3,6 +3,7 @@ import { renderTally, unpublishedAdvice } from '../../cli/commands/timetable/imp
 import { each, fakeClient } from '../../cli/testing/fakes.js';
 import { samplePlan } from '../../cli/testing/samples.js';
 import {
+  planHash,
   RailkvError,
   type RunDetail,
   type RunKey,
@@ -21,6 +22,7 @@ const summaryOf = (plan: RunPlan) => ({
   departureMs: plan.dayStartMs + 32_400_000,
   arrivalMs: plan.dayStartMs + 49_680_000,
   stops: 2,
+  planHash: planHash(plan),
 });
 
 /** As a list has it, with the names of its ends. */
@@ -97,10 +99,10 @@ describe('an import', () => {
   it('reports published runs that sell from stops where boarding is not allowed', async () => {
     const plan = samplePlan('jinghu', 'G1');
     const stops = plan.stops.map((stop, at) => (at === 0 ? { ...stop, boarding: 'none' as const } : stop));
-    const there = { runs: () => each([summaryOf(plan)]) };
+    const there = { runs: () => each([summaryOf(plan)]), run: async () => plan as RunDetail };
     const { tally } = await publish(['jinghu'], [{ ...plan, stops }], there);
     expect(tally).toMatchObject({ alreadyThere: 0, otherPlan: [`jinghu G1 ${plan.run.date}`] });
-    const closed = { runs: () => each([{ ...summaryOf(plan), closedStops: 1 }]) };
+    const closed = { runs: () => each([summaryOf({ ...plan, stops })]) };
     expect((await publish(['jinghu'], [{ ...plan, stops }], closed)).tally.alreadyThere).toBe(1);
   });
 
@@ -254,13 +256,13 @@ describe('an import', () => {
     const there: Partial<TicketsApi> = {
       lines: () => Promise.resolve([{ line: 'huning', name: 'huning', group: 3 }]),
       runs: (line) => each(plans[line as keyof typeof plans].map(summaryOf)),
-      run: (run) => Promise.resolve({ open: run.train !== 'G3' } as RunDetail),
+      run: (run) => Promise.resolve({ open: run.train !== 'G3', inventory: [] } as unknown as RunDetail),
     };
     const { tally } = await publish(['jinghu'], [kept!], there, { whole });
     expect(tally.cancelled.map(({ train }) => train)).toEqual(['G7', 'G2']);
     expect(renderTally(tally)).toContain('2 runs on sale that this timetable does not have on that date:');
     expect(unpublishedAdvice(tally).next).toContain(
-      'railkv sale close --line jinghu --train G2 --date 2026-12-01',
+      'railkv run cancel --line jinghu --train G2 --date 2026-12-01',
     );
     expect((await publish(['jinghu'], [kept!], there)).tally.cancelled).toEqual([]);
   });
@@ -321,6 +323,30 @@ describe('an import', () => {
     expect(renderTally(tally)).toContain(
       '1 run already published with a different plan, and left unchanged:\n  jinghu G1 2026-12-01\n',
     );
+  });
+
+  it('leaves a retired run alone', async () => {
+    const { tally } = await publish(['jinghu'], [samplePlan('jinghu', 'G1')], {
+      publish: () => Promise.reject(new RailkvError('RUN_RETIRED', 'it is archived')),
+    });
+    expect([tally.retired, refusedRuns(tally)]).toEqual([1, 0]);
+  });
+
+  it('reads a run that has no hash, lists only its date, and ignores a renamed station', async () => {
+    const plan = samplePlan('jinghu', 'G1');
+    const { planHash: _, ...old } = summaryOf(plan);
+    const dates = new Set<string | undefined>();
+    const tallyFor = async (there: RunPlan) => {
+      const runs: TicketsApi['runs'] = (_line, options) => {
+        dates.add(options?.date);
+        return each([old]);
+      };
+      return (await publish(['jinghu'], [plan], { runs, run: async () => there as RunDetail })).tally;
+    };
+    const renamed = { ...plan, stops: plan.stops.map((stop) => ({ ...stop, name: 'Former' })) };
+    expect(await tallyFor(renamed)).toMatchObject({ alreadyThere: 1 });
+    expect((await tallyFor({ ...plan, coaches: [] })).otherPlan).toHaveLength(1);
+    expect([...dates]).toEqual([plan.run.date]);
   });
 
   it('lists a published run whose departure differs, without sending a publish request', async () => {

@@ -8,18 +8,21 @@
 import { createHash } from 'node:crypto';
 import {
   type LineRegistration,
+  planHash,
   type RailkvClient,
   RailkvError,
   type RunPlan,
   type RunSummary,
+  type SaleTimes,
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { ALTERNATIVE_NAMES_MAX } from '../../proto/station-names.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
-import { hasSameClosedStops, hasSameSchedule, nameOf, PublishedRuns } from './published-runs.js';
+import { compareRun, type Verdict } from './plan-difference.js';
+import { hasSameSchedule, nameOf, PublishedRuns } from './published-runs.js';
 import type { FormerNames } from './same-railway.js';
-import { countRefused, newTally, type Tally } from './tally.js';
+import { countRefused, type DayCount, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
 export const LINES_PER_BATCH = 256;
@@ -46,6 +49,10 @@ export interface PublishOptions {
   readonly whole?: Pick<TimetablePlan, 'dates' | 'idleLines' | 'leavesOut'>;
   /** Runs before anything is changed, and throws if the lines must not be registered. */
   readonly check?: () => Promise<FormerNames>;
+  /** Returns the sale times of a run that is about to be published. */
+  readonly saleOf?: ((plan: RunPlan) => SaleTimes) | undefined;
+  /** Compares only. The runs that would be published are counted as published. */
+  readonly isDryRun?: boolean | undefined;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly onProgress: (done: number, note: string) => void;
@@ -83,14 +90,17 @@ class Publication {
     const stopTimer = this.#options.everySecond?.(() => this.#reportStall());
     try {
       const former = await this.#withRetries(async () => this.#options.check?.());
-      await this.#registerLines(former?.names);
-      const own = [...this.#options.lines.map(({ line }) => line), ...(await this.#knownIdleLines())];
+      if (this.#options.isDryRun !== true) await this.#registerLines(former?.names);
+      const own = await this.#ownLines();
       const present = await this.#listPresent(new Set([...own, ...(former?.lines ?? [])]));
-      await this.#publishRuns(present);
+      for (const { run } of present.on(own)) this.#dayOf(run.date).published += 1;
+      await this.#compareRuns(await this.#publishRuns(present));
       await this.#findCancelled(present, own);
     } finally {
       stopTimer?.();
     }
+    this.#tally.otherPlan.sort(compareText);
+    this.#tally.overridden.sort(compareText);
     this.#tally.elapsedMs = this.#options.nowMs() - started;
     return this.#tally;
   }
@@ -127,55 +137,101 @@ class Publication {
     }
   }
 
-  /** Fetches the summaries of the runs that are already published on these lines. */
-  async #listPresent(lines: Iterable<string>): Promise<PublishedRuns> {
-    const { client } = this.#options;
+  /** Fetches the summaries of the runs that are already published on these lines, on the dates of the timetable. */
+  async #listPresent(lines: ReadonlySet<string>): Promise<PublishedRuns> {
+    const { client, whole } = this.#options;
+    const dates = new Set(whole?.dates.map(({ date }) => date));
+    if (whole === undefined) for (const { run } of this.#options.runs()) dates.add(run.date);
     const present = new PublishedRuns();
-    const list = async (line: string): Promise<void> => {
-      for await (const summary of client.tickets.runs(line, { read: 'linearizable' })) present.add(summary);
+    const list = async (line: string, date: string): Promise<RunSummary[]> => {
+      const runs: RunSummary[] = [];
+      for await (const run of client.tickets.runs(line, { date, read: 'linearizable' })) runs.push(run);
+      return runs;
     };
     this.#options.onProgress(0, 'listing the published runs');
-    await inParallel(lines, LISTS_IN_FLIGHT, (line) => this.#withRetries(() => list(line)));
-    if (this.#options.whole !== undefined && !present.isEmpty) present.compare(this.#options.runs());
+    const lists = [...dates].flatMap((date) => [...lines].map((line) => ({ line, date })));
+    await inParallel(lists, LISTS_IN_FLIGHT, async ({ line, date }) => {
+      for (const summary of await this.#withRetries(() => list(line, date))) present.add(summary);
+    });
+    if (whole !== undefined && !present.isEmpty) present.compare(this.#options.runs());
     return present;
   }
 
-  async #knownIdleLines(): Promise<readonly string[]> {
-    const { client, whole } = this.#options;
-    if (whole === undefined || whole.idleLines.length === 0) return [];
+  /** Returns the lines of the timetable that the cluster has. */
+  async #ownLines(): Promise<readonly string[]> {
+    const { client, whole, isDryRun = false } = this.#options;
+    const planned = this.#options.lines.map(({ line }) => line);
+    const uncertain = [...(isDryRun ? planned : []), ...(whole?.idleLines ?? [])];
+    if (uncertain.length === 0) return planned;
     const known = new Set((await this.#withRetries(() => client.tickets.lines())).map(({ line }) => line));
-    return whole.idleLines.filter((line) => known.has(line));
+    return [...(isDryRun ? [] : planned), ...uncertain.filter((line) => known.has(line))];
+  }
+
+  #dayOf(date: string): DayCount {
+    const day = this.#tally.days.get(date) ?? { published: 0, cancelled: 0 };
+    this.#tally.days.set(date, day);
+    return day;
   }
 
   /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
   async #findCancelled(present: PublishedRuns, lines: readonly string[]): Promise<void> {
     const { client, whole, nowMs } = this.#options;
     if (whole === undefined || this.#tally.left > 0) return;
-    const dates = new Set(whole.dates.map(({ date }) => date));
     const isLeftOut = (each: RunSummary): boolean =>
       present.linesOf(each).some((line) => whole.leavesOut({ ...each.run, line }));
-    const others = present
-      .rest(lines)
-      .filter((each) => dates.has(each.run.date) && each.departureMs > nowMs() && !isLeftOut(each));
-    await inParallel(others, LISTS_IN_FLIGHT, async ({ run }) => {
-      const { open } = await this.#withRetries(() => client.tickets.run(run, { read: 'linearizable' }));
-      if (open) this.#tally.cancelled.push(run);
+    const missing = present.rest(lines).filter((each) => !isLeftOut(each));
+    for (const { run, cancelled } of missing) if (cancelled) this.#dayOf(run.date).cancelled += 1;
+    const running = missing.filter(({ cancelled, departureMs }) => !cancelled && departureMs > nowMs());
+    await inParallel(running, LISTS_IN_FLIGHT, async ({ run }) => {
+      const { open, inventory } = await this.#withRetries(() =>
+        client.tickets.run(run, { read: 'linearizable' }),
+      );
+      if (open || inventory.some(({ held, sold }) => [...held, ...sold].some((seats) => seats > 0)))
+        this.#tally.cancelled.push(run);
     });
     this.#tally.cancelled.sort((a, b) => compareText(nameOf(a), nameOf(b)));
   }
 
-  async #publishRuns(present: PublishedRuns): Promise<void> {
+  /** Publishes the new runs. @returns the published runs whose summaries do not show whether they match the timetable */
+  async #publishRuns(present: PublishedRuns): Promise<readonly Match[]> {
+    const { saleOf } = this.#options;
+    const unclear: Match[] = [];
     this.#answeredMs = this.#options.nowMs();
     await inParallel(this.#options.runs(), RUNS_IN_FLIGHT, async (plan) => {
       const there = present.find(plan);
-      if (there === undefined) await this.#publish(plan);
-      else if (hasSameSchedule(there, plan) && hasSameClosedStops(there, plan)) this.#tally.alreadyThere += 1;
-      else this.#tally.otherPlan.push(nameOf(there.run));
+      if (there === undefined) await this.#publish(saleOf ? { ...plan, sale: saleOf(plan) } : plan);
+      else {
+        // A through train that another railway has published keeps that railway's plan.
+        const isOwn = present.linesOf(there).includes(plan.run.line);
+        const verdict = isOwn ? compareSummary(there, plan) : 'same';
+        if (verdict === undefined) unclear.push({ there, plan });
+        else this.#count({ there, plan }, verdict);
+      }
       if (this.#tally.left > 0) return;
       this.#done += 1;
       const note = this.#waiting === 0 ? '' : `${this.#waiting} waiting for the cluster`;
       this.#options.onProgress(this.#done, note);
     });
+    return unclear;
+  }
+
+  async #compareRuns(matches: readonly Match[]): Promise<void> {
+    if (this.#tally.left > 0 || matches.length === 0) return;
+    const { tickets } = this.#options.client;
+    this.#options.onProgress(this.#done, `comparing ${matches.length} published runs`);
+    await inParallel(matches, LISTS_IN_FLIGHT, async (match) => {
+      const run = await this.#withRetries(() => tickets.run(match.there.run, { read: 'linearizable' }));
+      this.#count(match, compareRun(match.there, run, match.plan));
+    });
+  }
+
+  #count({ there: { run }, plan }: Match, verdict: Verdict): void {
+    if (verdict === 'same') this.#tally.alreadyThere += 1;
+    else if (verdict === 'overridden') this.#tally.overridden.push(nameOf(run));
+    else {
+      this.#tally.otherPlan.push(nameOf(run));
+      this.#tally.differing.push({ run, plan });
+    }
   }
 
   async #publish(plan: RunPlan, attempt = 1): Promise<void> {
@@ -186,7 +242,8 @@ class Publication {
     }
     const requestId = publicationId(plan, attempt);
     try {
-      await this.#withRetries(() => this.#options.client.tickets.publish(plan, { requestId }));
+      if (this.#options.isDryRun !== true)
+        await this.#withRetries(() => this.#options.client.tickets.publish(plan, { requestId }));
       this.#tally.published += 1;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
@@ -195,6 +252,7 @@ class Publication {
       const spent = error.reason === 'ABANDONED' || error.reason === 'REQUEST_EXPIRED';
       if (spent && attempt < ATTEMPTS_MAX) await this.#publish(plan, attempt + 1);
       else if (error.reason === 'RUN_EXISTS') this.#tally.otherPlan.push(nameOf(plan.run));
+      else if (error.reason === 'RUN_RETIRED') this.#tally.retired += 1;
       else if (isTransient(error)) {
         this.#tally.left += 1;
         this.#tally.leftBecause = error.message;
@@ -224,6 +282,19 @@ class Publication {
   }
 }
 
+/** A published run, and the plan that the timetable has for it. */
+interface Match {
+  readonly there: RunSummary;
+  readonly plan: RunPlan;
+}
+
+/** Compares without reading the run, which is enough for nearly all runs. @returns undefined if the run has to be read */
+function compareSummary(there: RunSummary, plan: RunPlan): Verdict | undefined {
+  if (there.cancelled) return 'overridden';
+  if (there.planVersion === undefined && !hasSameSchedule(there, plan)) return 'differs';
+  return there.planHash === planHash(plan) ? 'same' : undefined;
+}
+
 /** True if the same request may succeed when it is retried. */
 function isTransient(error: RailkvError): boolean {
   return error.retry !== 'never' || error.reason === 'DEADLINE_EXCEEDED';
@@ -234,8 +305,17 @@ function isTransient(error: RailkvError): boolean {
  * @param attempt Starts at 1, and increases each time an id of this plan turns out to be unusable.
  */
 export function publicationId(plan: RunPlan, attempt = 1): string {
-  const { run, stops, coaches, dayStartMs, timezone } = plan;
-  const content = JSON.stringify([run.line, run.train, run.date, stops, coaches, dayStartMs, timezone]);
+  const { run, stops, coaches, dayStartMs, timezone, sale } = plan;
+  const content = JSON.stringify([
+    run.line,
+    run.train,
+    run.date,
+    stops,
+    coaches,
+    dayStartMs,
+    timezone,
+    ...(sale ? [sale] : []),
+  ]);
   const id = `publish-${createHash('sha256').update(content).digest('hex').slice(0, 40)}`;
   return attempt === 1 ? id : `${id}-${attempt}`;
 }

@@ -80,8 +80,17 @@ export class PublishedRuns {
 
   /** Returns the published runs on these lines, including their former ids, that match no run of the timetable. */
   rest(lines: readonly string[]): readonly RunSummary[] {
+    return this.#filter(this.#left, lines);
+  }
+
+  /** Returns all published runs on these lines, including their former ids. */
+  on(lines: readonly string[]): readonly RunSummary[] {
+    return this.#filter(this.#byName.values(), lines);
+  }
+
+  #filter(runs: Iterable<RunSummary>, lines: readonly string[]): readonly RunSummary[] {
     const meant = new Set(lines);
-    return [...this.#left].filter((each) => this.linesOf(each).some((line) => meant.has(line)));
+    return [...runs].filter((each) => this.linesOf(each).some((line) => meant.has(line)));
   }
 
   /** Returns the run's line id in the cluster, followed by any new ids that the timetable gives that line. */
@@ -121,7 +130,7 @@ function hasSameTermini({ fromName, toName }: RunSummary, { stops }: RunPlan): b
 const minutesApart = (there: RunSummary, { dayStartMs, stops: [first] }: RunPlan): number =>
   Math.abs(there.departureMs - dayStartMs - 1_000 * (first?.departureS ?? 0)) / 60_000;
 
-/** True if a published run has the plan's departure, arrival and number of stops. A run summary has no seats to compare. */
+/** True if a published run has the plan's departure, arrival and number of stops. */
 export function hasSameSchedule(there: RunSummary, plan: RunPlan): boolean {
   const first = plan.stops[0];
   const last = plan.stops.at(-1);
@@ -130,14 +139,6 @@ export function hasSameSchedule(there: RunSummary, plan: RunPlan): boolean {
     there.departureMs === plan.dayStartMs + 1_000 * (first?.departureS ?? 0) &&
     there.arrivalMs === plan.dayStartMs + 1_000 * (last?.arrivalS ?? 0)
   );
-}
-
-/**
- * True if the published run forbids boarding or alighting at as many stops as the plan does. A run that was published without
- * these restrictions sells journeys that passengers are not allowed to make.
- */
-export function hasSameClosedStops({ closedStops = 0 }: RunSummary, { stops }: RunPlan): boolean {
-  return closedStops === stops.filter((stop) => stop.boarding === 'none' || stop.alighting === 'none').length;
 }
 
 export function nameOf({ line, train, date }: RunKey): string {

@@ -1,6 +1,6 @@
 /** Counts the results of an import, with one example run for each rejection reason. */
 
-import type { RunKey } from '../../client/index.js';
+import type { RunKey, RunPlan } from '../../client/index.js';
 
 export interface Refused {
   readonly reason: string;
@@ -10,16 +10,30 @@ export interface Refused {
   count: number;
 }
 
+/** The runs that the timetable's lines had on one date before the import. */
+export interface DayCount {
+  published: number;
+  /** How many of them are cancelled and missing from the timetable. */
+  cancelled: number;
+}
+
 export interface Tally {
   lines: number;
   /** The number of groups that were created for new lines. */
   created: number;
   published: number;
-  /** The number of runs that were already published with the same end times and number of stops. Seats are not compared. */
+  /** The number of runs that were already published with the same stops and coaches. */
   alreadyThere: number;
   /** Runs that were already published with a different plan and were left unchanged, such as `jinghu G1 2026-12-01`. */
   readonly otherPlan: string[];
-  /** Runs that are on sale although the timetable does not have them on their date. */
+  /** The runs of `otherPlan` that were compared, each with the plan that the timetable has for it. */
+  readonly differing: { readonly run: RunKey; readonly plan: RunPlan }[];
+  /** Runs of the timetable that are cancelled, or that staff have amended. They are left unchanged. */
+  readonly overridden: string[];
+  /** The number of runs that were not published again, because they have been archived and retired. */
+  retired: number;
+  readonly days: Map<string, DayCount>;
+  /** Runs that are on sale or have tickets, although the timetable does not have them on their date. */
   readonly cancelled: RunKey[];
   readonly refused: Map<string, Refused>;
   /** The number of runs that remain to be published, because the cluster was unavailable for too long. */
@@ -36,6 +50,10 @@ export function newTally(): Tally {
     published: 0,
     alreadyThere: 0,
     otherPlan: [],
+    differing: [],
+    overridden: [],
+    retired: 0,
+    days: new Map(),
     cancelled: [],
     refused: new Map(),
     left: 0,

@@ -42,6 +42,7 @@ class Machine {
   readonly terminal = new FakeTerminal();
   readonly nodes = new FakeNodes();
   readonly done: string[] = [];
+  readonly windowCalls: string[] = [];
   silent = new Set<string>();
   publishFails = false;
   portsFail = false;
@@ -138,6 +139,11 @@ class Machine {
             ? Promise.reject(new CommandFailed('NO_LEADER', 'no leader'))
             : Promise.resolve('sample timetable published');
         },
+        window: {
+          adopt: (cluster, feed) => void this.windowCalls.push(`adopt ${JSON.stringify(feed)} in ${cluster}`),
+          catchUp: async () => void this.windowCalls.push('catch up'),
+          keep: async () => void this.windowCalls.push('keep'),
+        },
         nowMs: () => this.time,
         wait: (ms) => {
           this.time += ms;
@@ -171,6 +177,7 @@ describe('start', () => {
     const machine = new Machine();
     expect(await machine.startAndStop()).toBe(EXIT.ok);
     expect(machine.done).toEqual(['ports 9', 'create', 'publish from 2026-11-23']);
+    expect(machine.windowCalls).toEqual(['adopt "sample" in test-1', 'keep']);
     expect(machine.nodes.spawned).toEqual(['n1', 'n2', 'n3']);
     expect(machine.nodes.signals).toEqual(['n1 SIGTERM', 'n2 SIGTERM', 'n3 SIGTERM']);
     const screen = machine.terminal.stdout.split('stopping')[0]!.trimEnd();
@@ -181,10 +188,11 @@ describe('start', () => {
     expect(screen).toContain('railkv status');
   });
 
-  it('restarts an existing cluster without initialising or publishing again', async () => {
+  it('restarts an existing cluster without initialising it, and extends its timetable', async () => {
     const machine = new Machine('n1', 'n2', 'n3');
     await machine.startAndStop();
     expect(machine.done).toEqual(['ports 9']);
+    expect(machine.windowCalls).toEqual(['catch up', 'keep']);
   });
 
   it('refuses when only some nodes have a directory, and starts nothing', async () => {

@@ -31,6 +31,7 @@ import type { Colours } from '../../output/colour.js';
 import { errorReportOf, renderError } from '../../output/errors.js';
 import type { Terminal } from '../../terminal.js';
 import { newInFile, othersOf } from './file-node.js';
+import type { RollingWindow } from './rolling-window.js';
 import { renderProblem, renderResolved, renderScreen } from './screen.js';
 import type { StartTimetable } from './start-timetable.js';
 import { suggestCommands } from './suggestions.js';
@@ -59,6 +60,7 @@ export interface StartMachine {
   readonly connect: (seeds: readonly string[]) => Promise<RailkvClient>;
   /** @returns a one-line summary of the result */
   readonly publishSample: (client: RailkvClient, firstDate: string) => Promise<string>;
+  readonly window: Pick<RollingWindow, 'adopt' | 'catchUp' | 'keep'>;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly signals: Omit<StopSignals, 'release'>;
@@ -111,7 +113,11 @@ class Start {
         throw this.#notReady(readiness.missing);
       }
       const shown = await this.#present(readiness, startedMs);
-      if (this.#machine.sidecars !== undefined) await this.#watch(shown);
+      const { window, sidecars, signals } = this.#machine;
+      await Promise.all([
+        window.keep(readiness.view.cluster.clusterId, () => this.#connect(), signals.asked),
+        sidecars && this.#watch(shown),
+      ]);
     } catch (error) {
       await this.#machine.sidecars?.stop();
       await this.#supervisor.stop(STOP_TIMEOUT_MS);
@@ -148,12 +154,16 @@ class Start {
     });
   }
 
+  #connect(): Promise<RailkvClient> {
+    return this.#machine.connect(this.#options.file.config.nodes.map(({ client }) => client));
+  }
+
   #waitUntilReady(): Promise<Readiness> {
-    const { file, readyTimeoutMs: timeoutMs } = this.#options;
-    const { connect, nowMs, wait, signals } = this.#machine;
+    const { readyTimeoutMs: timeoutMs } = this.#options;
+    const { nowMs, wait, signals } = this.#machine;
     let lastReported = '';
     return waitUntilReady({
-      connect: () => connect(file.config.nodes.map(({ client }) => client)),
+      connect: () => this.#connect(),
       running: () => new Set(this.#supervisor.running().map(({ id }) => id)),
       onWaiting: (what) => {
         const reportIntervalMs = 5_000;
@@ -244,10 +254,9 @@ class Start {
 
   /** Prints each problem of the services when it begins and when it ends, until a stop signal arrives. */
   async #watch(shown: readonly Problem[]): Promise<void> {
-    const { connect, colours, wait, signals } = this.#machine;
-    const seeds = this.#options.file.config.nodes.map(({ client }) => client);
+    const { colours, wait, signals } = this.#machine;
     await watchServices({
-      connect: () => connect(seeds),
+      connect: () => this.#connect(),
       shown,
       began: (problem) => this.#say(renderProblem(problem, colours)),
       ended: (problem) => this.#say(renderResolved(problem, colours)),
@@ -262,7 +271,7 @@ class Start {
   ): Promise<{ view: typeof ready.view; published: string | undefined }> {
     let published: string | undefined;
     try {
-      published = await this.#publish(ready.client);
+      published = await this.#publish(ready.client, ready.view.cluster.clusterId);
     } catch (error) {
       this.#warn(renderError(errorReportOf(error, true), this.#machine.colours));
     }
@@ -273,12 +282,25 @@ class Start {
     return { view: again.view, published };
   }
 
-  /** Publishes the user's feed, or else the sample timetable if the first start left it pending. @returns a summary */
-  async #publish(client: RailkvClient): Promise<string | undefined> {
+  /**
+   * Publishes the user's feed, or the sample timetable if the first start left it pending, or else the next dates of whichever of the two
+   * an earlier start published.
+   * @returns a summary
+   */
+  async #publish(client: RailkvClient, clusterId: string): Promise<string | undefined> {
     const { file, timetable } = this.#options;
-    if (timetable?.feed !== undefined) return (await timetable.feed.publish(client)).join('\n  ');
-    const firstDate = pendingSample(file.places.data);
-    if (firstDate === undefined) return undefined;
+    const { window } = this.#machine;
+    if (timetable?.feed !== undefined) {
+      const lines = await timetable.feed.publish(client);
+      window.adopt(clusterId, timetable.feed.window);
+      unmarkSamplePending(file.places.data);
+      return lines.join('\n  ');
+    }
+    const pending = pendingSample(file.places.data);
+    if (pending === undefined) return await window.catchUp(clusterId, client);
+    window.adopt(clusterId, 'sample');
+    const tomorrow = addDays(this.#machine.today, 1);
+    const firstDate = pending > tomorrow ? pending : tomorrow;
     const published = await this.#machine.publishSample(client, firstDate);
     unmarkSamplePending(file.places.data);
     return published;

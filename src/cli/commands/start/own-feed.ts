@@ -2,8 +2,9 @@
  * Prepares the GTFS feed of `railkv start --feed`. The feed is read before any node is created, so that a feed that cannot be sold
  * leaves nothing behind.
  */
+import { resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
-import { addDays } from '../../../proto/dates.js';
+import { addDays, DAY_MS } from '../../../proto/dates.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -21,7 +22,8 @@ import { describeFares } from '../timetable/fares-report.js';
 import { type FeedValues, sourceOptions } from '../timetable/feed-options.js';
 import { renderTally, unpublishedAdvice } from '../timetable/import-report.js';
 import { nothingToPublish, renderOutline } from '../timetable/outline.js';
-import { publishPlan } from '../timetable/publish-plan.js';
+import { publishWithProgress } from '../timetable/publish-with-progress.js';
+import type { FeedWindow } from './rolling-window.js';
 import type { ExampleJourney } from './suggestions.js';
 
 export interface OwnFeedOptions {
@@ -43,6 +45,8 @@ export interface OwnFeed {
   readonly hasFares: boolean;
   /** A future journey for the suggested commands. It has a fare if the feed has fares. */
   readonly example: ExampleJourney | undefined;
+  /** How to read the feed's later dates. */
+  readonly window: FeedWindow;
   /** @returns the lines for the start screen */
   publish(client: RailkvClient): Promise<readonly string[]>;
 }
@@ -74,13 +78,39 @@ export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
     lineBy,
     hasFares: coverage.kind !== 'none',
     example: exampleOf(plan, coverage, terminal.now()),
+    window: windowOf(options, plan, lineBy),
     async publish(client) {
       const progress = startProgress(terminal, 'runs', plan.runCount);
-      const tally = await publishPlan(plan, { lineBy, isWhole: true }, { client, terminal, progress });
+      const tally = await publishWithProgress(
+        plan,
+        { lineBy, isWhole: true },
+        { client, terminal, progress },
+      );
       const { aside, next = '' } = unpublishedAdvice(tally);
       const report = `${path}: ${renderOutline(plan)}${renderTally(tally)}${aside}${next}`;
       return [...report.trimEnd().split('\n'), ...notes];
     },
+  };
+}
+
+function windowOf(
+  { path, values, defaultLayout }: OwnFeedOptions,
+  plan: TimetablePlan,
+  lineBy: string | undefined,
+): FeedWindow {
+  const { days, numberBy, modes, encoding } = sourceOptions(path, values, 0);
+  const [{ date = '', feedDate = '' } = {}] = plan.dates;
+  return {
+    path: resolve(path),
+    days,
+    timezone: plan.timezone,
+    firstDate: date,
+    shiftDays: (Date.parse(date) - Date.parse(feedDate)) / DAY_MS,
+    layout: resolve(values.layout ?? defaultLayout),
+    lineBy,
+    numberBy,
+    modes,
+    encoding,
   };
 }
 

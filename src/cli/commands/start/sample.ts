@@ -3,17 +3,25 @@ import { join } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatElapsed, plural } from '../../../text/format.js';
-import { readSource } from '../../../timetable/publish/source.js';
+import { readSource, type SourceOptions } from '../../../timetable/publish/source.js';
 import { refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import { startProgress } from '../../output/progress.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
-import { publishPlan } from '../timetable/publish-plan.js';
+import { publishWithProgress } from '../timetable/publish-with-progress.js';
 
 const SAMPLE_DAYS = 14;
 export function sampleFeedPath(main: string): string {
   return join(packageRoot(main), 'examples', 'sample-feed');
 }
+
+export const sampleSource = (path: string, from: string, nowMs: number): SourceOptions => ({
+  path,
+  from,
+  days: SAMPLE_DAYS,
+  layout: undefined,
+  nowMs,
+});
 
 export interface SampleOptions {
   readonly client: RailkvClient;
@@ -28,18 +36,9 @@ export interface SampleOptions {
  * @throws CommandFailed if any run (one train on one date) was not published
  */
 export async function publishSample({ client, feed, firstDate, terminal }: SampleOptions): Promise<string> {
-  const plan = await readSource({
-    path: feed,
-    from: firstDate,
-    days: SAMPLE_DAYS,
-    as: undefined,
-    lineBy: undefined,
-    lines: undefined,
-    layout: undefined,
-    nowMs: terminal.now(),
-  });
+  const plan = await readSource(sampleSource(feed, firstDate, terminal.now()));
   const progress = startProgress(terminal, 'sample timetable', plan.runCount);
-  const tally = await publishPlan(plan, { isWhole: false }, { client, terminal, progress });
+  const tally = await publishWithProgress(plan, { isWhole: false }, { client, terminal, progress });
   check(tally, feed);
   const days = plan.dates;
   return `sample timetable published: ${plural(tally.published + tally.alreadyThere, 'run')} on ${plural(tally.lines, 'line')}, ${days[0]?.date ?? ''} to ${days.at(-1)?.date ?? ''}, in ${formatElapsed(tally.elapsedMs)}`;

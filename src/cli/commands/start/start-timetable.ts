@@ -26,7 +26,7 @@ export interface StartTimetable {
 
 const readingOptions = (): Option[] => [
   new Option('--from <date>', 'first service date in the feed (default: tomorrow)'),
-  new Option('--days <n>', 'number of service dates to publish (default: 7)'),
+  new Option('--days <n>', 'number of service dates to keep on sale (default: 7)'),
   ...feedOptions(),
 ];
 

@@ -18,6 +18,7 @@ import { securityOptions, timezoneOption } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
 import type { Terminal } from '../../terminal.js';
 import { startCluster } from './flow.js';
+import { RollingWindow } from './rolling-window.js';
 import { publishSample, sampleFeedPath } from './sample.js';
 import { operatorCertificate, operatorSecurity, secureCluster } from './secure-cluster.js';
 import { addTimetableOptions, startTimetable, type TimetableValues } from './start-timetable.js';
@@ -38,7 +39,8 @@ interface StartValues extends TimetableValues {
 const NOTES = `The first start creates the nodes' directories and publishes a sample timetable. Later starts reuse the data. If only some nodes
 have a directory, the command fails and creates nothing.
 With --feed, your own GTFS feed is published in place of the sample, and its fares are charged. Every train has 240 seats of second class
-unless you give --layout. Later starts remember the fares and how to read the feed; pass --feed again to publish further dates.
+unless you give --layout. Later starts remember the feed and its fares.
+Further dates of the sample or the feed are published at each start and every hour, so the same number of days stays on sale.
 Ctrl-C or SIGTERM stops all nodes cleanly. A second signal kills them, which loses nothing that was acknowledged.
 The order, payment and notification services run too, with a bank that takes no real money (.railkv/bank). Notifications to buyers
 are shown on the screen.
@@ -57,7 +59,7 @@ export function addStart(parent: Command, cli: Cli): void {
       'the cluster file (default: ./cluster.yaml, which is created if it is missing)',
     )
     .option('--restart', 'restart a node when it dies')
-    .option('--no-sample', 'publish no sample timetable on the first start')
+    .option('--no-sample', 'publish no sample timetable, and no further dates of it')
     .option('--no-services', 'run only the nodes, without the order, payment and notification services')
     .option('--secure', 'create certificates for this machine, and run the cluster with TLS')
     .option('--wait <duration>', 'how long to wait for the cluster to become ready', '2m');
@@ -109,6 +111,11 @@ export function addStart(parent: Command, cli: Cli): void {
               connect: (seeds) => host.connect({ seeds, caller, readTimeoutMs: 2_000, ...security }),
               publishSample: (client, firstDate) =>
                 publishSample({ client, feed: sampleFeedPath(host.main), firstDate, terminal }),
+              window: new RollingWindow({
+                data: file.places.data,
+                sample: values.sample ? sampleFeedPath(host.main) : undefined,
+                terminal,
+              }),
               nowMs: () => performance.now(),
               wait,
               signals,

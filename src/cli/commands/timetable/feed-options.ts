@@ -4,7 +4,7 @@ import type { SourceOptions } from '../../../timetable/publish/source.js';
 import { MODES, type Mode } from '../../../timetable/transport-mode.js';
 import { parseCount } from '../../options.js';
 
-const DAYS_MAX = 400;
+export const DAYS_MAX = 400;
 
 export interface FeedValues {
   readonly from: string;

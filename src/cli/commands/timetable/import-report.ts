@@ -3,6 +3,7 @@
 import type { RunKey } from '../../../client/index.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { IMPORT_REASON } from '../../../timetable/publish/plan-difference.js';
 import { nameOf } from '../../../timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import type { Json } from '../../output/json.js';
@@ -14,6 +15,8 @@ export function tallyJson(tally: Tally) {
     published: tally.published,
     alreadyThere: tally.alreadyThere,
     otherPlan: [...tally.otherPlan],
+    overridden: [...tally.overridden],
+    retired: tally.retired,
     cancelled: tally.cancelled.map((run) => ({ ...run })),
     refused: refusedRuns(tally),
     refusals: [...tally.refused.values()].map((each) => ({ ...each })),
@@ -26,7 +29,7 @@ export function tallyJson(tally: Tally) {
 /** The terminal output lists this many runs and counts the rest. `-o json` lists all. */
 const RUNS_SHOWN = 10;
 
-function renderRuns(what: string, runs: readonly string[]): string {
+export function renderRuns(what: string, runs: readonly string[]): string {
   if (runs.length === 0) return '';
   const more = runs.length - RUNS_SHOWN;
   return [
@@ -36,32 +39,39 @@ function renderRuns(what: string, runs: readonly string[]): string {
   ].join('');
 }
 
-export function renderTally(tally: Tally): string {
+export const renderRefusals = ({ refused }: Tally): string =>
+  [...refused.values()]
+    .sort((a, b) => b.count - a.count)
+    .map((each) => `  refused ${each.count}: ${each.message} (${each.reason}), for example ${each.example}\n`)
+    .join('');
+
+export function renderCounts(tally: Tally): string {
   const seconds = tally.elapsedMs / 1_000;
   const rate = seconds > 0 && tally.published > 0 ? `, ${Math.round(tally.published / seconds)} runs/s` : '';
-  const refusals = [...tally.refused.values()]
-    .sort((a, b) => b.count - a.count)
-    .map(
-      (each) => `  refused ${each.count}: ${each.message} (${each.reason}), for example ${each.example}\n`,
-    );
   return [
     `${plural(tally.lines, 'line')} (${tally.created} new)\n`,
     `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there, ${refusedRuns(tally)} refused`,
     ` in ${formatElapsed(tally.elapsedMs)}${rate}\n`,
-    ...refusals,
-    renderRuns('already published with a different plan, and left unchanged', tally.otherPlan),
-    renderRuns('on sale that this timetable does not have on that date', tally.cancelled.map(nameOf)),
+    renderRefusals(tally),
+    tally.retired > 0 ? `${plural(tally.retired, 'run')} retired, and not published again\n` : '',
+    renderRuns('cancelled or amended by staff, and left unchanged', tally.overridden),
   ].join('');
 }
 
-const closeSales = (runs: readonly RunKey[]): string =>
+export const renderDifferences = ({ otherPlan, cancelled }: Tally): string =>
+  renderRuns('already published with a different plan, and left unchanged', otherPlan) +
+  renderRuns('on sale that this timetable does not have on that date', cancelled.map(nameOf));
+
+export const renderTally = (tally: Tally): string => renderCounts(tally) + renderDifferences(tally);
+
+const cancelRuns = (runs: readonly RunKey[]): string =>
   [
-    'close the sale of trains that do not run, or pass --supplement if the timetable only adds trains:',
+    'pass --supplement if the timetable only adds trains. Otherwise cancel the trains that do not run, by importing with --amend or one by one:',
     ...runs
       .slice(0, RUNS_SHOWN)
       .map(
         ({ line, train, date }) =>
-          `railkv sale close --line ${shellWord(line)} --train ${shellWord(train)} --date ${date}`,
+          `railkv run cancel --line ${shellWord(line)} --train ${shellWord(train)} --date ${date} --reason ${shellWord(IMPORT_REASON)}`,
       ),
   ].join('\n');
 
@@ -74,8 +84,10 @@ export function unpublishedAdvice({ otherPlan, cancelled, left, leftBecause }: T
   readonly next?: string;
 } {
   const compare =
-    otherPlan.length > 0 ? 'An import changes no published run: compare with railkv timetable show.\n' : '';
-  if (left === 0) return { aside: compare, ...(cancelled.length > 0 && { next: closeSales(cancelled) }) };
+    otherPlan.length > 0
+      ? 'To see the differences and their effects on passengers, import with --amend --dry-run.\n'
+      : '';
+  if (left === 0) return { aside: compare, ...(cancelled.length > 0 && { next: cancelRuns(cancelled) }) };
   return {
     aside: `${compare}error: ${plural(left, 'run')} left: the cluster stopped responding: ${leftBecause ?? 'it is unavailable'}\n`,
     next: 'check which nodes are down (railkv status), then run the same import again: it resumes where this one stopped',

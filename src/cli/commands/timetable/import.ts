@@ -2,34 +2,43 @@
 import type { Command } from 'commander';
 import { RailkvError } from '../../../client/index.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
+import { escapeForTerminal } from '../../../text/escape.js';
+import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { exceededDays } from '../../../timetable/amend/cancellation-limit.js';
+import { previewChanges, type RunChanges } from '../../../timetable/amend/run-changes.js';
 import { checkFeedFares, type FareCoverage } from '../../../timetable/fares/fare-coverage.js';
 import {
   type ExceededLimit,
   exceededInCluster,
   exceededLimits,
 } from '../../../timetable/publish/line-limits.js';
+import type { PublishValues } from '../../../timetable/publish/publish-plan.js';
+import { saleSchedule } from '../../../timetable/publish/sale-rules.js';
 import { checkRailway } from '../../../timetable/publish/same-railway.js';
 import { readSource } from '../../../timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { clusterOptions } from '../../options.js';
+import { clusterOptions, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
+import { amendRuns, type Consent } from './amend-runs.js';
+import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import { describeFares, faresJson } from './fares-report.js';
 import { type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
-import { renderTally, tallyJson, unpublishedAdvice } from './import-report.js';
+import { renderCounts, renderTally, tallyJson, unpublishedAdvice } from './import-report.js';
 import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
-import { type PublishValues, publishPlan } from './publish-plan.js';
+import { type PublishFlags, publishOptions, publishValues, saleRules } from './publish-options.js';
+import { publishWithProgress } from './publish-with-progress.js';
 
-interface ImportValues extends FeedValues {
-  readonly line?: readonly string[];
-  readonly railway?: string;
-  readonly renamed?: true;
-  readonly supplement?: true;
+interface ImportValues extends FeedValues, PublishFlags {
+  readonly opensDays?: string;
+  readonly amend?: true;
+  readonly yes?: true;
+  readonly confirmCancel?: string;
   readonly dryRun?: true;
   readonly cluster?: string;
   readonly config?: string;
@@ -43,7 +52,8 @@ interface Feed {
 }
 
 const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Runs are matched by line, train and
-date, and a published run is never changed. GTFS has no seat data, so seats come from a layout file. The default,
+date. Published runs that differ from the feed or are missing from it are listed, and are changed only with --amend.
+GTFS has no seat data, so seats come from a layout file. The default,
 examples/layouts/china-high-speed.yaml, also documents the format.
 Each line is a Raft group. If the feed has a route for each train, group the trains with --line-by train:N.
 The import does not store fares. To charge the feed's own fares, pass the feed to railkv services --fares.`;
@@ -58,17 +68,23 @@ export function addImport(timetable: Command, cli: Cli): void {
     .requiredOption('--from <date>', 'first service date in the feed: 2016-03-10, today, +1d')
     .option('--days <n>', 'number of service dates to import', '1');
   for (const option of feedOptions()) command.addOption(option);
-  command
-    .option('--line <line...>', 'only these lines')
+  publishOptions(command)
     .option(
-      '--railway <key>',
-      'prefix for line and station ids, which keeps this railway apart from others in the cluster',
+      '--opens-days <n>',
+      'open each sale this many days before the departure (default: when it is published)',
     )
     .option(
-      '--renamed',
-      "confirm that the feed's lines and stations are the cluster's existing ones under new names",
+      '--amend',
+      'amend published runs that differ from the feed, and cancel those that it lacks; asks first',
     )
-    .option('--supplement', 'the feed only adds trains: do not report other trains on sale as cancelled')
+    .option(
+      '--yes',
+      "with --amend, do not ask, unless over 5 % of a day's runs would be cancelled or lose orders",
+    )
+    .option(
+      '--confirm-cancel <n>',
+      'with --amend, confirm that exactly this many runs are cancelled or lose orders',
+    )
     .option(
       '--dry-run',
       'read and check everything, publish nothing; with --cluster or --config, also check against the cluster',
@@ -81,6 +97,7 @@ export function addImport(timetable: Command, cli: Cli): void {
           'railkv timetable import gtfs.zip --from 2016-03-10 --as +28d',
           'railkv timetable import feed/ --from 2016-03-10 --days 14 --as tomorrow --line jinghu',
           'railkv timetable import feed/ --from 2016-03-10 --dry-run',
+          'railkv timetable import gtfs.zip --from today --days 16 --amend',
         ],
         NOTES,
       ),
@@ -92,19 +109,17 @@ export function addImport(timetable: Command, cli: Cli): void {
 
 async function importFeed(path: string, values: ImportValues, invocation: Invocation): Promise<Result> {
   const { terminal, json } = invocation;
-  const railway = railwayKey(values.railway);
-  const plan = await readSource({
-    ...sourceOptions(path, values, terminal.now()),
-    lines: values.line,
-    railway,
-  });
+  const flags = publishValues(values);
+  const rules = saleRules(values, values.opensDays);
+  const consent = consentOf(values);
+  const source = sourceOptions(path, values, terminal.now());
+  const plan = await readSource({ ...source, lines: values.line, railway: flags.railway });
   const feed = { path, plan, fares: await checkFeedFares(path, plan) };
-  const how: PublishValues = {
-    railway,
-    lineBy: values.lineBy,
-    isRenamed: values.renamed === true,
-    isWhole: values.supplement !== true,
-  };
+  const { saleOf, warnings } = await saleSchedule(rules, plan, source.encoding);
+  for (const warning of warnings) invocation.note(`warning: ${warning}\n`);
+  const how = { ...flags, saleOf };
+  if (values.dryRun === true && consent !== undefined && plan.runCount > 0)
+    return await dryRunAmend(feed, how, invocation);
   if (values.dryRun === true)
     return await dryRun(feed, how, (values.cluster ?? values.config) !== undefined, invocation);
   invocation.note(renderFeed(feed));
@@ -117,7 +132,66 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
     };
   const client = await invocation.client();
   const progress = json ? noProgress : startProgress(terminal, 'runs', plan.runCount);
-  return result(feed, await publishPlan(plan, how, { client, terminal, progress }), isPast(plan, invocation));
+  const tally = await publishWithProgress(plan, how, { client, terminal, progress });
+  const past = isPast(plan, invocation);
+  if (consent === undefined || tally.left > 0) return result(feed, tally, past);
+  // The counts are printed first, because the new runs stay published if the user declines the changes.
+  if (!json) terminal.out(escapeForTerminal(renderCounts(tally)));
+  return amendResult(feed, tally, past, await amendRuns(tally, consent, invocation));
+}
+
+/** @returns undefined without --amend */
+function consentOf({ amend, yes, confirmCancel }: ImportValues): Consent | undefined {
+  if (amend === undefined && confirmCancel !== undefined)
+    throw new UsageError('--confirm-cancel has no effect without --amend', 'add --amend');
+  const irreversibleCount =
+    confirmCancel === undefined
+      ? undefined
+      : parseCount(confirmCancel, '--confirm-cancel', 1, Number.MAX_SAFE_INTEGER);
+  return amend && { yes: yes === true, irreversibleCount };
+}
+
+function amendResult(feed: Feed, tally: Tally, past: boolean, made: RunChanges): Result {
+  // A run that another import published meanwhile, with another plan, has not been compared.
+  const notCompared = tally.otherPlan.length - tally.differing.length;
+  return {
+    human: renderChanges(made.changes, 'changed') + renderSkipped(made.skipped),
+    ...(notCompared > 0 && {
+      next: `${plural(notCompared, 'run')} appeared with another plan meanwhile: repeat the import`,
+    }),
+    json: { ...tallyJson(tally), amend: changesJson(made), allInThePast: past, feed: feedJson(feed) },
+    exitCode: refusedRuns(tally) + made.skipped.length + notCompared > 0 ? EXIT.refused : EXIT.ok,
+  };
+}
+
+async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocation): Promise<Result> {
+  const { terminal } = invocation;
+  const client = await invocation.client();
+  const progress = invocation.json ? noProgress : startProgress(terminal, 'runs', feed.plan.runCount);
+  const tally = await publishWithProgress(
+    feed.plan,
+    { ...how, isDryRun: true },
+    { client, terminal, progress },
+  );
+  const found = await previewChanges(client, tally, terminal.now());
+  const exceeded = exceededDays(found.changes, tally.days);
+  return {
+    human: [
+      renderFeed(feed),
+      `${plural(tally.published, 'run')} to publish, ${tally.alreadyThere} already there\n`,
+      renderChanges(found.changes, 'to change'),
+      renderSkipped(found.skipped),
+    ].join(''),
+    ...(exceeded.length > 0 && { aside: `warning: ${describeExceeded(exceeded)}\n` }),
+    json: {
+      dryRun: true,
+      allInThePast: isPast(feed.plan, invocation),
+      clusterChecked: true,
+      limits: [],
+      amend: changesJson(found),
+      feed: feedJson(feed),
+    },
+  };
 }
 
 /** @param withCluster Whether to check the plan against the cluster's lines too. A dry run needs no cluster otherwise. */
@@ -187,14 +261,6 @@ function renderFeed({ path, plan, fares }: Feed): string {
 }
 
 const feedJson = ({ plan, fares }: Feed) => ({ ...outlineJson(plan), fares: faresJson(fares) });
-
-function railwayKey(text: string | undefined): string | undefined {
-  if (text === undefined || /^[\p{L}\p{N}_-]{1,16}$/u.test(text)) return text;
-  throw new UsageError(
-    `'${text}' is not a valid railway key`,
-    'use 1 to 16 letters and digits, such as --railway harbour',
-  );
-}
 
 /** True if every date of the plan is before today in the feed's time zone. */
 function isPast({ dates, timezone }: TimetablePlan, { terminal }: Invocation): boolean {

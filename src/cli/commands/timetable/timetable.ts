@@ -1,6 +1,7 @@
 /** `railkv timetable`: groups the subcommands that import a timetable and show the published lines and trains. */
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
+import { addFollow } from './follow.js';
 import { addImport } from './import.js';
 import { addList } from './list.js';
 import { addShow } from './show.js';
@@ -9,8 +10,9 @@ export function addTimetable(parent: Command, cli: Cli): void {
   const timetable = parent
     .command('timetable')
     .helpGroup('Timetable:')
-    .description('Publish a timetable (GTFS), list lines and trains, show one train.');
+    .description('Publish or follow a timetable (GTFS), list lines and trains, show one train.');
   addImport(timetable, cli);
+  addFollow(timetable, cli);
   addList(timetable, cli);
   addShow(timetable, cli);
 }

@@ -1,0 +1,139 @@
+/**
+ * Keeps the sample timetable or the user's feed on sale while `railkv start` runs, and across its restarts. It only adds dates: it never
+ * amends or cancels a published run.
+ */
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { z } from 'zod';
+import type { RailkvClient } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
+import { escapeForTerminal } from '../../../text/escape.js';
+import { readTextFile } from '../../../text/text-file.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { parseYaml } from '../../../text/yaml-file.js';
+import { TimetableFollower } from '../../../timetable/follow/follower.js';
+import type { SourceOptions } from '../../../timetable/publish/source.js';
+import { MODES } from '../../../timetable/transport-mode.js';
+import { errorReportOf } from '../../output/errors.js';
+import type { Terminal } from '../../terminal.js';
+import { SETTLE_MS } from '../timetable/follow.js';
+import { describeRound, renderFindings } from '../timetable/round-report.js';
+import { sampleSource } from './sample.js';
+
+const FILE = '.window.json';
+const EVERY_MS = 3_600_000;
+
+const feedSchema = z.object({
+  path: z.string(),
+  days: z.number().int(),
+  timezone: z.string(),
+  /** The first date that was published. The window starts to move once this date is no longer in the future. */
+  firstDate: z.string(),
+  /** The number of days by which --as moves the feed's dates. */
+  shiftDays: z.number().int(),
+  layout: z.string().optional(),
+  lineBy: z.string().optional(),
+  numberBy: z.string().optional(),
+  modes: z.array(z.enum(MODES)).readonly().optional(),
+  encoding: z.string().optional(),
+});
+export type FeedWindow = z.output<typeof feedSchema>;
+
+/** The cluster's id keeps the file from applying to another cluster, such as one that is restored into the same directory. */
+const schema = z.object({ clusterId: z.string(), feed: z.union([z.literal('sample'), feedSchema]) });
+
+export interface WindowOptions {
+  /** The data directory. */
+  readonly data: string;
+  /** The path of the sample feed, or undefined if the sample is not to be extended. */
+  readonly sample: string | undefined;
+  readonly terminal: Terminal;
+}
+
+export class RollingWindow {
+  constructor(private readonly options: WindowOptions) {}
+
+  /** Makes this and later starts keep the feed on sale. */
+  adopt(clusterId: string, feed: FeedWindow | 'sample'): void {
+    const file = join(this.options.data, FILE);
+    writeFileSync(`${file}.new`, `${JSON.stringify({ clusterId, feed }, undefined, 2)}\n`, { flush: true });
+    renameSync(`${file}.new`, file);
+  }
+
+  /** Publishes the dates that were missed while the cluster was stopped. @returns a summary, or undefined if there were none */
+  async catchUp(clusterId: string, client: RailkvClient): Promise<string | undefined> {
+    const round = await this.#follower(clusterId, async () => client, sleep, 0)?.round();
+    return round === undefined || round.tally.published === 0 ? undefined : describeRound(round);
+  }
+
+  /** Publishes new dates every hour until `stopped` resolves. It reports each problem once, and never throws. */
+  async keep(
+    clusterId: string,
+    connect: () => Promise<RailkvClient>,
+    stopped: Promise<unknown>,
+  ): Promise<void> {
+    const { terminal } = this.options;
+    const stop = new AbortController();
+    void stopped.then(() => stop.abort());
+    const { signal } = stop;
+    const wait = (ms: number): Promise<void> => sleep(ms, undefined, { signal, ref: false });
+    let client: RailkvClient | undefined;
+    let shown = '';
+    const warn = (text: string): void => {
+      if (text !== shown) terminal.err(escapeForTerminal(text));
+      shown = text;
+    };
+    const onFailure = (error: unknown): void =>
+      warn(`warning: no further dates were published: ${errorReportOf(error, false).message}\n`);
+    try {
+      const follower = this.#follower(clusterId, async () => (client ??= await connect()), wait, SETTLE_MS);
+      if (follower === undefined) return;
+      await wait(EVERY_MS);
+      await follower.run({
+        everyMs: EVERY_MS,
+        signal,
+        onFailure,
+        onRound(round) {
+          if (round.tally.published > 0) terminal.out(`timetable: ${describeRound(round)}\n`);
+          warn(renderFindings(round));
+        },
+      });
+    } catch (error) {
+      if (!signal.aborted) onFailure(error);
+    } finally {
+      await client?.close();
+    }
+  }
+
+  /** @throws FileError if the stored choice is invalid */
+  #follower(
+    clusterId: string,
+    client: () => Promise<RailkvClient>,
+    wait: (ms: number) => Promise<void>,
+    settleMs: number,
+  ): TimetableFollower | undefined {
+    const { data, sample, terminal } = this.options;
+    const file = join(data, FILE);
+    const stored = existsSync(file) ? parseYaml(readTextFile(file), file, schema) : undefined;
+    if (stored?.clusterId !== clusterId) return undefined;
+    const { feed } = stored;
+    const common = { client, settleMs, clock: { nowMs: () => terminal.now(), wait } };
+    if (feed !== 'sample') {
+      const values = { isWhole: true, lineBy: feed.lineBy };
+      return new TimetableFollower({ ...common, values, source: (nowMs) => feedSource(feed, nowMs) });
+    }
+    if (sample === undefined) return undefined;
+    const source = (nowMs: number): SourceOptions => sampleSource(sample, 'tomorrow', nowMs);
+    return new TimetableFollower({ ...common, values: { isWhole: false }, source });
+  }
+}
+
+function feedSource(
+  { timezone, firstDate, shiftDays, layout, ...source }: FeedWindow,
+  nowMs: number,
+): SourceOptions {
+  const tomorrow = addDays(dateIn(timezone, nowMs), 1);
+  const as = firstDate > tomorrow ? firstDate : tomorrow;
+  return { ...source, layout, from: addDays(as, -shiftDays), as, nowMs };
+}

@@ -1,0 +1,58 @@
+/** `railkv timetable import --amend`: shows what the feed's changes do to passengers, asks for confirmation, and applies them. */
+import { CommandFailed } from '../../../text/command-failed.js';
+import { plural } from '../../../text/format.js';
+import {
+  type ExceededDay,
+  exceededDays,
+  isIrreversible,
+} from '../../../timetable/amend/cancellation-limit.js';
+import {
+  applyChanges,
+  previewChanges,
+  type RunChange,
+  type RunChanges,
+} from '../../../timetable/amend/run-changes.js';
+import type { Tally } from '../../../timetable/publish/tally.js';
+import { confirm } from '../../confirm.js';
+import type { Invocation } from '../../invocation.js';
+import { describeExceeded, renderChanges } from './changes-report.js';
+
+export interface Consent {
+  readonly yes: boolean;
+  /** The value of --confirm-cancel. */
+  readonly irreversibleCount: number | undefined;
+}
+
+/** @throws CommandFailed CONFIRMATION_NEEDED or NOT_CONFIRMED, before any published run is changed */
+export async function amendRuns(tally: Tally, consent: Consent, invocation: Invocation): Promise<RunChanges> {
+  const client = await invocation.client();
+  const { changes, skipped } = await previewChanges(client, tally, invocation.terminal.now());
+  if (changes.length > 0) await askFirst(changes, exceededDays(changes, tally.days), consent, invocation);
+  const applied = await applyChanges(client, changes);
+  return { changes: applied.changes, skipped: [...skipped, ...applied.skipped] };
+}
+
+/** --yes does not cover changes above the limit, because a script passes it whatever the feed contains. */
+async function askFirst(
+  changes: readonly RunChange[],
+  exceeded: readonly ExceededDay[],
+  { yes, irreversibleCount }: Consent,
+  invocation: Invocation,
+): Promise<void> {
+  const count = changes.filter(isIrreversible).length;
+  const isCovered = exceeded.length === 0 || irreversibleCount === count;
+  if (yes && isCovered) return;
+  invocation.note(renderChanges(changes, 'to change'));
+  const what = `this changes ${plural(changes.length, 'published run')}, and refunds cannot be undone`;
+  if (isCovered) return await confirm(invocation, what);
+  if (invocation.terminal.inIsTty && !invocation.json)
+    return await confirm(invocation, `${what}\nwarning: ${describeExceeded(exceeded)}`);
+  throw new CommandFailed(
+    'CONFIRMATION_NEEDED',
+    `${describeExceeded(exceeded)}. No published run was changed`,
+    {
+      next: `check that the feed is complete, then repeat the import in a terminal, or add --yes --confirm-cancel ${count}`,
+      metadata: { runs: String(count) },
+    },
+  );
+}

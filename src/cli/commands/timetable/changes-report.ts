@@ -1,0 +1,66 @@
+/** Formats the amendments and cancellations of an import, with their effects on passengers, as text and JSON. */
+import { type AmendmentEffects, formatAmount } from '../../../client/index.js';
+import { plural } from '../../../text/format.js';
+import { CANCELLED_SHARE_MAX, type ExceededDay } from '../../../timetable/amend/cancellation-limit.js';
+import type { RunChange, RunChanges, SkippedChange } from '../../../timetable/amend/run-changes.js';
+import { nameOf } from '../../../timetable/publish/published-runs.js';
+import type { Json } from '../../output/json.js';
+import { renderRuns } from './import-report.js';
+
+function describeEffects(all: readonly AmendmentEffects[]): string {
+  const passengers = (['retimed', 'reseated', 'withdrawn'] as const).flatMap((kind) => {
+    const count = all.reduce((sum, effects) => sum + effects[kind].passengers, 0);
+    return count === 0 ? [] : [`${plural(count, 'passenger')} ${kind}`];
+  });
+  const totals = new Map<string, number>();
+  for (const { currency, amount } of all.flatMap(({ refunds }) => refunds))
+    totals.set(currency, (totals.get(currency) ?? 0) + amount);
+  const refunds = [...totals].map(([currency, amount]) => `${formatAmount(amount, currency)} refunded`);
+  return [...passengers, ...refunds].join(', ') || 'no passenger is affected';
+}
+
+const cancels = ({ amendment }: RunChange): number => Number(amendment === undefined);
+
+/** Lists the changes that withdraw the most passengers first, because a long list is cut off. */
+export function renderChanges(changes: readonly RunChange[], state: 'to change' | 'changed'): string {
+  if (changes.length === 0) return '';
+  const lines = changes
+    .toSorted(
+      (a, b) => b.effects.withdrawn.passengers - a.effects.withdrawn.passengers || cancels(b) - cancels(a),
+    )
+    .map(({ run, summary, effects }) => `${nameOf(run)}: ${summary} (${describeEffects([effects])})`);
+  const cancelled = changes.filter(({ amendment }) => amendment === undefined).length;
+  const isSilent = changes.some(({ effects }) => !effects.notifies && effects.checked.orders > 0);
+  return [
+    renderRuns(state, lines),
+    `in all: ${changes.length - cancelled} amended, ${cancelled} cancelled; ${describeEffects(changes.map(({ effects }) => effects))}\n`,
+    isSilent ? 'warning: buyers are not notified, because the sales mode is open\n' : '',
+  ].join('');
+}
+
+export const renderSkipped = (skipped: readonly SkippedChange[]): string =>
+  renderRuns(
+    'that cannot be changed',
+    skipped.map(({ run, why }) => `${nameOf(run)}: ${why}`),
+  );
+
+export function describeExceeded(days: readonly ExceededDay[]): string {
+  const [first] = days.map(({ date, lost, published }) => `${lost} of ${published} on ${date}`);
+  const more = days.length > 1 ? `, and likewise on ${plural(days.length - 1, 'other date')}` : '';
+  return `more than ${100 * CANCELLED_SHARE_MAX} % of a day's runs would be cancelled or lose orders: ${first ?? ''}${more}`;
+}
+
+export function changesJson({ changes, skipped }: RunChanges) {
+  return {
+    changes: changes.map(({ run, amendment, summary, effects }) => ({
+      run: { ...run },
+      cancel: amendment === undefined,
+      summary,
+      retimed: { ...effects.retimed },
+      reseated: { ...effects.reseated },
+      withdrawn: { ...effects.withdrawn },
+      refunds: effects.refunds.map((refund) => ({ ...refund })),
+    })),
+    skipped: skipped.map(({ run, why }) => ({ run: { ...run }, why })),
+  } satisfies Json;
+}

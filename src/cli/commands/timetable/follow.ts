@@ -1,0 +1,138 @@
+/** `railkv timetable follow`: imports a GTFS feed repeatedly, so that a fixed number of days ahead is always on sale. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Command } from 'commander';
+import { listenForStop } from '../../../server/main/stop-signals.js';
+import { escapeForTerminal } from '../../../text/escape.js';
+import { formatDuration } from '../../../text/quantities.js';
+import { UsageError } from '../../../text/usage-error.js';
+import {
+  type FollowOptions,
+  type RunOptions,
+  TimetableFollower,
+} from '../../../timetable/follow/follower.js';
+import { type Cli, examples } from '../../cli.js';
+import { parseDurationFlag } from '../../dates.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, parseCount } from '../../options.js';
+import { errorReportOf, renderError } from '../../output/errors.js';
+import { DAYS_MAX, type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
+import {
+  hasOpeningTime,
+  type PublishFlags,
+  publishOptions,
+  publishValues,
+  saleRules,
+} from './publish-options.js';
+import { describeRound, renderApplied, renderFindings, roundJson } from './round-report.js';
+
+interface FollowValues extends Omit<FeedValues, 'from' | 'as'>, PublishFlags {
+  readonly every: string;
+  readonly amend?: true;
+}
+
+/** A program that copies a feed writes more often than this. */
+export const SETTLE_MS = 2_000;
+const EVERY_MS_MIN = 1_000;
+/** A date is published a day before its sale opens, so there must be several rounds a day. */
+const EVERY_MS_MAX = 12 * 3_600_000;
+
+const NOTES = `It runs until it is stopped. Each round imports today and the next N days, and skips the runs that are already published, so it
+is safe to run two followers. If the feed is missing or invalid, or the cluster is unreachable, it reports that and tries again.
+With an opening time, the sale of a date opens N days before the departure. Sale times apply only to runs that are not published yet.
+With --amend, a change is applied once it has been in the feed for 30 minutes. If more than 5 % of a day's runs would be cancelled
+or lose orders, that day is left unchanged until a person confirms with railkv timetable import --amend.`;
+
+export function addFollow(timetable: Command, cli: Cli): void {
+  const command = timetable
+    .command('follow')
+    .description('Keep the next days of a GTFS feed on sale, by importing it every hour.')
+    .argument('<path>', 'folder or .zip of the feed')
+    .requiredOption('--days <n>', 'how many days ahead tickets are on sale')
+    .option('--every <duration>', 'time between imports', '1h')
+    .option('--amend', 'also amend and cancel published runs that differ from the feed, without asking');
+  for (const option of feedOptions()) if (option.long !== '--as') command.addOption(option);
+  clusterOptions(publishOptions(command), '--caller <caller>')
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv timetable follow gtfs.zip --days 15',
+          'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
+        ],
+        NOTES,
+      ),
+    )
+    .action((path: string, values: FollowValues) =>
+      cli.run(command, 'changes', (invocation) => follow(path, values, invocation)),
+    );
+}
+
+async function follow(path: string, values: FollowValues, invocation: Invocation): Promise<Result> {
+  const everyMs = parseDurationFlag(values.every);
+  if (everyMs < EVERY_MS_MIN || everyMs > EVERY_MS_MAX)
+    throw new UsageError(`--every ${values.every} is out of range`, 'give a duration from 1s to 12h');
+  const options = followOptions(path, values);
+  const stop = new AbortController();
+  const { signal } = stop;
+  const follower = new TimetableFollower({
+    ...options,
+    client: () => invocation.client(),
+    clock: { nowMs: () => invocation.terminal.now(), wait: (ms) => sleep(ms, undefined, { signal }) },
+  });
+  const signals = listenForStop();
+  void signals.asked.then(() => stop.abort());
+  try {
+    await follower.run({ everyMs, signal, ...reporter(invocation) });
+  } finally {
+    signals.release();
+  }
+  return { human: '', json: undefined };
+}
+
+/** @throws UsageError if an option is invalid */
+export function followOptions(path: string, values: FollowValues): Omit<FollowOptions, 'client' | 'clock'> {
+  const ahead = parseCount(values.days, '--days', 1, DAYS_MAX - 2);
+  const opensLater = hasOpeningTime(values);
+  // The window includes today. A date with an opening time is published a day early, so that its sale opens punctually.
+  const days = String(1 + ahead + (opensLater ? 1 : 0));
+  const how = publishValues(values);
+  return {
+    source: (nowMs) => ({
+      ...sourceOptions(path, { ...values, from: 'today', days }, nowMs),
+      lines: values.line,
+      railway: how.railway,
+    }),
+    values: how,
+    sale: saleRules(values, opensLater ? values.days : undefined),
+    amends: values.amend === true,
+    settleMs: SETTLE_MS,
+  };
+}
+
+/** Prints one line for each round, or with `-o json` one document on a line. */
+function reporter({ terminal, json, asideColours }: Invocation): Pick<RunOptions, 'onRound' | 'onFailure'> {
+  const now = (): string => new Date(terminal.now()).toISOString();
+  const printJson = (fields: object): void => terminal.out(`${JSON.stringify({ at: now(), ...fields })}\n`);
+  let shown = '';
+  return {
+    onRound(round) {
+      if (json) return printJson(roundJson(round));
+      const findings = renderFindings(round);
+      terminal.out(
+        escapeForTerminal(
+          `${now()} ${describeRound(round)}\n${renderApplied(round)}${findings === shown ? '' : findings}`,
+        ),
+      );
+      shown = findings;
+    },
+    onFailure(error, retryInMs) {
+      const report = errorReportOf(error, false);
+      if (json) return printJson({ error: { reason: report.reason, message: report.message }, retryInMs });
+      terminal.err(
+        escapeForTerminal(
+          `${now()} the import failed, and is repeated in ${formatDuration(retryInMs)}\n${renderError(report, asideColours)}`,
+        ),
+      );
+    },
+  };
+}

@@ -1,0 +1,79 @@
+/** The options that say which trains of a feed go on sale and when, which `timetable import` and `timetable follow` share. */
+import type { Command } from 'commander';
+import { UsageError } from '../../../text/usage-error.js';
+import type { PublishValues } from '../../../timetable/publish/publish-plan.js';
+import type { SaleRules } from '../../../timetable/publish/sale-rules.js';
+import { gtfsTime } from '../../../timetable/service-day.js';
+import { parseDurationFlag, parseTime } from '../../dates.js';
+import { parseCount } from '../../options.js';
+import { DAYS_MAX } from './feed-options.js';
+
+export interface PublishFlags {
+  readonly line?: readonly string[];
+  readonly lineBy?: string | undefined;
+  readonly railway?: string;
+  readonly renamed?: true;
+  readonly supplement?: true;
+  readonly opensAt?: string;
+  readonly opensTable?: string;
+  readonly closesBefore?: string;
+}
+
+export function publishOptions(command: Command): Command {
+  return command
+    .option('--line <line...>', 'only these lines')
+    .option(
+      '--railway <key>',
+      'prefix for line and station ids, which keeps this railway apart from others in the cluster',
+    )
+    .option(
+      '--renamed',
+      "confirm that the feed's lines and stations are the cluster's existing ones under new names",
+    )
+    .option('--supplement', 'the feed only adds trains: do not report other trains on sale as cancelled')
+    .option('--opens-at <time>', 'local time of day at which the sale of a new date opens, such as 08:00')
+    .option(
+      '--opens-table <file>',
+      'table of stations that open at other times, with the columns station and opens',
+    )
+    .option('--closes-before <duration>', 'close the sale this long before the departure, such as 5m');
+}
+
+/** @throws UsageError if --railway is invalid */
+export function publishValues({ railway, lineBy, renamed, supplement }: PublishFlags): PublishValues {
+  if (railway !== undefined && !/^[\p{L}\p{N}_-]{1,16}$/u.test(railway))
+    throw new UsageError(
+      `'${railway}' is not a valid railway key`,
+      'use 1 to 16 letters and digits, such as --railway harbour',
+    );
+  return { railway, lineBy, isRenamed: renamed === true, isWhole: supplement !== true };
+}
+
+export const hasOpeningTime = ({ opensAt, opensTable }: PublishFlags): boolean =>
+  (opensAt ?? opensTable) !== undefined;
+
+const CLOSES_BEFORE_S_MAX = 14 * 86_400;
+
+/**
+ * @param daysAhead The value of --opens-days. If it is undefined, a sale opens when the run is published.
+ * @throws UsageError if an option is invalid
+ */
+export function saleRules(flags: PublishFlags, daysAhead: string | undefined): SaleRules {
+  const { opensAt = '00:00', opensTable: table, closesBefore = '0' } = flags;
+  const closesBeforeS = Math.ceil(parseDurationFlag(closesBefore) / 1_000);
+  if (closesBeforeS > CLOSES_BEFORE_S_MAX)
+    throw new UsageError(`--closes-before ${closesBefore} is too long`, 'give at most 14d');
+  if (daysAhead !== undefined) {
+    const timeS = gtfsTime(parseTime(opensAt)) ?? 0;
+    return {
+      closesBeforeS,
+      opens: { daysAhead: parseCount(daysAhead, '--opens-days', 0, DAYS_MAX), timeS, table },
+    };
+  }
+  if (hasOpeningTime(flags))
+    throw new UsageError(
+      'an opening time is given, but not the day on which a sale opens',
+      'add --opens-days N, to open each sale N days before the departure',
+    );
+  return { closesBeforeS };
+}

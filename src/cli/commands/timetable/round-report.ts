@@ -1,0 +1,56 @@
+/** Formats one round of following a feed, for `timetable follow` and `start`. */
+import { plural } from '../../../text/format.js';
+import { type Round, STABLE_FOR_MS } from '../../../timetable/follow/follower.js';
+import type { Json } from '../../output/json.js';
+import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
+import { renderDifferences, renderRefusals, tallyJson } from './import-report.js';
+import { outlineJson, renderOutline } from './outline.js';
+
+export function describeRound({ plan, tally }: Round): string {
+  const last = plan.dates.findLast(({ runs }) => runs > 0)?.date;
+  const reach = last === undefined ? 'the feed has no run to publish' : `the timetable reaches ${last}`;
+  return `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there; ${reach}`;
+}
+
+/** Returns the findings of a round that usually stay the same from one round to the next. Callers print them only when they change. */
+export function renderFindings({ plan, tally, warnings, amending }: Round): string {
+  const lines = [
+    plan.refusedCount + plan.findings.length > 0 ? renderOutline(plan) : '',
+    ...warnings.map((warning) => `warning: ${warning}\n`),
+    renderRefusals(tally),
+  ];
+  if (amending === undefined) {
+    const differs = tally.otherPlan.length + tally.cancelled.length > 0;
+    const advice = 'to apply the differences, import these dates with --amend\n';
+    return [...lines, renderDifferences(tally), differs ? advice : ''].join('');
+  }
+  const { skipped, waiting, heldDays } = amending;
+  if (waiting > 0)
+    lines.push(
+      `${plural(waiting, 'run')} will be changed once the feed has been stable for ${STABLE_FOR_MS / 60_000} minutes\n`,
+    );
+  if (heldDays.length > 0)
+    lines.push(
+      `warning: ${describeExceeded(heldDays)}. Check the feed, and confirm by importing these dates with --amend\n`,
+    );
+  return [...lines, renderSkipped(skipped)].join('');
+}
+
+export const renderApplied = ({ amending }: Round): string =>
+  renderChanges(amending?.changes ?? [], 'changed');
+
+export function roundJson({ plan, tally, warnings, amending }: Round) {
+  return {
+    ...tallyJson(tally),
+    warnings: [...warnings],
+    amend:
+      amending === undefined
+        ? null
+        : {
+            ...changesJson(amending),
+            waiting: amending.waiting,
+            heldDays: amending.heldDays.map((day) => ({ ...day })),
+          },
+    feed: outlineJson(plan),
+  } satisfies Json;
+}
