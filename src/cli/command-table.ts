@@ -41,6 +41,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   refund: async () => (await import('./commands/refund.js')).addRefund,
   order: async () => (await import('./commands/order.js')).addOrder,
   orders: async () => (await import('./commands/orders.js')).addOrders,
+  archive: async () => (await import('./commands/archive/archive.js')).addArchive,
   messages: async () => (await import('./commands/messages.js')).addMessages,
   contact: async () => (await import('./commands/contact.js')).addContact,
   payments: async () => (await import('./commands/payments/payments.js')).addPayments,

@@ -1,5 +1,5 @@
 /** `railkv order`, `confirm` and `cancel`: commands that act on one order reference. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import {
   type BuyerOption,
   type CommandOptions,
@@ -43,6 +43,7 @@ const REFERENCE = 'the order reference: LINE/TRAIN/DATE/ID';
 
 interface OrderValues {
   readonly settle?: true;
+  readonly archive?: string;
   readonly read?: ReadLevel;
   readonly buyer?: string;
 }
@@ -56,6 +57,12 @@ export function addOrder(parent: Command, cli: Cli): void {
     .option(
       '--settle',
       'resolve a request whose outcome is unknown: report its result, or ensure that it is never applied',
+    )
+    .addOption(
+      new Option(
+        '--archive <directory>',
+        'read the order of a retired run from the files of railkv archive',
+      ).conflicts(['settle', 'read']),
     );
   clusterOptions(timezoneOption(readOption(buyerOption(command), 'session')))
     .addHelpText(
@@ -65,6 +72,10 @@ export function addOrder(parent: Command, cli: Cli): void {
     .action((reference: string, values: OrderValues) =>
       cli.run(command, values.settle === true ? 'changes' : 'reads', async (invocation) => {
         checkReference(reference);
+        if (values.archive !== undefined) {
+          const { showArchived } = await import('./archive/archived-order.js');
+          return await showArchived(invocation, values.archive, reference, values.buyer);
+        }
         const client = await invocation.client();
         const read = values.read === undefined ? {} : { read: values.read };
         const call = { ...invocation.call, ...read, ...buyerOf(values) };

@@ -153,7 +153,7 @@ export class Payments {
         await this.updateOrder(await this.order(reference, buyer), buyer, payment);
       else if (paid !== undefined) await this.store.ledger.paid(reference, paid, { buyer });
     } catch (error) {
-      if (!isOrderGone(error)) throw error;
+      if (!isOrderGone(error) && !isRetired(error)) throw error;
     }
   }
 
@@ -284,6 +284,10 @@ const GONE: ReadonlySet<string> = new Set(['ORDER_NOT_FOUND', 'RUN_NOT_FOUND', '
 
 export const isOrderGone = (error: unknown): boolean =>
   error instanceof RailkvError && GONE.has(error.reason);
+
+/** Whether the order's run is archived. The order may exist, so its money must never be refunded automatically. */
+export const isRetired = (error: unknown): boolean =>
+  error instanceof RailkvError && error.reason === 'RUN_RETIRED';
 
 function checkPayable({ reference, state, money, departureMs }: Order, nowMs: number): void {
   if (money === undefined)

@@ -6,7 +6,7 @@ import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import { discrepancies, type OrderUpdate, updatesFor, withdrawals } from './differences.js';
-import { isOrderGone, type Payments } from './payments.js';
+import { isOrderGone, isRetired, type Payments } from './payments.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
 
 export interface Difference {
@@ -43,7 +43,7 @@ const ENDED_KEPT_MS = 24 * 3_600_000;
  * Errors for one payment that no retry can fix. They are reported, but do not hold back the checkpoint of periodic
  * reconciliation.
  */
-const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST']);
+const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST', 'RUN_RETIRED']);
 
 export class Reconciliation {
   constructor(
@@ -74,9 +74,12 @@ export class Reconciliation {
     const found = await Promise.all(
       batch.map((payment) =>
         this.compare(payment, repairScope).catch((error: unknown): readonly Difference[] => {
+          if (isRetired(error) && payment.paid === undefined) return [];
           if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) unread += 1;
           const { reference } = payment.order;
-          const what = `could not be compared: ${describe(error)}`;
+          const what = isRetired(error)
+            ? 'the order is archived: compare the payment manually with railkv order --archive DIR'
+            : `could not be compared: ${describe(error)}`;
           return [{ reference, payment: payment.id, what, mended: false }];
         }),
       ),

@@ -50,10 +50,14 @@ export class ArchiveFolder implements ArchiveWriter {
       const folder = join(this.#root, slugOf(date));
       const first = await mkdir(folder, { recursive: true, mode: 0o700 });
       // A new folder survives a power cut only once its parent is synced.
-      if (first !== undefined) for (let made = folder; made.startsWith(first); made = dirname(made)) await syncFolder(dirname(made));
+      if (first !== undefined)
+        for (let made = folder; made.startsWith(first); made = dirname(made)) await syncFolder(dirname(made));
       const { bavail, bsize } = await statfs(folder);
       if (bavail * bsize < this.freeBytesMin)
-        throw unwritable(this.directory, `${formatBytes(bavail * bsize)} are free, and ${formatBytes(this.freeBytesMin)} are needed`);
+        throw unwritable(
+          this.directory,
+          `${formatBytes(bavail * bsize)} are free, and ${formatBytes(this.freeBytesMin)} are needed`,
+        );
       await withTemporary(folder, async (path) => (await open(path, 'wx')).close());
     });
   }
@@ -111,7 +115,10 @@ async function* linesOf(header: object, records: AsyncIterable<ArchiveRecord>): 
   for await (const record of records) yield `${JSON.stringify(record)}\n`;
 }
 
-async function writeSynced(path: string, lines: AsyncIterable<string>): Promise<{ bytes: number; hash: string }> {
+async function writeSynced(
+  path: string,
+  lines: AsyncIterable<string>,
+): Promise<{ bytes: number; hash: string }> {
   const hash = createHash('sha256');
   const file = await open(path, 'wx', 0o600);
   try {
@@ -142,13 +149,17 @@ async function verify(path: string, expected: string, take?: (record: ArchiveRec
         const record = JSON.parse(line) as ArchiveRecord | { readonly format: number };
         if (!('format' in record)) take?.(record);
         else if (record.format > FORMAT)
-          throw new CommandFailed('NEWER_FORMAT', `${path} has format ${record.format}`, { next: 'read it with a newer railkv' });
+          throw new CommandFailed('NEWER_FORMAT', `${path} has format ${record.format}`, {
+            next: 'read it with a newer railkv',
+          });
       }
     }
   };
-  await pipeline(createReadStream(path), createGunzip().setEncoding('utf8'), parse).catch((error: unknown) => {
-    throw error instanceof CommandFailed ? error : corrupt(path, describe(error));
-  });
+  await pipeline(createReadStream(path), createGunzip().setEncoding('utf8'), parse).catch(
+    (error: unknown) => {
+      throw error instanceof CommandFailed ? error : corrupt(path, describe(error));
+    },
+  );
 }
 
 export interface ArchivedOrder {
@@ -175,7 +186,8 @@ export async function findArchived(
       await verify(file, hash, (record) => {
         if (!('order' in record)) return;
         const { order } = record;
-        if (order.orderId === orderId && order.run.train === train && order.run.line === line) found.push({ cluster, file, order });
+        if (order.orderId === orderId && order.run.train === train && order.run.line === line)
+          found.push({ cluster, file, order });
       });
     }
   }

@@ -39,7 +39,9 @@ export function addArchive(parent: Command, cli: Cli): void {
       `\nA run stays in the store while it has a pending payment, refund or notification, and for 30 days after its\nlast refund. The command can be interrupted and repeated at any time. It needs the role operator.\n${examples(['railkv archive /srv/railkv-archive --dry-run', 'railkv archive /srv/railkv-archive --keep 35d', 'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive'])}`,
     )
     .action((directory: string, values: ArchiveValues) =>
-      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => archive(invocation, directory, values)),
+      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
+        archive(invocation, directory, values),
+      ),
     );
 }
 
@@ -52,7 +54,8 @@ function parseKeep(text: string): number {
   );
 }
 
-const countRuns = (batches: readonly Batch[]): number => batches.reduce((sum, { runs }) => sum + runs.length, 0);
+const countRuns = (batches: readonly Batch[]): number =>
+  batches.reduce((sum, { runs }) => sum + runs.length, 0);
 
 async function archive(invocation: Invocation, directory: string, values: ArchiveValues): Promise<Result> {
   const { call, terminal, colours } = invocation;
@@ -84,17 +87,30 @@ async function archive(invocation: Invocation, directory: string, values: Archiv
     runs === 0
       ? `no run was archived${kept.length === 0 ? `: none arrived more than ${values.keep} ago` : ''}`
       : `${colours.green('archived')} ${plural(runs, 'run')} with ${plural(orders, 'order')} in ${directory}: ${plural(files, 'file')}, ${formatBytes(bytes)}`;
-  const dropped = lists.dropped === 0 ? [] : [`dropped ${plural(lists.dropped, 'reference')} from the buyers' order lists`];
+  const dropped =
+    lists.dropped === 0 ? [] : [`dropped ${plural(lists.dropped, 'reference')} from the buyers' order lists`];
   return {
     human: `${[summary, ...dropped, ...keptLines(kept)].join('\n')}\n`,
-    ...(kept.some(({ cause }) => cause !== 'refund' && cause !== 'recent') && { next: 'see which tasks are pending: railkv status' }),
-    json: { directory, dryRun: false, ...archived, kept: kept.map((run) => ({ ...run })), lists: { ...lists } },
+    ...(kept.some(({ cause }) => cause !== 'refund' && cause !== 'recent') && {
+      next: 'see which tasks are pending: railkv status',
+    }),
+    json: {
+      directory,
+      dryRun: false,
+      ...archived,
+      kept: kept.map((run) => ({ ...run })),
+      lists: { ...lists },
+    },
   };
 }
 
 function keptLines(kept: readonly KeptRun[]): string[] {
-  const lines = kept.slice(0, KEPT_SHOWN_MAX).map(({ line, train, date, message }) => `kept ${line}/${train}/${date}: ${message}`);
-  return kept.length > lines.length ? [...lines, `kept ${plural(kept.length - lines.length, 'more run')}; -o json lists all`] : lines;
+  const lines = kept
+    .slice(0, KEPT_SHOWN_MAX)
+    .map(({ line, train, date, message }) => `kept ${line}/${train}/${date}: ${message}`);
+  return kept.length > lines.length
+    ? [...lines, `kept ${plural(kept.length - lines.length, 'more run')}; -o json lists all`]
+    : lines;
 }
 
 function dryRunResult(directory: string, batches: readonly Batch[], keep: string): Result {

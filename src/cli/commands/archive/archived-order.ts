@@ -35,7 +35,12 @@ export async function showArchived(
       })
       .join('\n'),
     json: {
-      archived: found.map(({ cluster, file, order }) => ({ cluster, file, buyer: order.buyer, order: orderJson(order, timezone) })),
+      archived: found.map(({ cluster, file, order }) => ({
+        cluster,
+        file,
+        buyer: order.buyer,
+        order: orderJson(order, timezone),
+      })),
     },
   };
 }

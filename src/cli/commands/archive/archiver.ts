@@ -2,7 +2,14 @@
  * Moves departed runs from the store to an archive. Each batch is sealed, written and verified, and only then retired. Every step can be
  * repeated, so a process that is killed loses no order, and the next one continues with the runs that are still in the store.
  */
-import { type CallOptions, type ListedOrder, type RailkvClient, RailkvError, type RunDetail, type RunKey } from '../../../client/index.js';
+import {
+  type CallOptions,
+  type ListedOrder,
+  type RailkvClient,
+  RailkvError,
+  type RunDetail,
+  type RunKey,
+} from '../../../client/index.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { ArchiveRecord, ArchiveWriter, LineDay } from './archive-files.js';
 
@@ -41,7 +48,11 @@ export interface ArchiveOptions {
 }
 
 /** Lists the runs that arrived before a time, oldest date first. */
-export async function departedRuns({ tickets }: ArchiveClient, beforeMs: number, call: CallOptions): Promise<Batch[]> {
+export async function departedRuns(
+  { tickets }: ArchiveClient,
+  beforeMs: number,
+  call: CallOptions,
+): Promise<Batch[]> {
   const batches: Batch[] = [];
   for (const { line } of await tickets.lines(call)) {
     const filling = new Map<string, Batch>();
@@ -71,7 +82,8 @@ export async function archiveRuns(
       return [run];
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      if (error.reason === 'RUN_IN_USE') result.kept.push({ ...run, cause: error.metadata['cause'] ?? '', message: error.message });
+      if (error.reason === 'RUN_IN_USE')
+        result.kept.push({ ...run, cause: error.metadata['cause'] ?? '', message: error.message });
       else if (error.reason !== 'RUN_RETIRED') throw error; // another process has archived the run
       return [];
     }
@@ -120,20 +132,30 @@ class SoldSeats {
   requireNoneLeft(): void {
     if (this.#segments === 0) return;
     const { line, train, date } = this.detail.run;
-    throw new CommandFailed('ARCHIVE_INCOMPLETE', `the orders of ${line}/${train}/${date} do not match its sold seats, so it was not retired`, {
-      next: 'verify the replicas: railkv scrub',
-    });
+    throw new CommandFailed(
+      'ARCHIVE_INCOMPLETE',
+      `the orders of ${line}/${train}/${date} do not match its sold seats, so it was not retired`,
+      {
+        next: 'verify the replicas: railkv scrub',
+      },
+    );
   }
 }
 
 /** Replaces each passenger id with the ticket's number. A delivery failure is dropped too, because it may quote the buyer's address. */
 function withoutPassengers(order: ListedOrder): ListedOrder {
   const { tickets, changes, untold } = order;
-  const numberOf = (id: string): string => `#${tickets.findIndex(({ passengerId }) => passengerId === id) + 1}`;
+  const numberOf = (id: string): string =>
+    `#${tickets.findIndex(({ passengerId }) => passengerId === id) + 1}`;
   return {
     ...order,
     tickets: tickets.map((ticket) => ({ ...ticket, passengerId: numberOf(ticket.passengerId) })),
-    ...(changes && { changes: changes.map((change) => ({ ...change, ...(change.passengers && { passengers: change.passengers.map(numberOf) }) })) }),
+    ...(changes && {
+      changes: changes.map((change) => ({
+        ...change,
+        ...(change.passengers && { passengers: change.passengers.map(numberOf) }),
+      })),
+    }),
     ...(untold && { untold: untold.map(({ revision }) => ({ revision, failure: 'not delivered' })) }),
   };
 }

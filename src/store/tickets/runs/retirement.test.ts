@@ -9,7 +9,20 @@ import { lineBucket, runBucket } from '../buckets.js';
 import { ENTRY_ROW_DELETES_MAX } from '../limits.js';
 import { searchQuestion } from '../reads/line-reads.js';
 import { missingOrder, runQuestion } from '../reads/reads.js';
-import { amend, delayed, follow, getOutcome, MINUTE, publish, purchase, RUN, report, STOPS, setSale, T0 } from '../testing/commands.js';
+import {
+  amend,
+  delayed,
+  follow,
+  getOutcome,
+  MINUTE,
+  publish,
+  purchase,
+  RUN,
+  report,
+  STOPS,
+  setSale,
+  T0,
+} from '../testing/commands.js';
 import { cut } from '../testing/cut.js';
 import { Replica } from '../testing/replica.js';
 import { FARE, reasonOf, Sale } from '../testing/sale.js';
@@ -18,20 +31,35 @@ const ARRIVAL = T0 + 1000 * STOPS.at(-1)!.arrivalS!;
 const LATER = T0 + 40 * DAY_MS;
 const BUCKET = runBucket(RUN.line, RUN.train, RUN.date);
 
-const seal = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({ requestId: 'seal', seal: { run } });
-const retire = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({ requestId: 'retire', retire: { run } });
+const seal = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({
+  requestId: 'seal',
+  seal: { run },
+});
+const retire = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({
+  requestId: 'retire',
+  retire: { run },
+});
 
 /** Sends commands in one entry. @returns for each the reason of its refusal, with the cause if it has one */
 function send(replica: Replica, timeMs: number, ...commands: pb.Command.$Properties[]): string[] {
   const { rangeVersion } = replica.machine.state.range;
-  const sent = commands.map((command) => ({ command: { ...command, notAfterMs: timeMs + MINUTE }, rangeVersion }));
-  return replica.send(timeMs, ...sent).map((answer) => `${reasonOf(answer)} ${answer.refusal?.metadata?.['cause'] ?? ''}`.trim());
+  const sent = commands.map((command) => ({
+    command: { ...command, notAfterMs: timeMs + MINUTE },
+    rangeVersion,
+  }));
+  return replica
+    .send(timeMs, ...sent)
+    .map((answer) => `${reasonOf(answer)} ${answer.refusal?.metadata?.['cause'] ?? ''}`.trim());
 }
 
 /** Applies timer entries until nothing is due. @returns how many it took */
 function runTimers(replica: Replica, afterEach: () => void = () => {}): number {
   let entries = 0;
-  for (let dueMs = replica.machine.nextDeadlineMs(); dueMs !== undefined; dueMs = replica.machine.nextDeadlineMs()) {
+  for (
+    let dueMs = replica.machine.nextDeadlineMs();
+    dueMs !== undefined;
+    dueMs = replica.machine.nextDeadlineMs()
+  ) {
     replica.apply(replica.machine.expireEntry(dueMs));
     afterEach();
     entries += 1;
@@ -49,11 +77,22 @@ function retired(): Replica {
 
 function expectRetired(replica: Replica): void {
   const paid = report('o', { paid: { payment: 'p1', amount: FARE, currency: 'CNY' } });
-  const commands = [purchase({}, { requestId: 'o' }), getOutcome('o'), follow('refund', 'o'), paid, publish(), setSale(true), amend({ cancel: true }), seal()];
+  const commands = [
+    purchase({}, { requestId: 'o' }),
+    getOutcome('o'),
+    follow('refund', 'o'),
+    paid,
+    publish(),
+    setSale(true),
+    amend({ cancel: true }),
+    seal(),
+  ];
   expect(new Set(send(replica, replica.machine.timeMs, ...commands))).toEqual(new Set(['RUN_RETIRED']));
   const reason = expect.objectContaining({ reason: 'RUN_RETIRED' }) as Error;
   expect(() => replica.ask(runQuestion({ run: RUN }))).toThrow(reason);
-  expect(() => replica.load(() => missingOrder(replica.machine, { order: { run: RUN, orderId: 'o' } }))).toThrow(reason);
+  expect(() =>
+    replica.load(() => missingOrder(replica.machine, { order: { run: RUN, orderId: 'o' } })),
+  ).toThrow(reason);
 }
 
 describe('Seal', () => {
@@ -61,8 +100,13 @@ describe('Seal', () => {
     const replica = new Replica();
     const misdated = { ...RUN, date: '2099-01-01' };
     send(replica, T0, publish(), publish({ run: misdated }));
-    expect(send(replica, ARRIVAL + 2 * DAY_MS - 1, seal(), retire())).toEqual(['RUN_IN_USE recent', 'RUN_IN_USE unsealed']);
-    expect(send(replica, ARRIVAL + 2 * DAY_MS, seal(), seal(), seal(misdated), seal({ ...RUN, train: 'G9' }))).toEqual(['done', 'done', 'RUN_IN_USE recent', 'RUN_NOT_FOUND']);
+    expect(send(replica, ARRIVAL + 2 * DAY_MS - 1, seal(), retire())).toEqual([
+      'RUN_IN_USE recent',
+      'RUN_IN_USE unsealed',
+    ]);
+    expect(
+      send(replica, ARRIVAL + 2 * DAY_MS, seal(), seal(), seal(misdated), seal({ ...RUN, train: 'G9' })),
+    ).toEqual(['done', 'done', 'RUN_IN_USE recent', 'RUN_NOT_FOUND']);
   });
 
   it('waits for notifications and refunds, and then for 30 days in which a refund may fail', () => {
@@ -70,13 +114,18 @@ describe('Seal', () => {
     const { replica } = sale;
     replica.notes = true;
     sale.pay(T0);
-    const say = (timeMs: number, body: Parameters<typeof report>[1]) => send(replica, timeMs, report('o', body), seal())[1];
+    const say = (timeMs: number, body: Parameters<typeof report>[1]) =>
+      send(replica, timeMs, report('o', body), seal())[1];
     expect(send(replica, LATER, seal())).toEqual(['RUN_IN_USE messages']);
     const refund = { requestId: 'r', refund: { order: { run: RUN, orderId: 'o' }, owed: FARE } };
     expect(send(replica, LATER, refund, seal())).toEqual(['done', 'RUN_IN_USE money']);
-    expect(say(LATER, { moneyBack: { debt: 1, refund: 'x1', failure: 'no' } })).toBe('RUN_IN_USE failedMoney');
+    expect(say(LATER, { moneyBack: { debt: 1, refund: 'x1', failure: 'no' } })).toBe(
+      'RUN_IN_USE failedMoney',
+    );
     expect(say(LATER + DAY_MS, { moneyBack: { debt: 1, refund: 'x2' } })).toBe('RUN_IN_USE messages');
-    expect(say(LATER + DAY_MS, { told: { revision: sale.changes.length, failure: 'bounced' } })).toBe('RUN_IN_USE refund');
+    expect(say(LATER + DAY_MS, { told: { revision: sale.changes.length, failure: 'bounced' } })).toBe(
+      'RUN_IN_USE refund',
+    );
     replica.installSnapshot();
     expect(send(replica, LATER + 31 * DAY_MS - 1, seal())).toEqual(['RUN_IN_USE refund']);
     expect(send(replica, LATER + 31 * DAY_MS, seal(), retire())).toEqual(['done', 'done']);
@@ -91,7 +140,10 @@ describe('Seal', () => {
     send(replica, LATER, seal());
     replica.restart();
     const before = replica.store.digestOf(BUCKET);
-    expect(send(replica, LATER, follow('refund', 'o'), getOutcome('x'))).toEqual(['RUN_RETIRED', 'RUN_RETIRED']);
+    expect(send(replica, LATER, follow('refund', 'o'), getOutcome('x'))).toEqual([
+      'RUN_RETIRED',
+      'RUN_RETIRED',
+    ]);
     replica.checkpoint();
     expect(replica.store.digestOf(BUCKET)).toEqual(before);
     expect(pb.GetRunResponse.decode(replica.ask(runQuestion({ run: RUN }))).stops).toHaveLength(STOPS.length);
@@ -107,7 +159,11 @@ describe('Seal', () => {
 
 describe('Retire', () => {
   it('deletes a limited number of rows in each entry, and the same ones on every replica', () => {
-    const treatments = [(replica: Replica) => replica.checkpoint(), (replica: Replica) => replica.restart(), (replica: Replica) => replica.installSnapshot()];
+    const treatments = [
+      (replica: Replica) => replica.checkpoint(),
+      (replica: Replica) => replica.restart(),
+      (replica: Replica) => replica.installSnapshot(),
+    ];
     const crowd = Array.from({ length: ENTRY_ROW_DELETES_MAX + 50 }, () => purchase());
     const published = publish();
     const histories = treatments.map((treat) => {
@@ -122,7 +178,8 @@ describe('Retire', () => {
         dumps.push(replica.store.dump().join());
       });
       expect(entries).toBe(2);
-      for (const bucket of [BUCKET, indexBucketOf(BUCKET), lineBucket(RUN.line)]) expect(replica.store.rowsOf(bucket).size).toBe(0);
+      for (const bucket of [BUCKET, indexBucketOf(BUCKET), lineBucket(RUN.line)])
+        expect(replica.store.rowsOf(bucket).size).toBe(0);
       expect(replica.store.digestOf(BUCKET).rows).toBe(0);
       expect(replica.machine.state.runs.peek(BUCKET)).toBeUndefined();
       return dumps;
@@ -162,11 +219,20 @@ describe('Retire', () => {
     send(replica, LATER, seal(), retire());
     for (const treat of ['checkpoint', 'restart'] as const) {
       replica[treat]();
-      const search = searchQuestion({ line: RUN.line, fromStation: 'VNP', toStation: 'AOH', date: next!.date });
+      const search = searchQuestion({
+        line: RUN.line,
+        fromStation: 'VNP',
+        toStation: 'AOH',
+        date: next!.date,
+      });
       expect(pb.QueryLineResponse.decode(replica.ask(search)).offers).toHaveLength(1);
       expect(replica.machine.state.line(RUN.line).trains.get(RUN.train)?.patterns).toHaveLength(1);
     }
-    expect(send(replica, LATER, purchase({ run: next! }), seal(earlier), retire(earlier))).toEqual(['done', 'done', 'done']);
+    expect(send(replica, LATER, purchase({ run: next! }), seal(earlier), retire(earlier))).toEqual([
+      'done',
+      'done',
+      'done',
+    ]);
     expectRetired(replica);
   });
 });
