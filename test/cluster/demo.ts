@@ -1,9 +1,12 @@
-/** `npm run demo`: a sale in which nodes die. With `orders` as its first word the tickets are paid for, and with `upgrade` a cluster of
- *  an older build is upgraded. */
+/** `npm run demo`: a sale in which nodes die. With `orders` as its first word the tickets are paid for, with `upgrade` a cluster of
+ *  an older build is upgraded, and with `storm` trains with paid orders are cancelled and re-seated. */
 if (process.argv[2] === 'orders') {
   process.argv.splice(2, 1);
   await import('./orders/demo.js');
 } else if (process.argv[2] === 'upgrade') {
   process.argv.splice(2, 1);
   await import('./upgrade/demo.js');
+} else if (process.argv[2] === 'storm') {
+  process.argv.splice(2, 1);
+  await import('./storm/demo.js');
 } else await import('./sale/demo.js');

@@ -2,16 +2,17 @@
  * `npm run demo -- orders`: shows one passenger's order from start to end, then the same with each service killed in between.
  * Then hundreds of passengers order while every process is killed in turn. Exits with 0 only if a separate audit finds nothing.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Option } from 'commander';
 import { PROVIDER_NAMES } from '../../../src/server/config/payments-section.js';
 import { count, developmentCommand, positive, whole } from '../../command-line.js';
-import { cacheOption, describeCaches } from '../cache-option.js';
+import { cacheOption } from '../cache-option.js';
 import { measure } from './measure.js';
+import { playOn } from './play-on.js';
 import { Sale, targetsOf } from './sale.js';
-import { type NewStageOptions, Stage } from './stage.js';
+import type { NewStageOptions, Stage } from './stage.js';
 import { walk } from './walk.js';
 
 const SCENES = ['walk', 'sale', 'measure'] as const;
@@ -76,35 +77,15 @@ const ORDERS_A_DAY = 1_500;
 const ALL = 'orders,payments,notifications';
 const EACH = ['orders', 'payments', 'notifications'];
 
-async function on(
+function on(
   name: string,
   options: Omit<NewStageOptions, 'directory' | 'queue' | 'days'>,
   play: (stage: Stage) => Promise<boolean>,
 ): Promise<boolean> {
-  const directory = mkdtempSync(join(tmpdir(), `railkv-${name}-`));
-  let stage: Stage | undefined;
-  let good = false;
-  try {
-    const days = Math.max(DAYS_MIN, Math.ceil(values.orders / ORDERS_A_DAY));
-    stage = await Stage.start({
-      directory,
-      queue: values.nats === true,
-      days,
-      provider: values.provider,
-      cache: values.cache,
-      ...options,
-    });
-    const played = await play(stage);
-    if (values.cache !== undefined) say(await describeCaches(stage.nodes));
-    good = played;
-  } catch (error) {
-    say(`FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
-  } finally {
-    await stage?.end();
-    if (good && !values.keep) rmSync(directory, { recursive: true });
-    else say(`everything is kept in ${directory}`);
-  }
-  return good;
+  const days = Math.max(DAYS_MIN, Math.ceil(values.orders / ORDERS_A_DAY));
+  const { provider, cache } = values;
+  const common = { queue: values.nats === true, keep: values.keep === true, days, provider, cache };
+  return playOn(name, { ...common, ...options }, play, say);
 }
 
 /** Nobody waits half an hour here for an order that is not paid. */

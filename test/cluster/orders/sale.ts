@@ -17,6 +17,8 @@ export interface SaleOptions {
   /** Each process in turn, over and over; else none. */
   readonly kills: boolean;
   readonly fates: Fates;
+  /** The journeys that passengers choose from. By default they are all journeys of the stage. */
+  readonly journeys?: readonly SoldJourney[];
   /** What the names of the passengers begin with: each has one order. */
   readonly named?: string;
   readonly say: (text: string) => void;
@@ -76,7 +78,7 @@ export class Sale {
   /** Until all are served, and as many again and again until each process was killed once. @returns how long it took, ms */
   async run(): Promise<number> {
     const { stage, options } = this;
-    const journeys = await stage.journeys();
+    const journeys = options.journeys ?? (await stage.journeys());
     const startedMs = performance.now();
     const targets = options.kills ? targetsOf(stage) : [];
     let isKilling = true;
@@ -93,7 +95,7 @@ export class Sale {
 
   /** Serves one round of passengers after another until `work` is done. */
   async during(work: () => Promise<void>): Promise<void> {
-    const journeys = await this.stage.journeys();
+    const journeys = this.options.journeys ?? (await this.stage.journeys());
     const serving = (async () => {
       for (let round = 0; !this.#isOver; round += 1)
         await this.#serve(journeys, `${this.options.named ?? 'passenger'}-${round}`);

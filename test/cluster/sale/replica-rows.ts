@@ -19,6 +19,7 @@ export interface FoundOrder {
 
 export interface FoundRun {
   plan: pb.Publish.$Properties | undefined;
+  amendments?: readonly pb.AmendmentRow.$Properties[];
   /** Per class: taken[seat][segment], from the inventory row alone. */
   readonly taken: Map<string, boolean[][]>;
   readonly orders: FoundOrder[];
@@ -103,8 +104,11 @@ function takeRow(runs: Map<string, FoundRun>, key: Uint8Array, value: Uint8Array
     runs.set(name, run);
   }
   const kind = String.fromCharCode(key[next] ?? 0);
-  if (kind === 'p') run.plan = pb.RunRow.decode(value).plan ?? undefined;
-  else if (kind === 'i')
+  if (kind === 'p') {
+    const { plan, amendments } = pb.RunRow.decode(value);
+    run.plan = plan ?? undefined;
+    run.amendments = amendments;
+  } else if (kind === 'i')
     run.taken.set(component(key, next + 1).text, inventoryBits(pb.InventoryRow.decode(value)));
   else if (kind === 'r') {
     const [caller, id] = components(key, next + 1, 2).texts as [string, string];

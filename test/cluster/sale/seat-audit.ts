@@ -20,6 +20,15 @@ export function seatLabels(
   );
 }
 
+/** For each seat position of a class, whether the train still has the seat. A seat keeps its position, and a new one gets the next. */
+function seatsInService({ plan = {}, amendments = [] }: FoundRun, className: string): boolean[] {
+  const versions = [plan, ...amendments.filter(({ coaches }) => coaches?.length)].map(({ coaches }) =>
+    seatLabels({ coaches: coaches ?? [] }, className).map(({ coach, seat }) => `${coach} ${seat}`),
+  );
+  const present = new Set(versions.at(-1));
+  return [...new Set(versions.flat())].map((label) => present.has(label));
+}
+
 export interface SeatCount {
   segments: number;
   held: number;
@@ -31,10 +40,12 @@ export function auditSeats(name: string, run: FoundRun, count: SeatCount): strin
   const wrong: string[] = [];
   if (run.plan === undefined) return [`${name}: has rows but no plan`];
   const segments = (run.plan.stops ?? []).length - 1;
-  const classes = new Set((run.plan.coaches ?? []).map((coach) => coach.class ?? ''));
+  const coaches = [run.plan, ...(run.amendments ?? [])].flatMap((version) => version.coaches ?? []);
+  const classes = new Set(coaches.map((coach) => coach.class ?? ''));
   for (const className of classes) {
-    const published = seatLabels(run.plan, className).length;
-    const owner: (string | undefined)[][] = Array.from({ length: published }, () =>
+    const inService = seatsInService(run, className);
+    const published = inService.filter(Boolean).length;
+    const owner: (string | undefined)[][] = Array.from(inService, () =>
       new Array<string | undefined>(segments).fill(undefined),
     );
     const held = new Array<number>(segments).fill(0);
@@ -44,8 +55,10 @@ export function auditSeats(name: string, run: FoundRun, count: SeatCount): strin
         if (ticket.state !== 'held' && ticket.state !== 'sold') continue;
         for (let segment = order.fromStop; segment < order.toStop; segment += 1) {
           const seat = owner[ticket.seat];
-          if (seat === undefined) {
-            wrong.push(`${name} ${className}: order ${order.id} has seat ${ticket.seat} of ${published}`);
+          if (seat === undefined || !inService[ticket.seat]) {
+            wrong.push(
+              `${name} ${className}: order ${order.id} has seat ${ticket.seat}, which the train lacks`,
+            );
             break;
           }
           const other = seat[segment];
@@ -61,7 +74,10 @@ export function auditSeats(name: string, run: FoundRun, count: SeatCount): strin
     const taken = run.taken.get(className);
     for (let segment = 0; segment < segments; segment += 1) {
       // A class of which nothing was ever taken may have no inventory row.
-      const free = taken === undefined ? published : taken.filter((seat) => !seat[segment]).length;
+      const free =
+        taken === undefined
+          ? published
+          : taken.filter((seat, number) => inService[number] && !seat[segment]).length;
       if (free + held[segment]! + sold[segment]! !== published) {
         wrong.push(
           `${name} ${className} segment ${segment}: published ${published}, free ${free}, held ${held[segment]}, sold ${sold[segment]}`,
