@@ -16,4 +16,7 @@ refundFee: # the share of the price that the railway keeps, by time before depar
 
 freeRefund: { afterPaying: 30m, before: 4h, aDay: 1 }
 
+# The percentage of the fare that each kind of passenger pays. There are no reduced fares by default.
+# reducedFares: { child: 50%, student: 75%, infant: free }
+
 timezone: Asia/Shanghai # the daily limits reset at midnight in this time zone

@@ -2,11 +2,13 @@
  * Code shared by the ticket commands: finds a train between two stations, and explains how to resolve a purchase whose outcome is
  * unknown.
  */
+import type { Command } from 'commander';
 import { type Offer, type Order, type RailkvClient, RailkvError } from '../client/index.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
+import { checkDate, parseTime } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
 import { nextOfOrder, orderJson, renderOrder } from './output/order.js';
@@ -20,6 +22,28 @@ export interface TrainChoice {
   readonly line: string | undefined;
   /** The local time at which the train leaves the station `from`, such as `08:15`. */
   readonly departs: string | undefined;
+}
+
+export interface JourneyValues extends Pick<TrainChoice, 'train' | 'date' | 'from' | 'to'> {
+  readonly line?: string;
+  readonly departs?: string;
+}
+
+/** Adds the options that select a train between two stations. */
+export function journeyOptions(command: Command): Command {
+  return command
+    .requiredOption('--train <number>', 'train number; for a train with two, such as C2909/C2912, either one')
+    .requiredOption('--date <date>', 'local date of departure: 2026-12-01, today, tomorrow, +28d')
+    .requiredOption('--from <station>', 'station name or code')
+    .requiredOption('--to <station>', 'station name or code')
+    .option('--departs <time>', 'departure time, such as 08:15, if several trains have this number')
+    .option('--line <line>', 'the line, if several lines have a train with this number');
+}
+
+/** @throws UsageError if the date or the time is not valid */
+export function trainChoiceOf({ train, date, from, to, line, departs }: JourneyValues): TrainChoice {
+  checkDate(date);
+  return { train, date, from, to, line, departs: departs === undefined ? undefined : parseTime(departs) };
 }
 
 /** Finds the offer for a train number. If the train stops at `from` twice, its next departure is chosen. */

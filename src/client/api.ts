@@ -45,6 +45,7 @@ import type { StaffApi } from './staff/staff-api.js';
 import type { Amendment, Cancellation } from './types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
 import type { DelayReport } from './types/delay-types.js';
+import type { BlockRequest, SeatMap } from './types/seat-types.js';
 import type {
   BuyRequest,
   FareRecordChange,
@@ -61,6 +62,7 @@ import type {
   SearchResult,
   Settlement,
   StationLines,
+  Trip,
 } from './types/ticket-types.js';
 
 /**
@@ -115,7 +117,7 @@ export interface TicketsApi {
 
   /**
    * Buys seats without a hold, and returns the order in the state `sold`.
-   * @throws RailkvError SOLD_OUT, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
+   * @throws RailkvError SOLD_OUT, SEAT_TAKEN, SEAT_NOT_FOUND, NOT_YET_ON_SALE, SALE_CLOSED, DEPARTED, RUN_NOT_FOUND, RUN_CANCELLED, RUN_CHANGING,
    *   CLASS_NOT_FOUND, STATION_MISMATCH or PASSENGER_HOLDS_TRAIN.
    */
   buy(request: BuyRequest & CommandOptions & BuyerOption & NoPriceOption): Promise<Order>;
@@ -169,6 +171,26 @@ export interface TicketsApi {
    * @throws RailkvError RUN_NOT_FOUND or LINE_NOT_FOUND.
    */
   run(run: RunKey, options?: ReadCallOptions): Promise<RunDetail>;
+
+  /**
+   * Reads the coaches of a train, with the seats that are free for a journey. A purchase that names one of them can still fail with
+   * SEAT_TAKEN, because the map reserves nothing.
+   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND, or VERSION_TOO_OLD if the node has no seat maps.
+   */
+  seats(trip: Trip, options?: ReadCallOptions): Promise<SeatMap>;
+
+  /**
+   * Takes free seats off general sale, or keeps them as a quota for passengers who board at one stop. `run` lists the blocks.
+   * @throws RailkvError BLOCK_EXISTS, SEAT_TAKEN, SEAT_NOT_FOUND, SOLD_OUT, CLASS_NOT_FOUND, RUN_NOT_FOUND, RUN_CHANGING, RUN_CANCELLED, or
+   *   VERSION_TOO_OLD below cluster level 16.
+   */
+  block(request: BlockRequest, options?: CommandOptions): Promise<void>;
+
+  /**
+   * Puts the seats of a block on general sale. Tickets that were sold from a quota stay valid.
+   * @throws RailkvError BLOCK_NOT_FOUND or RUN_NOT_FOUND.
+   */
+  unblock(run: RunKey, name: string, options?: CommandOptions): Promise<void>;
 
   /**
    * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each

@@ -53,7 +53,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const commands = new Commands(context, router, session);
   const reads = new Reads(context, router, session);
   const search = new Search(context, placement, reads);
-  const orderCommands = new OrderCommands(context, commands, search);
+  const orderCommands = new OrderCommands(context, commands, search, placement);
   const services = new ServiceCalls(context, placement);
   const ledger = new Ledger(context, placement, orderCommands);
   const tickets = new Tickets(context, placement, commands, reads, search, orderCommands);

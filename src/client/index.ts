@@ -24,6 +24,7 @@ export type * from './types/amendment-requests.js';
 export type * from './types/amendment-types.js';
 export type * from './types/delay-types.js';
 export type * from './types/money-types.js';
+export type * from './types/seat-types.js';
 export type * from './types/ticket-types.js';
 
 /**

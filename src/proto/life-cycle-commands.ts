@@ -7,5 +7,7 @@ import type { pb } from './index.js';
 export function lifeCycleBodyOf(
   command: pb.Command.$Properties,
 ): { readonly run?: pb.RunKey.$Properties | null } | undefined {
-  return command.amend ?? command.setRunning ?? command.seal ?? command.retire ?? undefined;
+  return (
+    command.amend ?? command.setBlock ?? command.setRunning ?? command.seal ?? command.retire ?? undefined
+  );
 }

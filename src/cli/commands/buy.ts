@@ -13,7 +13,7 @@ import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
-import { checkDate, parseDurationFlag, parseTime } from '../dates.js';
+import { parseDurationFlag } from '../dates.js';
 import type { Invocation } from '../invocation.js';
 import {
   buyerOf,
@@ -33,8 +33,15 @@ import {
 import { hasOrderService } from '../orders/order-service.js';
 import { errorReportOf } from '../output/errors.js';
 import { NEXT_STEPS } from '../output/next-steps.js';
-import { parsePassengers } from '../passengers.js';
-import { findOffer, orderResult, settled } from '../purchase.js';
+import { parsePassengers, withChoices } from '../passengers.js';
+import {
+  findOffer,
+  type JourneyValues,
+  journeyOptions,
+  orderResult,
+  settled,
+  trainChoiceOf,
+} from '../purchase.js';
 import { cardOption, checkCard, payOrder } from './payments/pay.js';
 
 /**
@@ -44,15 +51,11 @@ import { cardOption, checkCard, payOrder } from './payments/pay.js';
 const HOLD_MAX_MS = 24 * 3_600_000;
 const DEFAULT_HOLD = '10m';
 
-interface BuyValues extends NoPriceValues {
-  readonly train: string;
-  readonly date: string;
-  readonly from: string;
-  readonly to: string;
+interface BuyValues extends JourneyValues, NoPriceValues {
   readonly class: string;
   readonly passenger: readonly string[];
-  readonly line?: string;
-  readonly departs?: string;
+  readonly seat?: readonly string[];
+  readonly kind?: readonly string[];
   readonly hold?: string | true;
   readonly requestId?: string;
   readonly buyer?: string;
@@ -80,6 +83,7 @@ export function addBuy(parent: Command, cli: Cli): void {
         [
           'railkv buy --train G1 --date +14d --from 北京南 --to 上海虹桥 --class second --passenger P1001:window',
           'railkv buy --train G1 --date +14d --from 北京南 --to 南京南 --class first --passenger A --passenger B',
+          'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger A --passenger B --seat 4-12A,4-12B --kind B=child',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --request-id my-app-4711 -o json',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --as kiosk-7 --buyer alice',
         ],
@@ -114,19 +118,19 @@ export function addHold(parent: Command, cli: Cli): void {
 }
 
 function purchaseOptions(command: Command): Command {
-  command
-    .requiredOption('--train <number>', 'train number; for a train with two, such as C2909/C2912, either one')
-    .requiredOption('--date <date>', 'local date of departure: 2026-12-01, today, tomorrow, +28d')
-    .requiredOption('--from <station>', 'station name or code')
-    .requiredOption('--to <station>', 'station name or code')
+  journeyOptions(command)
     .requiredOption('--class <class>', 'seat class, such as second, first or business')
     .requiredOption(
       '--passenger <id[:window|aisle]>',
       'passenger id and seat preference; repeat for each passenger',
       collect,
     )
-    .option('--departs <time>', 'departure time, such as 08:15, if several trains have this number')
-    .option('--line <line>', 'the line, if several lines have a train with this number');
+    .option(
+      '--seat <seat>',
+      'a particular seat, such as 3-12A (see railkv seats); one for each passenger',
+      collect,
+    )
+    .option('--kind <[id=]kind>', "a passenger's reduced fare, such as B=child; repeat for each", collect);
   return clusterOptions(timezoneOption(requestIdOption(buyerOption(noPriceOption(command)))));
 }
 
@@ -134,21 +138,19 @@ const collect = (value: string, before: readonly string[] = []): string[] => [..
 
 function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | undefined): Promise<void> {
   return cli.run(command, 'changes', async (invocation) => {
-    const passengers = parsePassengers(values.passenger);
+    const passengers = withChoices(parsePassengers(values.passenger), values);
     checkCard(values.card);
     const { noPrice = false } = noPriceOf(values);
     if (noPrice && values.card !== undefined)
       throw new UsageError('--card pays a price, and --no-price charges none', 'leave one of them out');
-    checkDate(values.date);
-    const departs = values.departs === undefined ? undefined : parseTime(values.departs);
+    const choice = trainChoiceOf(values);
     const holdMs = hold === undefined ? undefined : parseDurationFlag(hold);
     if (holdMs === 0)
       throw new UsageError('the hold duration must be greater than 0', 'give a duration such as 10m');
     if (holdMs !== undefined && holdMs > HOLD_MAX_MS)
       throw new UsageError(`${hold} is longer than a hold may last`, 'hold for 24h at most');
     const client = await invocation.client();
-    const { train, date, from, to, line } = values;
-    const offer = await findOffer(client, { train, date, from, to, line, departs }, invocation);
+    const offer = await findOffer(client, choice, invocation);
     const request = {
       offer,
       class: values.class,
@@ -165,7 +167,9 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
       const { createdMs, holdUntilMs = createdMs } = placed;
       if (askedMs !== undefined && placed.state === 'held' && holdUntilMs - createdMs < askedMs)
         invocation.note("the hold was shortened to the railway's payment deadline\n");
-      if (hold !== undefined) return orderResult(placed, offer.timezone, invocation, values.buyer);
+      const isFree = placed.money === undefined;
+      if (isFree) invocation.note('the tickets are free, so the order needs no payment or confirmation\n');
+      if (hold !== undefined || isFree) return orderResult(placed, offer.timezone, invocation, values.buyer);
       invocation.note(`ordered ${placed.reference}\n`);
       return await payOrder(client, placed.reference, values, invocation).catch((error: unknown) => {
         throw namingOrder(error, placed.reference);

@@ -88,7 +88,12 @@ export interface TripFares {
   /** The ISO 4217 currency code, such as `CNY`. */
   readonly currency: string;
   /** The fare per passenger for each class. Classes without a fare are omitted. */
-  readonly classes: readonly { readonly class: string; readonly amount: number }[];
+  readonly classes: readonly {
+    readonly class: string;
+    readonly amount: number;
+    /** The fare of each kind of passenger, which is 0 if it travels free. Absent if the railway has no reduced fares. */
+    readonly reduced?: readonly { readonly kind: string; readonly amount: number }[];
+  }[];
 }
 
 /** Options of `orders.place`. */

@@ -2,6 +2,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
+import { hasChoices } from '../../proto/passenger-choices.js';
 import { ORDERS, PAYMENTS } from '../../proto/services.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
@@ -60,7 +61,13 @@ export class Orders implements OrdersApi {
       for (const { classes } of priced)
         found.push({
           currency,
-          classes: (classes ?? []).map((each) => ({ class: each.class ?? '', amount: each.amount ?? 0 })),
+          classes: (classes ?? []).map((each) => ({
+            class: each.class ?? '',
+            amount: each.amount ?? 0,
+            ...(each.reduced?.length && {
+              reduced: each.reduced.map(({ kind, amount }) => ({ kind: kind ?? '', amount: amount ?? 0 })),
+            }),
+          })),
         });
     }
     return found;
@@ -82,7 +89,8 @@ export class Orders implements OrdersApi {
     };
     const isGiven = request.key !== undefined;
     const keyUse = isGiven ? this.#keys.begin(key, request.retry === true) : pb.KeyUse.KEY_USE_NEW;
-    const message = { key, keyUse, buyer: request.buyer ?? '', purchase, price: request.price ?? 0 };
+    const seats = hasChoices(purchase) ? { purchaseWithChoices: purchase } : { purchase };
+    const message = { key, keyUse, buyer: request.buyer ?? '', ...seats, price: request.price ?? 0 };
     const call = { ...request, timeoutMs: deadline.remainingMs };
     let maybeDone = false;
     const failed = (error: RailkvError): void => {
@@ -95,7 +103,10 @@ export class Orders implements OrdersApi {
       if (isGiven) this.#keys.settle(key);
       return placed;
     } catch (error) {
-      if (error instanceof RailkvError && isCertain(error, maybeDone)) {
+      // The rejection by a service that is too old proves nothing about an earlier attempt at another service.
+      const isTooOld = hasChoices(purchase) && foundNoPurchase(error);
+      if (error instanceof RailkvError && (isTooOld ? !maybeDone : isCertain(error, maybeDone))) {
+        if (isTooOld) throw serviceTooOld(error);
         if (isGiven) this.#keys.settle(key);
         throw error;
       }
@@ -229,6 +240,19 @@ export class Orders implements OrdersApi {
     }
   }
 }
+
+/** Whether the service found no purchase in a request, as happens if it does not know `purchase_with_choices`. */
+const foundNoPurchase = (error: unknown): boolean =>
+  error instanceof RailkvError &&
+  error.reason === 'INVALID_REQUEST' &&
+  error.metadata['field'] === 'purchase';
+
+const serviceTooOld = (cause: RailkvError): RailkvError =>
+  new RailkvError(
+    'VERSION_TOO_OLD',
+    'the order service is too old for chosen seats and reduced fares: upgrade every order service, or order without them',
+    { cause },
+  );
 
 /** Returns true if the service may have carried out the request although this attempt failed. */
 const mayBeDone = ({ reason }: RailkvError): boolean =>

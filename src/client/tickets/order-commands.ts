@@ -2,13 +2,16 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
+import { hasChoices } from '../../proto/passenger-choices.js';
 import { spoiledPassenger } from '../../proto/passenger-id.js';
 import { matchingTrains } from '../../proto/train-names.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { CommandBody } from '../delivery/command.js';
 import type { Commands, ResultMapping } from '../delivery/commands.js';
 import { runSubject } from '../delivery/unknown-outcome.js';
+import type { Placement } from '../routing/placement.js';
 import type { BuyRequest, Order, Passenger, RunKey, Trip, TripChoice } from '../types/ticket-types.js';
 import type { Search } from './search.js';
 import { orderFrom } from './ticket-results.js';
@@ -31,6 +34,7 @@ export class OrderCommands {
     private readonly context: ClientContext,
     private readonly commands: Commands,
     private readonly search: Search,
+    private readonly placement: Placement,
   ) {}
 
   /**
@@ -60,6 +64,9 @@ export class OrderCommands {
       holdMs,
       ...price,
     };
+    // An older node would ignore the choices, and sell other seats.
+    if (hasChoices(purchase))
+      await this.placement.requireLevel(LEVEL_OF.lifeCycle, 'the purchase names seats or kinds', deadline);
     const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;
     return await this.commands.execute(runSubject(trip.run), { purchase }, request, wanted, deadline);
   }
@@ -117,7 +124,8 @@ export class OrderCommands {
 
 export function passengerOf(passenger: Passenger | string): pb.Passenger.$Properties {
   if (typeof passenger === 'string') return { passengerId: passenger };
-  return { passengerId: passenger.id, preference: passenger.preference ?? '' };
+  const { id, preference = '', seat, kind } = passenger;
+  return { passengerId: id, preference, ...(seat && { seat }), ...(kind && { kind }) };
 }
 
 /**

@@ -18,6 +18,7 @@ import type {
   RunKey,
   RunPlan,
   RunSummary,
+  SeatBlock,
   Station,
   StationLines,
   StopTime,
@@ -137,6 +138,8 @@ function ticketFrom(ticket: pb.Ticket.$Properties): Ticket {
     coach: ticket.coach ?? 0,
     seat: ticket.seat ?? '',
     state: orderState(ticket.state),
+    ...(ticket.kind && { kind: ticket.kind }),
+    ...(ticket.chosenSeat && { chosenSeat: ticket.chosenSeat }),
   };
 }
 
@@ -168,6 +171,7 @@ export function runDetailFrom(response: pb.GetRunResponse): RunDetail {
     ...amendedRunFrom(response),
     ...(response.delays && { delays: runDelaysFrom(response.delays) }),
     inventory: response.inventory.map(inventoryFrom),
+    ...(response.blocks.length > 0 && { blocks: response.blocks.map(blockFrom) }),
     asOf: asOfFrom(response.asOf),
   };
 }
@@ -185,7 +189,7 @@ function stopFrom(stop: pb.StopTime.$Properties): StopTime {
   };
 }
 
-function coachFrom(coach: pb.Coach.$Properties): Required<Coach> {
+export function coachFrom(coach: pb.Coach.$Properties): Required<Coach> {
   return {
     number: coach.number ?? 0,
     class: coach.class ?? '',
@@ -197,6 +201,17 @@ function coachFrom(coach: pb.Coach.$Properties): Required<Coach> {
   };
 }
 
+const blockFrom = (block: pb.Block.$Properties): SeatBlock => ({
+  name: block.name ?? '',
+  class: block.class ?? '',
+  fromStop: block.fromStop ?? 0,
+  toStop: block.toStop ?? 0,
+  seats: [...(block.seats ?? [])],
+  quota: block.quota ?? false,
+  sold: block.sold ?? 0,
+  ...(block.untilMs && { untilMs: block.untilMs }),
+});
+
 function inventoryFrom(inventory: pb.ClassInventory.$Properties): ClassInventory {
   return {
     class: inventory.class ?? '',
@@ -204,6 +219,7 @@ function inventoryFrom(inventory: pb.ClassInventory.$Properties): ClassInventory
     free: [...(inventory.free ?? [])],
     held: [...(inventory.held ?? [])],
     sold: [...(inventory.sold ?? [])],
+    ...(inventory.blocked?.length && { blocked: [...inventory.blocked] }),
     ...(inventory.displaced?.length && { displaced: [...inventory.displaced] }),
   };
 }

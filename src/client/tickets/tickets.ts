@@ -22,6 +22,7 @@ import type { Placement } from '../routing/placement.js';
 import type { Amendment, Cancellation } from '../types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from '../types/amendment-types.js';
 import type { DelayReport } from '../types/delay-types.js';
+import type { BlockRequest, SeatMap } from '../types/seat-types.js';
 import type {
   BuyRequest,
   FareRecordChange,
@@ -38,6 +39,7 @@ import type {
   SearchResult,
   Settlement,
   StationLines,
+  Trip,
 } from '../types/ticket-types.js';
 import { previewFrom, saleTimesToWire } from './amendment-results.js';
 import { delaysToWire } from './delay-results.js';
@@ -45,6 +47,7 @@ import { type OrderCommands, requireOrderAddress } from './order-commands.js';
 import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
 import type { Search } from './search.js';
+import { seatMapFrom, setBlockFrom } from './seat-results.js';
 import {
   amendFrom,
   cancellationFrom,
@@ -138,6 +141,18 @@ export class Tickets implements TicketsApi {
   }
 
   async run(run: RunKey, options: ReadCallOptions = {}): Promise<RunDetail> {
+    return runDetailFrom(await this.#getRun(run, null, options));
+  }
+
+  async seats({ run, from, to }: Trip, options: ReadCallOptions = {}): Promise<SeatMap> {
+    return seatMapFrom(await this.#getRun(run, { fromStop: from.stop, toStop: to.stop }, options));
+  }
+
+  async #getRun(
+    run: RunKey,
+    seatMap: pb.SeatMapRequest.$Properties | null,
+    options: ReadCallOptions,
+  ): Promise<pb.GetRunResponse> {
     const { line, train, date } = run;
     const deadline = this.context.readDeadline(options);
     const { response } = await this.reads.at(
@@ -145,9 +160,9 @@ export class Tickets implements TicketsApi {
       options.read ?? 'session',
       deadline,
       TICKETS.getRun,
-      (read) => ({ ...read, run: { line, train, date } }),
+      (read) => ({ ...read, run: { line, train, date }, seatMap }),
     );
-    return runDetailFrom(response);
+    return response;
   }
 
   async *runs(
@@ -250,6 +265,20 @@ export class Tickets implements TicketsApi {
     const setRunning = { run: { line, train, date }, delays: delaysToWire(report) };
     await this.#requireLifeCycle('the run would have delays', options);
     await this.commands.execute(runSubject(run), { setRunning }, options, NO_RESULT);
+  }
+
+  async block(request: BlockRequest, options: CommandOptions = {}): Promise<void> {
+    await this.#setBlock(request.run, setBlockFrom(request), options);
+  }
+
+  async unblock(run: RunKey, name: string, options: CommandOptions = {}): Promise<void> {
+    const { line, train, date } = run;
+    await this.#setBlock(run, { run: { line, train, date }, block: { name }, release: true }, options);
+  }
+
+  async #setBlock(run: RunKey, setBlock: pb.SetBlock.$Properties, options: CommandOptions): Promise<void> {
+    await this.#requireLifeCycle('the run would have blocks', options);
+    await this.commands.execute(runSubject(run), { setBlock }, options, NO_RESULT);
   }
 
   async amend(amendment: Amendment, options: CommandOptions = {}): Promise<Amended> {

@@ -117,6 +117,10 @@ export interface Passenger {
   readonly id: string;
   /** The preferred kind of seat, which is not guaranteed. */
   readonly preference?: 'window' | 'aisle';
+  /** A particular seat from `tickets.seats`, such as `3-12A`. Either all passengers of a purchase name a seat or none does. */
+  readonly seat?: string;
+  /** The kind of passenger for a reduced fare, such as `child`. `orders.fares` lists the kinds that the railway has. */
+  readonly kind?: string;
 }
 
 /** The fields of an offer that a purchase needs. Every `Offer` is a `Trip`. */
@@ -166,6 +170,30 @@ export interface Ticket {
   readonly seat: string;
   /** The state of this ticket, which differs from the order's after a partial refund. */
   readonly state: OrderState;
+  /** The kind of passenger, such as `child`. Absent for the full fare. */
+  readonly kind?: string;
+  /** The seat that the purchase named, if any. An amendment may have moved the ticket since. */
+  readonly chosenSeat?: string;
+}
+
+/** Seats that the railway keeps off general sale between two stops. */
+export interface SeatBlock {
+  /** A name that is unique within the run (1 to 64 characters). Every caller can read it. */
+  readonly name: string;
+  /** The seat class, such as `second`. */
+  readonly class: string;
+  /** The index of the stop at which the block begins. */
+  readonly fromStop: number;
+  /** The index of the stop at which the block ends. */
+  readonly toStop: number;
+  /** The names of the seats that are blocked now, such as `3-12A`. */
+  readonly seats: readonly string[];
+  /** True if passengers who board at `fromStop` can buy the seats. */
+  readonly quota: boolean;
+  /** The number of held and sold tickets that have seats of the quota. */
+  readonly sold: number;
+  /** When the block ends by itself, in milliseconds since the epoch. Absent if it does not. */
+  readonly untilMs?: number;
 }
 
 /** A purchase or hold of seats on one run. */
@@ -297,6 +325,8 @@ export interface ClassInventory {
   readonly held: readonly number[];
   /** The number of sold seats on each segment. */
   readonly sold: readonly number[];
+  /** The number of seats of blocks and quotas on each segment. Absent if there are none. */
+  readonly blocked?: readonly number[];
   /**
    * The held and sold tickets on each segment whose seats an amendment has removed. They count in addition to `published` until they
    * are moved or withdrawn. Absent if there are none.
@@ -306,6 +336,8 @@ export interface ClassInventory {
 
 /** A run's plan with its current seat inventory. */
 export interface RunDetail extends RunPlan {
+  /** The blocks and quotas, oldest first. Absent if there are none. */
+  readonly blocks?: readonly SeatBlock[];
   /** False if the sale was closed with `setSale` or the run is cancelled. It does not take `sale` into account. */
   readonly open: boolean;
   /** The version of the run's plan. */

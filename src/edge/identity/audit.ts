@@ -89,7 +89,7 @@ function subjectOf(command: pb.Command): string {
 }
 
 /** @returns what an administrative command does to its run, with a leading space; empty for other commands */
-function detailOf({ setSale, setRunning, amend }: pb.Command): string {
+function detailOf({ setBlock, setSale, setRunning, amend }: pb.Command): string {
   if (setRunning) {
     const { arrivalS, departureS } = setRunning.delays ?? {};
     const largestS = [arrivalS ?? [], departureS ?? []].flat().reduce((a, b) => Math.max(a, b), 0);
@@ -97,6 +97,7 @@ function detailOf({ setSale, setRunning, amend }: pb.Command): string {
   }
   if (setSale)
     return setSale.sale ? ` times ${JSON.stringify(setSale.sale)}` : ` ${setSale.open ? 'open' : 'closed'}`;
+  if (setBlock) return ` ${setBlock.release ? 'release' : 'block'} ${setBlock.block?.name}`;
   if (!amend) return '';
   return amend.cancel ? ` cancelled: ${amend.reason}` : ` from version ${amend.baseVersion}: ${amend.reason}`;
 }

@@ -164,6 +164,7 @@ export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
   setRunning: { field: 48, roles: PUBLISHERS, audited: true, does: 'report delays' },
   seal: { field: 60, roles: OPERATORS, audited: true, does: 'seal runs' },
   retire: { field: 61, roles: OPERATORS, audited: true, does: 'retire runs' },
+  setBlock: { field: 55, roles: PUBLISHERS, audited: true, does: 'block and release seats' },
   purchase: { field: 12, roles: SALES, forOthers: true, does: 'buy' },
   confirm: { field: 13, roles: SALES, forOthers: true, does: 'confirm holds' },
   cancel: { field: 14, roles: SALES, forOthers: true, does: 'cancel holds' },

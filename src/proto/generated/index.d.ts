@@ -13978,6 +13978,9 @@ export namespace railkv {
             /** Command amend. */
             amend?: (railkv.v1.Amend.$Properties|null);
 
+            /** Command setBlock. */
+            setBlock?: (railkv.v1.SetBlock.$Properties|null);
+
             /** Command setRunning. */
             setRunning?: (railkv.v1.SetRunning.$Properties|null);
 
@@ -13988,7 +13991,7 @@ export namespace railkv {
             retire?: (railkv.v1.Retire.$Properties|null);
 
             /** Command body. */
-            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire");
+            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -14079,6 +14082,9 @@ export namespace railkv {
                 /** Command amend */
                 amend?: (railkv.v1.Amend.$Properties|null);
 
+                /** Command setBlock */
+                setBlock?: (railkv.v1.SetBlock.$Properties|null);
+
                 /** Command setRunning */
                 setRunning?: (railkv.v1.SetRunning.$Properties|null);
 
@@ -14089,7 +14095,7 @@ export namespace railkv {
                 retire?: (railkv.v1.Retire.$Properties|null);
 
                 /** Command body */
-                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire");
+                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14116,12 +14122,13 @@ export namespace railkv {
               kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
               kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
               amend?: railkv.v1.Amend.$Shape|null;
+              setBlock?: railkv.v1.SetBlock.$Shape|null;
               setRunning?: railkv.v1.SetRunning.$Shape|null;
               seal?: railkv.v1.Seal.$Shape|null;
               retire?: railkv.v1.Retire.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
             );
         }
 
@@ -15055,6 +15062,196 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a Block.
+         * @deprecated Use railkv.v1.Block.$Properties instead.
+         */
+        interface IBlock extends railkv.v1.Block.$Properties {
+        }
+
+        /** Represents a Block. */
+        class Block {
+
+            /**
+             * Constructs a new Block.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Block.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Block name. */
+            name: string;
+
+            /** Block class. */
+            class: string;
+
+            /** Block fromStop. */
+            fromStop: number;
+
+            /** Block toStop. */
+            toStop: number;
+
+            /** Block seats. */
+            seats: string[];
+
+            /** Block quota. */
+            quota: boolean;
+
+            /** Block untilMs. */
+            untilMs: number;
+
+            /** Block sold. */
+            sold: number;
+
+            /**
+             * Creates a new Block instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Block instance
+             */
+            static create(properties: railkv.v1.Block.$Shape): railkv.v1.Block & railkv.v1.Block.$Shape;
+            static create(properties?: railkv.v1.Block.$Properties): railkv.v1.Block;
+
+            /**
+             * Encodes the specified Block message. Does not implicitly {@link railkv.v1.Block.verify|verify} messages.
+             * @param message Block message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Block.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Block message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Block & railkv.v1.Block.$Shape} Block
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Block & railkv.v1.Block.$Shape;
+        }
+
+        namespace Block {
+
+            /** Properties of a Block. */
+            interface $Properties {
+
+                /** Block name */
+                name?: (string|null);
+
+                /** Block class */
+                "class"?: (string|null);
+
+                /** Block fromStop */
+                fromStop?: (number|null);
+
+                /** Block toStop */
+                toStop?: (number|null);
+
+                /** Block seats */
+                seats?: (string[]|null);
+
+                /** Block quota */
+                quota?: (boolean|null);
+
+                /** Block untilMs */
+                untilMs?: (number|null);
+
+                /** Block sold */
+                sold?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Block. */
+            type $Shape = railkv.v1.Block.$Properties;
+        }
+
+        /**
+         * Properties of a SetBlock.
+         * @deprecated Use railkv.v1.SetBlock.$Properties instead.
+         */
+        interface ISetBlock extends railkv.v1.SetBlock.$Properties {
+        }
+
+        /** Represents a SetBlock. */
+        class SetBlock {
+
+            /**
+             * Constructs a new SetBlock.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetBlock.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetBlock run. */
+            run?: (railkv.v1.RunKey.$Properties|null);
+
+            /** SetBlock block. */
+            block?: (railkv.v1.Block.$Properties|null);
+
+            /** SetBlock count. */
+            count: number;
+
+            /** SetBlock release. */
+            release: boolean;
+
+            /**
+             * Creates a new SetBlock instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetBlock instance
+             */
+            static create(properties: railkv.v1.SetBlock.$Shape): railkv.v1.SetBlock & railkv.v1.SetBlock.$Shape;
+            static create(properties?: railkv.v1.SetBlock.$Properties): railkv.v1.SetBlock;
+
+            /**
+             * Encodes the specified SetBlock message. Does not implicitly {@link railkv.v1.SetBlock.verify|verify} messages.
+             * @param message SetBlock message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetBlock.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetBlock message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetBlock & railkv.v1.SetBlock.$Shape} SetBlock
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetBlock & railkv.v1.SetBlock.$Shape;
+        }
+
+        namespace SetBlock {
+
+            /** Properties of a SetBlock. */
+            interface $Properties {
+
+                /** SetBlock run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** SetBlock block */
+                block?: (railkv.v1.Block.$Properties|null);
+
+                /** SetBlock count */
+                count?: (number|null);
+
+                /** SetBlock release */
+                release?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetBlock. */
+            type $Shape = railkv.v1.SetBlock.$Properties;
+        }
+
+        /**
          * Properties of a Passenger.
          * @deprecated Use railkv.v1.Passenger.$Properties instead.
          */
@@ -15078,6 +15275,12 @@ export namespace railkv {
 
             /** Passenger preference. */
             preference: string;
+
+            /** Passenger seat. */
+            seat: string;
+
+            /** Passenger kind. */
+            kind: string;
 
             /**
              * Creates a new Passenger instance using the specified properties.
@@ -15116,6 +15319,12 @@ export namespace railkv {
 
                 /** Passenger preference */
                 preference?: (string|null);
+
+                /** Passenger seat */
+                seat?: (string|null);
+
+                /** Passenger kind */
+                kind?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16614,6 +16823,12 @@ export namespace railkv {
             /** Ticket state. */
             state: string;
 
+            /** Ticket kind. */
+            kind: string;
+
+            /** Ticket chosenSeat. */
+            chosenSeat: string;
+
             /**
              * Creates a new Ticket instance using the specified properties.
              * @param [properties] Properties to set
@@ -16657,6 +16872,12 @@ export namespace railkv {
 
                 /** Ticket state */
                 state?: (string|null);
+
+                /** Ticket kind */
+                kind?: (string|null);
+
+                /** Ticket chosenSeat */
+                chosenSeat?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17942,6 +18163,9 @@ export namespace railkv {
             /** GetRunRequest read. */
             read?: (railkv.v1.ReadOptions.$Properties|null);
 
+            /** GetRunRequest seatMap. */
+            seatMap?: (railkv.v1.SeatMapRequest.$Properties|null);
+
             /**
              * Creates a new GetRunRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -17983,12 +18207,151 @@ export namespace railkv {
                 /** GetRunRequest read */
                 read?: (railkv.v1.ReadOptions.$Properties|null);
 
+                /** GetRunRequest seatMap */
+                seatMap?: (railkv.v1.SeatMapRequest.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a GetRunRequest. */
             type $Shape = railkv.v1.GetRunRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SeatMapRequest.
+         * @deprecated Use railkv.v1.SeatMapRequest.$Properties instead.
+         */
+        interface ISeatMapRequest extends railkv.v1.SeatMapRequest.$Properties {
+        }
+
+        /** Represents a SeatMapRequest. */
+        class SeatMapRequest {
+
+            /**
+             * Constructs a new SeatMapRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SeatMapRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SeatMapRequest fromStop. */
+            fromStop: number;
+
+            /** SeatMapRequest toStop. */
+            toStop: number;
+
+            /**
+             * Creates a new SeatMapRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SeatMapRequest instance
+             */
+            static create(properties: railkv.v1.SeatMapRequest.$Shape): railkv.v1.SeatMapRequest & railkv.v1.SeatMapRequest.$Shape;
+            static create(properties?: railkv.v1.SeatMapRequest.$Properties): railkv.v1.SeatMapRequest;
+
+            /**
+             * Encodes the specified SeatMapRequest message. Does not implicitly {@link railkv.v1.SeatMapRequest.verify|verify} messages.
+             * @param message SeatMapRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SeatMapRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SeatMapRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SeatMapRequest & railkv.v1.SeatMapRequest.$Shape} SeatMapRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SeatMapRequest & railkv.v1.SeatMapRequest.$Shape;
+        }
+
+        namespace SeatMapRequest {
+
+            /** Properties of a SeatMapRequest. */
+            interface $Properties {
+
+                /** SeatMapRequest fromStop */
+                fromStop?: (number|null);
+
+                /** SeatMapRequest toStop */
+                toStop?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SeatMapRequest. */
+            type $Shape = railkv.v1.SeatMapRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SeatMap.
+         * @deprecated Use railkv.v1.SeatMap.$Properties instead.
+         */
+        interface ISeatMap extends railkv.v1.SeatMap.$Properties {
+        }
+
+        /** Represents a SeatMap. */
+        class SeatMap {
+
+            /**
+             * Constructs a new SeatMap.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SeatMap.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SeatMap free. */
+            free: string[];
+
+            /**
+             * Creates a new SeatMap instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SeatMap instance
+             */
+            static create(properties: railkv.v1.SeatMap.$Shape): railkv.v1.SeatMap & railkv.v1.SeatMap.$Shape;
+            static create(properties?: railkv.v1.SeatMap.$Properties): railkv.v1.SeatMap;
+
+            /**
+             * Encodes the specified SeatMap message. Does not implicitly {@link railkv.v1.SeatMap.verify|verify} messages.
+             * @param message SeatMap message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SeatMap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SeatMap message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SeatMap & railkv.v1.SeatMap.$Shape} SeatMap
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SeatMap & railkv.v1.SeatMap.$Shape;
+        }
+
+        namespace SeatMap {
+
+            /** Properties of a SeatMap. */
+            interface $Properties {
+
+                /** SeatMap free */
+                free?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SeatMap. */
+            type $Shape = railkv.v1.SeatMap.$Properties;
         }
 
         /**
@@ -18027,6 +18390,9 @@ export namespace railkv {
 
             /** ClassInventory displaced. */
             displaced: number[];
+
+            /** ClassInventory blocked. */
+            blocked: number[];
 
             /**
              * Creates a new ClassInventory instance using the specified properties.
@@ -18077,6 +18443,9 @@ export namespace railkv {
 
                 /** ClassInventory displaced */
                 displaced?: (number[]|null);
+
+                /** ClassInventory blocked */
+                blocked?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -18146,6 +18515,12 @@ export namespace railkv {
 
             /** GetRunResponse effects. */
             effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
+            /** GetRunResponse seatMap. */
+            seatMap?: (railkv.v1.SeatMap.$Properties|null);
+
+            /** GetRunResponse blocks. */
+            blocks: railkv.v1.Block.$Properties[];
 
             /** GetRunResponse delays. */
             delays?: (railkv.v1.Delays.$Properties|null);
@@ -18223,6 +18598,12 @@ export namespace railkv {
 
                 /** GetRunResponse effects */
                 effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
+                /** GetRunResponse seatMap */
+                seatMap?: (railkv.v1.SeatMap.$Properties|null);
+
+                /** GetRunResponse blocks */
+                blocks?: (railkv.v1.Block.$Properties[]|null);
 
                 /** GetRunResponse delays */
                 delays?: (railkv.v1.Delays.$Properties|null);
@@ -20180,6 +20561,9 @@ export namespace railkv {
             /** ClassFare amount. */
             amount: number;
 
+            /** ClassFare reduced. */
+            reduced: railkv.v1.ReducedFare.$Properties[];
+
             /**
              * Creates a new ClassFare instance using the specified properties.
              * @param [properties] Properties to set
@@ -20218,12 +20602,86 @@ export namespace railkv {
                 /** ClassFare amount */
                 amount?: (number|null);
 
+                /** ClassFare reduced */
+                reduced?: (railkv.v1.ReducedFare.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ClassFare. */
             type $Shape = railkv.v1.ClassFare.$Properties;
+        }
+
+        /**
+         * Properties of a ReducedFare.
+         * @deprecated Use railkv.v1.ReducedFare.$Properties instead.
+         */
+        interface IReducedFare extends railkv.v1.ReducedFare.$Properties {
+        }
+
+        /** Represents a ReducedFare. */
+        class ReducedFare {
+
+            /**
+             * Constructs a new ReducedFare.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReducedFare.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReducedFare kind. */
+            kind: string;
+
+            /** ReducedFare amount. */
+            amount: number;
+
+            /**
+             * Creates a new ReducedFare instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReducedFare instance
+             */
+            static create(properties: railkv.v1.ReducedFare.$Shape): railkv.v1.ReducedFare & railkv.v1.ReducedFare.$Shape;
+            static create(properties?: railkv.v1.ReducedFare.$Properties): railkv.v1.ReducedFare;
+
+            /**
+             * Encodes the specified ReducedFare message. Does not implicitly {@link railkv.v1.ReducedFare.verify|verify} messages.
+             * @param message ReducedFare message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReducedFare.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReducedFare message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReducedFare & railkv.v1.ReducedFare.$Shape} ReducedFare
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReducedFare & railkv.v1.ReducedFare.$Shape;
+        }
+
+        namespace ReducedFare {
+
+            /** Properties of a ReducedFare. */
+            interface $Properties {
+
+                /** ReducedFare kind */
+                kind?: (string|null);
+
+                /** ReducedFare amount */
+                amount?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReducedFare. */
+            type $Shape = railkv.v1.ReducedFare.$Properties;
         }
 
         /**
@@ -20396,6 +20854,9 @@ export namespace railkv {
             /** PlaceRequest keyUse. */
             keyUse: railkv.v1.KeyUse;
 
+            /** PlaceRequest purchaseWithChoices. */
+            purchaseWithChoices?: (railkv.v1.Purchase.$Properties|null);
+
             /**
              * Creates a new PlaceRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -20442,6 +20903,9 @@ export namespace railkv {
 
                 /** PlaceRequest keyUse */
                 keyUse?: (railkv.v1.KeyUse|null);
+
+                /** PlaceRequest purchaseWithChoices */
+                purchaseWithChoices?: (railkv.v1.Purchase.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23042,6 +23506,9 @@ export namespace railkv {
             /** RunRow effects. */
             effects?: (railkv.v1.AmendmentEffects.$Properties|null);
 
+            /** RunRow blocks. */
+            blocks: railkv.v1.BlockRow.$Properties[];
+
             /** RunRow refundedMs. */
             refundedMs: number;
 
@@ -23109,6 +23576,9 @@ export namespace railkv {
 
                 /** RunRow effects */
                 effects?: (railkv.v1.AmendmentEffects.$Properties|null);
+
+                /** RunRow blocks */
+                blocks?: (railkv.v1.BlockRow.$Properties[]|null);
 
                 /** RunRow refundedMs */
                 refundedMs?: (number|null);
@@ -23220,6 +23690,113 @@ export namespace railkv {
 
             /** Shape of an AmendmentRow. */
             type $Shape = railkv.v1.AmendmentRow.$Properties;
+        }
+
+        /**
+         * Properties of a BlockRow.
+         * @deprecated Use railkv.v1.BlockRow.$Properties instead.
+         */
+        interface IBlockRow extends railkv.v1.BlockRow.$Properties {
+        }
+
+        /** Represents a BlockRow. */
+        class BlockRow {
+
+            /**
+             * Constructs a new BlockRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BlockRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BlockRow name. */
+            name: string;
+
+            /** BlockRow className. */
+            className: string;
+
+            /** BlockRow fromStop. */
+            fromStop: number;
+
+            /** BlockRow toStop. */
+            toStop: number;
+
+            /** BlockRow quota. */
+            quota: boolean;
+
+            /** BlockRow untilMs. */
+            untilMs: number;
+
+            /** BlockRow seats. */
+            seats: number[];
+
+            /** BlockRow sold. */
+            sold: number[];
+
+            /**
+             * Creates a new BlockRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BlockRow instance
+             */
+            static create(properties: railkv.v1.BlockRow.$Shape): railkv.v1.BlockRow & railkv.v1.BlockRow.$Shape;
+            static create(properties?: railkv.v1.BlockRow.$Properties): railkv.v1.BlockRow;
+
+            /**
+             * Encodes the specified BlockRow message. Does not implicitly {@link railkv.v1.BlockRow.verify|verify} messages.
+             * @param message BlockRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BlockRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BlockRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BlockRow & railkv.v1.BlockRow.$Shape} BlockRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BlockRow & railkv.v1.BlockRow.$Shape;
+        }
+
+        namespace BlockRow {
+
+            /** Properties of a BlockRow. */
+            interface $Properties {
+
+                /** BlockRow name */
+                name?: (string|null);
+
+                /** BlockRow className */
+                className?: (string|null);
+
+                /** BlockRow fromStop */
+                fromStop?: (number|null);
+
+                /** BlockRow toStop */
+                toStop?: (number|null);
+
+                /** BlockRow quota */
+                quota?: (boolean|null);
+
+                /** BlockRow untilMs */
+                untilMs?: (number|null);
+
+                /** BlockRow seats */
+                seats?: (number[]|null);
+
+                /** BlockRow sold */
+                sold?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BlockRow. */
+            type $Shape = railkv.v1.BlockRow.$Properties;
         }
 
         /**
@@ -23738,6 +24315,9 @@ export namespace railkv {
             /** OrderRow amended. */
             amended?: (railkv.v1.AmendedOrderRow.$Properties|null);
 
+            /** OrderRow choices. */
+            choices: railkv.v1.ChoiceRow.$Properties[];
+
             /**
              * Creates a new OrderRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -23809,12 +24389,86 @@ export namespace railkv {
                 /** OrderRow amended */
                 amended?: (railkv.v1.AmendedOrderRow.$Properties|null);
 
+                /** OrderRow choices */
+                choices?: (railkv.v1.ChoiceRow.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of an OrderRow. */
             type $Shape = railkv.v1.OrderRow.$Properties;
+        }
+
+        /**
+         * Properties of a ChoiceRow.
+         * @deprecated Use railkv.v1.ChoiceRow.$Properties instead.
+         */
+        interface IChoiceRow extends railkv.v1.ChoiceRow.$Properties {
+        }
+
+        /** Represents a ChoiceRow. */
+        class ChoiceRow {
+
+            /**
+             * Constructs a new ChoiceRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ChoiceRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChoiceRow kind. */
+            kind: string;
+
+            /** ChoiceRow chosenSeat. */
+            chosenSeat: string;
+
+            /**
+             * Creates a new ChoiceRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChoiceRow instance
+             */
+            static create(properties: railkv.v1.ChoiceRow.$Shape): railkv.v1.ChoiceRow & railkv.v1.ChoiceRow.$Shape;
+            static create(properties?: railkv.v1.ChoiceRow.$Properties): railkv.v1.ChoiceRow;
+
+            /**
+             * Encodes the specified ChoiceRow message. Does not implicitly {@link railkv.v1.ChoiceRow.verify|verify} messages.
+             * @param message ChoiceRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ChoiceRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChoiceRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ChoiceRow & railkv.v1.ChoiceRow.$Shape} ChoiceRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChoiceRow & railkv.v1.ChoiceRow.$Shape;
+        }
+
+        namespace ChoiceRow {
+
+            /** Properties of a ChoiceRow. */
+            interface $Properties {
+
+                /** ChoiceRow kind */
+                kind?: (string|null);
+
+                /** ChoiceRow chosenSeat */
+                chosenSeat?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChoiceRow. */
+            type $Shape = railkv.v1.ChoiceRow.$Properties;
         }
 
         /**

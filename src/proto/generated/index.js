@@ -35343,10 +35343,11 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.KvCompareAndSet.$Properties|null} [kvCompareAndSet] Command kvCompareAndSet
              * @property {railkv.v1.KvDecrement.$Properties|null} [kvDecrement] Command kvDecrement
              * @property {railkv.v1.Amend.$Properties|null} [amend] Command amend
+             * @property {railkv.v1.SetBlock.$Properties|null} [setBlock] Command setBlock
              * @property {railkv.v1.SetRunning.$Properties|null} [setRunning] Command setRunning
              * @property {railkv.v1.Seal.$Properties|null} [seal] Command seal
              * @property {railkv.v1.Retire.$Properties|null} [retire] Command retire
-             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire"} [body] Command body
+             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire"} [body] Command body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -35380,12 +35381,13 @@ export const railkv = $root.railkv = (() => {
              *   kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
              *   kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
              *   amend?: railkv.v1.Amend.$Shape|null;
+             *   setBlock?: railkv.v1.SetBlock.$Shape|null;
              *   setRunning?: railkv.v1.SetRunning.$Shape|null;
              *   seal?: railkv.v1.Seal.$Shape|null;
              *   retire?: railkv.v1.Retire.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
              * )} railkv.v1.Command.$Shape
              */
 
@@ -35557,6 +35559,14 @@ export const railkv = $root.railkv = (() => {
             Command.prototype.amend = null;
 
             /**
+             * Command setBlock.
+             * @member {railkv.v1.SetBlock.$Properties|null|undefined} setBlock
+             * @memberof railkv.v1.Command
+             * @instance
+             */
+            Command.prototype.setBlock = null;
+
+            /**
              * Command setRunning.
              * @member {railkv.v1.SetRunning.$Properties|null|undefined} setRunning
              * @memberof railkv.v1.Command
@@ -35585,12 +35595,12 @@ export const railkv = $root.railkv = (() => {
 
             /**
              * Command body.
-             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setRunning"|"seal"|"retire"|undefined} body
+             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire"|undefined} body
              * @memberof railkv.v1.Command
              * @instance
              */
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "setRunning", "seal", "retire"]),
+                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "setBlock", "setRunning", "seal", "retire"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35666,6 +35676,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.Amend.encode(message.amend, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
                 if (message.setRunning != null)
                     $root.railkv.v1.SetRunning.encode(message.setRunning, writer.uint32(/* id 48, wireType 2 =*/386).fork(), _depth + 1).ldelim();
+                if (message.setBlock != null)
+                    $root.railkv.v1.SetBlock.encode(message.setBlock, writer.uint32(/* id 55, wireType 2 =*/442).fork(), _depth + 1).ldelim();
                 if (message.seal != null)
                     $root.railkv.v1.Seal.encode(message.seal, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.retire != null)
@@ -35849,6 +35861,13 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.amend = $root.railkv.v1.Amend.decode(reader, reader.size(), $undefined, _depth + 1, message.amend);
                             if (members++ || _target) message.body = "amend";
+                            continue;
+                        }
+                    case 55: {
+                            if (wireType !== 2)
+                                break;
+                            message.setBlock = $root.railkv.v1.SetBlock.decode(reader, reader.size(), $undefined, _depth + 1, message.setBlock);
+                            if (members++ || _target) message.body = "setBlock";
                             continue;
                         }
                     case 48: {
@@ -38244,6 +38263,505 @@ export const railkv = $root.railkv = (() => {
             return JourneyDelay;
         })();
 
+        v1.Block = (function() {
+
+            /**
+             * Properties of a Block.
+             * @typedef {Object} railkv.v1.Block.$Properties
+             * @property {string|null} [name] Block name
+             * @property {string|null} ["class"] Block class
+             * @property {number|null} [fromStop] Block fromStop
+             * @property {number|null} [toStop] Block toStop
+             * @property {Array.<string>|null} [seats] Block seats
+             * @property {boolean|null} [quota] Block quota
+             * @property {number|null} [untilMs] Block untilMs
+             * @property {number|null} [sold] Block sold
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Block.
+             * @memberof railkv.v1
+             * @interface IBlock
+             * @augments railkv.v1.Block.$Properties
+             * @deprecated Use railkv.v1.Block.$Properties instead.
+             */
+
+            /**
+             * Shape of a Block.
+             * @typedef {railkv.v1.Block.$Properties} railkv.v1.Block.$Shape
+             */
+
+            /**
+             * Constructs a new Block.
+             * @memberof railkv.v1
+             * @classdesc Represents a Block.
+             * @constructor
+             * @param {railkv.v1.Block.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Block = function (properties) {
+                this.seats = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Block name.
+             * @member {string} name
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype.name = "";
+
+            /**
+             * Block class.
+             * @member {string} class
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype["class"] = "";
+
+            /**
+             * Block fromStop.
+             * @member {number} fromStop
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype.fromStop = 0;
+
+            /**
+             * Block toStop.
+             * @member {number} toStop
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype.toStop = 0;
+
+            /**
+             * Block seats.
+             * @member {Array.<string>} seats
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype.seats = $util.emptyArray;
+
+            /**
+             * Block quota.
+             * @member {boolean} quota
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype.quota = false;
+
+            /**
+             * Block untilMs.
+             * @member {number} untilMs
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Block sold.
+             * @member {number} sold
+             * @memberof railkv.v1.Block
+             * @instance
+             */
+            Block.prototype.sold = 0;
+
+            /**
+             * Creates a new Block instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Block
+             * @static
+             * @param {railkv.v1.Block.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Block} Block instance
+             * @type {{
+             *   (properties: railkv.v1.Block.$Shape): railkv.v1.Block & railkv.v1.Block.$Shape;
+             *   (properties?: railkv.v1.Block.$Properties): railkv.v1.Block;
+             * }}
+             */
+            Block.create = function(properties) {
+                return new Block(properties);
+            };
+
+            /**
+             * Encodes the specified Block message. Does not implicitly {@link railkv.v1.Block.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Block
+             * @static
+             * @param {railkv.v1.Block.$Properties} message Block message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Block.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message["class"] != null && message["class"] !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message["class"]);
+                if (message.fromStop != null && message.fromStop !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.fromStop);
+                if (message.toStop != null && message.toStop !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.toStop);
+                if (message.seats != null && message.seats.length)
+                    for (let i = 0; i < message.seats.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.seats[i]);
+                if (message.quota != null && message.quota !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.quota);
+                if (message.untilMs != null && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.untilMs);
+                if (message.sold != null && message.sold !== 0)
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.sold);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Block message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Block
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Block & railkv.v1.Block.$Shape} Block
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Block.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Block();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message["class"] = value;
+                            else
+                                delete message["class"];
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.fromStop = value;
+                            else
+                                delete message.fromStop;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.toStop = value;
+                            else
+                                delete message.toStop;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.seats && message.seats.length))
+                                message.seats = [];
+                            message.seats.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.quota = value;
+                            else
+                                delete message.quota;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.untilMs = value;
+                            else
+                                delete message.untilMs;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.sold = value;
+                            else
+                                delete message.sold;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Block;
+        })();
+
+        v1.SetBlock = (function() {
+
+            /**
+             * Properties of a SetBlock.
+             * @typedef {Object} railkv.v1.SetBlock.$Properties
+             * @property {railkv.v1.RunKey.$Properties|null} [run] SetBlock run
+             * @property {railkv.v1.Block.$Properties|null} [block] SetBlock block
+             * @property {number|null} [count] SetBlock count
+             * @property {boolean|null} [release] SetBlock release
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SetBlock.
+             * @memberof railkv.v1
+             * @interface ISetBlock
+             * @augments railkv.v1.SetBlock.$Properties
+             * @deprecated Use railkv.v1.SetBlock.$Properties instead.
+             */
+
+            /**
+             * Shape of a SetBlock.
+             * @typedef {railkv.v1.SetBlock.$Properties} railkv.v1.SetBlock.$Shape
+             */
+
+            /**
+             * Constructs a new SetBlock.
+             * @memberof railkv.v1
+             * @classdesc Represents a SetBlock.
+             * @constructor
+             * @param {railkv.v1.SetBlock.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SetBlock = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SetBlock run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.SetBlock
+             * @instance
+             */
+            SetBlock.prototype.run = null;
+
+            /**
+             * SetBlock block.
+             * @member {railkv.v1.Block.$Properties|null|undefined} block
+             * @memberof railkv.v1.SetBlock
+             * @instance
+             */
+            SetBlock.prototype.block = null;
+
+            /**
+             * SetBlock count.
+             * @member {number} count
+             * @memberof railkv.v1.SetBlock
+             * @instance
+             */
+            SetBlock.prototype.count = 0;
+
+            /**
+             * SetBlock release.
+             * @member {boolean} release
+             * @memberof railkv.v1.SetBlock
+             * @instance
+             */
+            SetBlock.prototype.release = false;
+
+            /**
+             * Creates a new SetBlock instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.SetBlock
+             * @static
+             * @param {railkv.v1.SetBlock.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.SetBlock} SetBlock instance
+             * @type {{
+             *   (properties: railkv.v1.SetBlock.$Shape): railkv.v1.SetBlock & railkv.v1.SetBlock.$Shape;
+             *   (properties?: railkv.v1.SetBlock.$Properties): railkv.v1.SetBlock;
+             * }}
+             */
+            SetBlock.create = function(properties) {
+                return new SetBlock(properties);
+            };
+
+            /**
+             * Encodes the specified SetBlock message. Does not implicitly {@link railkv.v1.SetBlock.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.SetBlock
+             * @static
+             * @param {railkv.v1.SetBlock.$Properties} message SetBlock message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetBlock.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.block != null)
+                    $root.railkv.v1.Block.encode(message.block, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.count != null && message.count !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.count);
+                if (message.release != null && message.release !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.release);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SetBlock message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.SetBlock
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.SetBlock & railkv.v1.SetBlock.$Shape} SetBlock
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetBlock.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.SetBlock();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.block = $root.railkv.v1.Block.decode(reader, reader.size(), $undefined, _depth + 1, message.block);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.count = value;
+                            else
+                                delete message.count;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.release = value;
+                            else
+                                delete message.release;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SetBlock;
+        })();
+
         v1.Passenger = (function() {
 
             /**
@@ -38251,6 +38769,8 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.Passenger.$Properties
              * @property {string|null} [passengerId] Passenger passengerId
              * @property {string|null} [preference] Passenger preference
+             * @property {string|null} [seat] Passenger seat
+             * @property {string|null} [kind] Passenger kind
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38299,6 +38819,22 @@ export const railkv = $root.railkv = (() => {
             Passenger.prototype.preference = "";
 
             /**
+             * Passenger seat.
+             * @member {string} seat
+             * @memberof railkv.v1.Passenger
+             * @instance
+             */
+            Passenger.prototype.seat = "";
+
+            /**
+             * Passenger kind.
+             * @member {string} kind
+             * @memberof railkv.v1.Passenger
+             * @instance
+             */
+            Passenger.prototype.kind = "";
+
+            /**
              * Creates a new Passenger instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Passenger
@@ -38334,6 +38870,10 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.passengerId);
                 if (message.preference != null && message.preference !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.preference);
+                if (message.seat != null && message.seat !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.seat);
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.kind);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38394,6 +38934,24 @@ export const railkv = $root.railkv = (() => {
                                 message.preference = value;
                             else
                                 delete message.preference;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.seat = value;
+                            else
+                                delete message.seat;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
                             continue;
                         }
                     }
@@ -42129,6 +42687,8 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [coach] Ticket coach
              * @property {string|null} [seat] Ticket seat
              * @property {string|null} [state] Ticket state
+             * @property {string|null} [kind] Ticket kind
+             * @property {string|null} [chosenSeat] Ticket chosenSeat
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -42193,6 +42753,22 @@ export const railkv = $root.railkv = (() => {
             Ticket.prototype.state = "";
 
             /**
+             * Ticket kind.
+             * @member {string} kind
+             * @memberof railkv.v1.Ticket
+             * @instance
+             */
+            Ticket.prototype.kind = "";
+
+            /**
+             * Ticket chosenSeat.
+             * @member {string} chosenSeat
+             * @memberof railkv.v1.Ticket
+             * @instance
+             */
+            Ticket.prototype.chosenSeat = "";
+
+            /**
              * Creates a new Ticket instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Ticket
@@ -42232,6 +42808,10 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.seat);
                 if (message.state != null && message.state !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.state);
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.kind);
+                if (message.chosenSeat != null && message.chosenSeat !== "")
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.chosenSeat);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42310,6 +42890,24 @@ export const railkv = $root.railkv = (() => {
                                 message.state = value;
                             else
                                 delete message.state;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.chosenSeat = value;
+                            else
+                                delete message.chosenSeat;
                             continue;
                         }
                     }
@@ -45707,6 +46305,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.Routed.$Properties|null} [routed] GetRunRequest routed
              * @property {railkv.v1.RunKey.$Properties|null} [run] GetRunRequest run
              * @property {railkv.v1.ReadOptions.$Properties|null} [read] GetRunRequest read
+             * @property {railkv.v1.SeatMapRequest.$Properties|null} [seatMap] GetRunRequest seatMap
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -45763,6 +46362,14 @@ export const railkv = $root.railkv = (() => {
             GetRunRequest.prototype.read = null;
 
             /**
+             * GetRunRequest seatMap.
+             * @member {railkv.v1.SeatMapRequest.$Properties|null|undefined} seatMap
+             * @memberof railkv.v1.GetRunRequest
+             * @instance
+             */
+            GetRunRequest.prototype.seatMap = null;
+
+            /**
              * Creates a new GetRunRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetRunRequest
@@ -45800,6 +46407,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.read != null)
                     $root.railkv.v1.ReadOptions.encode(message.read, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.seatMap != null)
+                    $root.railkv.v1.SeatMapRequest.encode(message.seatMap, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -45862,6 +46471,12 @@ export const railkv = $root.railkv = (() => {
                             message.read = $root.railkv.v1.ReadOptions.decode(reader, reader.size(), $undefined, _depth + 1, message.read);
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.seatMap = $root.railkv.v1.SeatMapRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.seatMap);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -45882,6 +46497,331 @@ export const railkv = $root.railkv = (() => {
             return GetRunRequest;
         })();
 
+        v1.SeatMapRequest = (function() {
+
+            /**
+             * Properties of a SeatMapRequest.
+             * @typedef {Object} railkv.v1.SeatMapRequest.$Properties
+             * @property {number|null} [fromStop] SeatMapRequest fromStop
+             * @property {number|null} [toStop] SeatMapRequest toStop
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SeatMapRequest.
+             * @memberof railkv.v1
+             * @interface ISeatMapRequest
+             * @augments railkv.v1.SeatMapRequest.$Properties
+             * @deprecated Use railkv.v1.SeatMapRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a SeatMapRequest.
+             * @typedef {railkv.v1.SeatMapRequest.$Properties} railkv.v1.SeatMapRequest.$Shape
+             */
+
+            /**
+             * Constructs a new SeatMapRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a SeatMapRequest.
+             * @constructor
+             * @param {railkv.v1.SeatMapRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SeatMapRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SeatMapRequest fromStop.
+             * @member {number} fromStop
+             * @memberof railkv.v1.SeatMapRequest
+             * @instance
+             */
+            SeatMapRequest.prototype.fromStop = 0;
+
+            /**
+             * SeatMapRequest toStop.
+             * @member {number} toStop
+             * @memberof railkv.v1.SeatMapRequest
+             * @instance
+             */
+            SeatMapRequest.prototype.toStop = 0;
+
+            /**
+             * Creates a new SeatMapRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.SeatMapRequest
+             * @static
+             * @param {railkv.v1.SeatMapRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.SeatMapRequest} SeatMapRequest instance
+             * @type {{
+             *   (properties: railkv.v1.SeatMapRequest.$Shape): railkv.v1.SeatMapRequest & railkv.v1.SeatMapRequest.$Shape;
+             *   (properties?: railkv.v1.SeatMapRequest.$Properties): railkv.v1.SeatMapRequest;
+             * }}
+             */
+            SeatMapRequest.create = function(properties) {
+                return new SeatMapRequest(properties);
+            };
+
+            /**
+             * Encodes the specified SeatMapRequest message. Does not implicitly {@link railkv.v1.SeatMapRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.SeatMapRequest
+             * @static
+             * @param {railkv.v1.SeatMapRequest.$Properties} message SeatMapRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SeatMapRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.fromStop != null && message.fromStop !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.fromStop);
+                if (message.toStop != null && message.toStop !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.toStop);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SeatMapRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.SeatMapRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.SeatMapRequest & railkv.v1.SeatMapRequest.$Shape} SeatMapRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SeatMapRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.SeatMapRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.fromStop = value;
+                            else
+                                delete message.fromStop;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.toStop = value;
+                            else
+                                delete message.toStop;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SeatMapRequest;
+        })();
+
+        v1.SeatMap = (function() {
+
+            /**
+             * Properties of a SeatMap.
+             * @typedef {Object} railkv.v1.SeatMap.$Properties
+             * @property {Array.<string>|null} [free] SeatMap free
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SeatMap.
+             * @memberof railkv.v1
+             * @interface ISeatMap
+             * @augments railkv.v1.SeatMap.$Properties
+             * @deprecated Use railkv.v1.SeatMap.$Properties instead.
+             */
+
+            /**
+             * Shape of a SeatMap.
+             * @typedef {railkv.v1.SeatMap.$Properties} railkv.v1.SeatMap.$Shape
+             */
+
+            /**
+             * Constructs a new SeatMap.
+             * @memberof railkv.v1
+             * @classdesc Represents a SeatMap.
+             * @constructor
+             * @param {railkv.v1.SeatMap.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SeatMap = function (properties) {
+                this.free = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SeatMap free.
+             * @member {Array.<string>} free
+             * @memberof railkv.v1.SeatMap
+             * @instance
+             */
+            SeatMap.prototype.free = $util.emptyArray;
+
+            /**
+             * Creates a new SeatMap instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.SeatMap
+             * @static
+             * @param {railkv.v1.SeatMap.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.SeatMap} SeatMap instance
+             * @type {{
+             *   (properties: railkv.v1.SeatMap.$Shape): railkv.v1.SeatMap & railkv.v1.SeatMap.$Shape;
+             *   (properties?: railkv.v1.SeatMap.$Properties): railkv.v1.SeatMap;
+             * }}
+             */
+            SeatMap.create = function(properties) {
+                return new SeatMap(properties);
+            };
+
+            /**
+             * Encodes the specified SeatMap message. Does not implicitly {@link railkv.v1.SeatMap.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.SeatMap
+             * @static
+             * @param {railkv.v1.SeatMap.$Properties} message SeatMap message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SeatMap.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.free != null && message.free.length)
+                    for (let i = 0; i < message.free.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.free[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SeatMap message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.SeatMap
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.SeatMap & railkv.v1.SeatMap.$Shape} SeatMap
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SeatMap.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.SeatMap();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.free && message.free.length))
+                                message.free = [];
+                            message.free.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SeatMap;
+        })();
+
         v1.ClassInventory = (function() {
 
             /**
@@ -45893,6 +46833,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<number>|null} [held] ClassInventory held
              * @property {Array.<number>|null} [sold] ClassInventory sold
              * @property {Array.<number>|null} [displaced] ClassInventory displaced
+             * @property {Array.<number>|null} [blocked] ClassInventory blocked
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -45922,6 +46863,7 @@ export const railkv = $root.railkv = (() => {
                 this.held = [];
                 this.sold = [];
                 this.displaced = [];
+                this.blocked = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -45977,6 +46919,14 @@ export const railkv = $root.railkv = (() => {
             ClassInventory.prototype.displaced = $util.emptyArray;
 
             /**
+             * ClassInventory blocked.
+             * @member {Array.<number>} blocked
+             * @memberof railkv.v1.ClassInventory
+             * @instance
+             */
+            ClassInventory.prototype.blocked = $util.emptyArray;
+
+            /**
              * Creates a new ClassInventory instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ClassInventory
@@ -46020,6 +46970,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.sold);
                 if (message.displaced != null && message.displaced.length)
                     writer.uint32(/* id 6, wireType 2 =*/50).uint32s(message.displaced);
+                if (message.blocked != null && message.blocked.length)
+                    writer.uint32(/* id 7, wireType 2 =*/58).uint32s(message.blocked);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46138,6 +47090,20 @@ export const railkv = $root.railkv = (() => {
                             message.displaced.push(reader.uint32());
                             continue;
                         }
+                    case 7: {
+                            if (wireType === 2) {
+                                if (!(message.blocked && message.blocked.length))
+                                    message.blocked = [];
+                                reader.uint32s(message.blocked);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.blocked && message.blocked.length))
+                                message.blocked = [];
+                            message.blocked.push(reader.uint32());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -46177,6 +47143,8 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [cancelled] GetRunResponse cancelled
              * @property {boolean|null} [adjusting] GetRunResponse adjusting
              * @property {railkv.v1.AmendmentEffects.$Properties|null} [effects] GetRunResponse effects
+             * @property {railkv.v1.SeatMap.$Properties|null} [seatMap] GetRunResponse seatMap
+             * @property {Array.<railkv.v1.Block.$Properties>|null} [blocks] GetRunResponse blocks
              * @property {railkv.v1.Delays.$Properties|null} [delays] GetRunResponse delays
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -46207,6 +47175,7 @@ export const railkv = $root.railkv = (() => {
                 this.coaches = [];
                 this.inventory = [];
                 this.amendments = [];
+                this.blocks = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -46326,6 +47295,22 @@ export const railkv = $root.railkv = (() => {
             GetRunResponse.prototype.effects = null;
 
             /**
+             * GetRunResponse seatMap.
+             * @member {railkv.v1.SeatMap.$Properties|null|undefined} seatMap
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.seatMap = null;
+
+            /**
+             * GetRunResponse blocks.
+             * @member {Array.<railkv.v1.Block.$Properties>} blocks
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.blocks = $util.emptyArray;
+
+            /**
              * GetRunResponse delays.
              * @member {railkv.v1.Delays.$Properties|null|undefined} delays
              * @memberof railkv.v1.GetRunResponse
@@ -46397,6 +47382,11 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.adjusting);
                 if (message.effects != null)
                     $root.railkv.v1.AmendmentEffects.encode(message.effects, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
+                if (message.seatMap != null)
+                    $root.railkv.v1.SeatMap.encode(message.seatMap, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
+                if (message.blocks != null && message.blocks.length)
+                    for (let i = 0; i < message.blocks.length; ++i)
+                        $root.railkv.v1.Block.encode(message.blocks[i], writer.uint32(/* id 31, wireType 2 =*/250).fork(), _depth + 1).ldelim();
                 if (message.delays != null)
                     $root.railkv.v1.Delays.encode(message.delays, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -46551,6 +47541,20 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.effects = $root.railkv.v1.AmendmentEffects.decode(reader, reader.size(), $undefined, _depth + 1, message.effects);
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            message.seatMap = $root.railkv.v1.SeatMap.decode(reader, reader.size(), $undefined, _depth + 1, message.seatMap);
+                            continue;
+                        }
+                    case 31: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.blocks && message.blocks.length))
+                                message.blocks = [];
+                            message.blocks.push($root.railkv.v1.Block.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 45: {
@@ -51348,6 +52352,7 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.ClassFare.$Properties
              * @property {string|null} ["class"] ClassFare class
              * @property {number|null} [amount] ClassFare amount
+             * @property {Array.<railkv.v1.ReducedFare.$Properties>|null} [reduced] ClassFare reduced
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -51373,6 +52378,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const ClassFare = function (properties) {
+                this.reduced = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -51394,6 +52400,14 @@ export const railkv = $root.railkv = (() => {
              * @instance
              */
             ClassFare.prototype.amount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ClassFare reduced.
+             * @member {Array.<railkv.v1.ReducedFare.$Properties>} reduced
+             * @memberof railkv.v1.ClassFare
+             * @instance
+             */
+            ClassFare.prototype.reduced = $util.emptyArray;
 
             /**
              * Creates a new ClassFare instance using the specified properties.
@@ -51431,6 +52445,9 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message["class"]);
                 if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.amount);
+                if (message.reduced != null && message.reduced.length)
+                    for (let i = 0; i < message.reduced.length; ++i)
+                        $root.railkv.v1.ReducedFare.encode(message.reduced[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -51493,6 +52510,14 @@ export const railkv = $root.railkv = (() => {
                                 delete message.amount;
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.reduced && message.reduced.length))
+                                message.reduced = [];
+                            message.reduced.push($root.railkv.v1.ReducedFare.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -51511,6 +52536,178 @@ export const railkv = $root.railkv = (() => {
             };
 
             return ClassFare;
+        })();
+
+        v1.ReducedFare = (function() {
+
+            /**
+             * Properties of a ReducedFare.
+             * @typedef {Object} railkv.v1.ReducedFare.$Properties
+             * @property {string|null} [kind] ReducedFare kind
+             * @property {number|null} [amount] ReducedFare amount
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ReducedFare.
+             * @memberof railkv.v1
+             * @interface IReducedFare
+             * @augments railkv.v1.ReducedFare.$Properties
+             * @deprecated Use railkv.v1.ReducedFare.$Properties instead.
+             */
+
+            /**
+             * Shape of a ReducedFare.
+             * @typedef {railkv.v1.ReducedFare.$Properties} railkv.v1.ReducedFare.$Shape
+             */
+
+            /**
+             * Constructs a new ReducedFare.
+             * @memberof railkv.v1
+             * @classdesc Represents a ReducedFare.
+             * @constructor
+             * @param {railkv.v1.ReducedFare.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ReducedFare = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ReducedFare kind.
+             * @member {string} kind
+             * @memberof railkv.v1.ReducedFare
+             * @instance
+             */
+            ReducedFare.prototype.kind = "";
+
+            /**
+             * ReducedFare amount.
+             * @member {number} amount
+             * @memberof railkv.v1.ReducedFare
+             * @instance
+             */
+            ReducedFare.prototype.amount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new ReducedFare instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ReducedFare
+             * @static
+             * @param {railkv.v1.ReducedFare.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ReducedFare} ReducedFare instance
+             * @type {{
+             *   (properties: railkv.v1.ReducedFare.$Shape): railkv.v1.ReducedFare & railkv.v1.ReducedFare.$Shape;
+             *   (properties?: railkv.v1.ReducedFare.$Properties): railkv.v1.ReducedFare;
+             * }}
+             */
+            ReducedFare.create = function(properties) {
+                return new ReducedFare(properties);
+            };
+
+            /**
+             * Encodes the specified ReducedFare message. Does not implicitly {@link railkv.v1.ReducedFare.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ReducedFare
+             * @static
+             * @param {railkv.v1.ReducedFare.$Properties} message ReducedFare message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReducedFare.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.kind);
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.amount);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ReducedFare message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ReducedFare
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ReducedFare & railkv.v1.ReducedFare.$Shape} ReducedFare
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReducedFare.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ReducedFare();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.amount = value;
+                            else
+                                delete message.amount;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ReducedFare;
         })();
 
         v1.JourneyFares = (function() {
@@ -51849,6 +53046,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.Purchase.$Properties|null} [purchase] PlaceRequest purchase
              * @property {number|null} [price] PlaceRequest price
              * @property {railkv.v1.KeyUse|null} [keyUse] PlaceRequest keyUse
+             * @property {railkv.v1.Purchase.$Properties|null} [purchaseWithChoices] PlaceRequest purchaseWithChoices
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -51921,6 +53119,14 @@ export const railkv = $root.railkv = (() => {
             PlaceRequest.prototype.keyUse = 0;
 
             /**
+             * PlaceRequest purchaseWithChoices.
+             * @member {railkv.v1.Purchase.$Properties|null|undefined} purchaseWithChoices
+             * @memberof railkv.v1.PlaceRequest
+             * @instance
+             */
+            PlaceRequest.prototype.purchaseWithChoices = null;
+
+            /**
              * Creates a new PlaceRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.PlaceRequest
@@ -51962,6 +53168,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.price);
                 if (message.keyUse != null && message.keyUse !== 0)
                     writer.uint32(/* id 5, wireType 0 =*/40).int32(message.keyUse);
+                if (message.purchaseWithChoices != null)
+                    $root.railkv.v1.Purchase.encode(message.purchaseWithChoices, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -52046,6 +53254,12 @@ export const railkv = $root.railkv = (() => {
                                 message.keyUse = value;
                             else
                                 delete message.keyUse;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.purchaseWithChoices = $root.railkv.v1.Purchase.decode(reader, reader.size(), $undefined, _depth + 1, message.purchaseWithChoices);
                             continue;
                         }
                     }
@@ -58551,6 +59765,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.AmendmentRow.$Properties>|null} [amendments] RunRow amendments
              * @property {railkv.v1.PassRow.$Properties|null} [pass] RunRow pass
              * @property {railkv.v1.AmendmentEffects.$Properties|null} [effects] RunRow effects
+             * @property {Array.<railkv.v1.BlockRow.$Properties>|null} [blocks] RunRow blocks
              * @property {number|null} [refundedMs] RunRow refundedMs
              * @property {boolean|null} [sealed] RunRow sealed
              * @property {boolean|null} [deleting] RunRow deleting
@@ -58582,6 +59797,7 @@ export const railkv = $root.railkv = (() => {
              */
             const RunRow = function (properties) {
                 this.amendments = [];
+                this.blocks = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -58643,6 +59859,14 @@ export const railkv = $root.railkv = (() => {
              * @instance
              */
             RunRow.prototype.effects = null;
+
+            /**
+             * RunRow blocks.
+             * @member {Array.<railkv.v1.BlockRow.$Properties>} blocks
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.blocks = $util.emptyArray;
 
             /**
              * RunRow refundedMs.
@@ -58741,6 +59965,9 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 41, wireType 0 =*/328).bool(message.sealed);
                 if (message.deleting != null && message.deleting !== false)
                     writer.uint32(/* id 42, wireType 0 =*/336).bool(message.deleting);
+                if (message.blocks != null && message.blocks.length)
+                    for (let i = 0; i < message.blocks.length; ++i)
+                        $root.railkv.v1.BlockRow.encode(message.blocks[i], writer.uint32(/* id 50, wireType 2 =*/402).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -58833,6 +60060,14 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.effects = $root.railkv.v1.AmendmentEffects.decode(reader, reader.size(), $undefined, _depth + 1, message.effects);
+                            continue;
+                        }
+                    case 50: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.blocks && message.blocks.length))
+                                message.blocks = [];
+                            message.blocks.push($root.railkv.v1.BlockRow.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     case 40: {
@@ -59126,6 +60361,310 @@ export const railkv = $root.railkv = (() => {
             };
 
             return AmendmentRow;
+        })();
+
+        v1.BlockRow = (function() {
+
+            /**
+             * Properties of a BlockRow.
+             * @typedef {Object} railkv.v1.BlockRow.$Properties
+             * @property {string|null} [name] BlockRow name
+             * @property {string|null} [className] BlockRow className
+             * @property {number|null} [fromStop] BlockRow fromStop
+             * @property {number|null} [toStop] BlockRow toStop
+             * @property {boolean|null} [quota] BlockRow quota
+             * @property {number|null} [untilMs] BlockRow untilMs
+             * @property {Array.<number>|null} [seats] BlockRow seats
+             * @property {Array.<number>|null} [sold] BlockRow sold
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a BlockRow.
+             * @memberof railkv.v1
+             * @interface IBlockRow
+             * @augments railkv.v1.BlockRow.$Properties
+             * @deprecated Use railkv.v1.BlockRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a BlockRow.
+             * @typedef {railkv.v1.BlockRow.$Properties} railkv.v1.BlockRow.$Shape
+             */
+
+            /**
+             * Constructs a new BlockRow.
+             * @memberof railkv.v1
+             * @classdesc Represents a BlockRow.
+             * @constructor
+             * @param {railkv.v1.BlockRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const BlockRow = function (properties) {
+                this.seats = [];
+                this.sold = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * BlockRow name.
+             * @member {string} name
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.name = "";
+
+            /**
+             * BlockRow className.
+             * @member {string} className
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.className = "";
+
+            /**
+             * BlockRow fromStop.
+             * @member {number} fromStop
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.fromStop = 0;
+
+            /**
+             * BlockRow toStop.
+             * @member {number} toStop
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.toStop = 0;
+
+            /**
+             * BlockRow quota.
+             * @member {boolean} quota
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.quota = false;
+
+            /**
+             * BlockRow untilMs.
+             * @member {number} untilMs
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * BlockRow seats.
+             * @member {Array.<number>} seats
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.seats = $util.emptyArray;
+
+            /**
+             * BlockRow sold.
+             * @member {Array.<number>} sold
+             * @memberof railkv.v1.BlockRow
+             * @instance
+             */
+            BlockRow.prototype.sold = $util.emptyArray;
+
+            /**
+             * Creates a new BlockRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.BlockRow
+             * @static
+             * @param {railkv.v1.BlockRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.BlockRow} BlockRow instance
+             * @type {{
+             *   (properties: railkv.v1.BlockRow.$Shape): railkv.v1.BlockRow & railkv.v1.BlockRow.$Shape;
+             *   (properties?: railkv.v1.BlockRow.$Properties): railkv.v1.BlockRow;
+             * }}
+             */
+            BlockRow.create = function(properties) {
+                return new BlockRow(properties);
+            };
+
+            /**
+             * Encodes the specified BlockRow message. Does not implicitly {@link railkv.v1.BlockRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.BlockRow
+             * @static
+             * @param {railkv.v1.BlockRow.$Properties} message BlockRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BlockRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.className != null && message.className !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.className);
+                if (message.fromStop != null && message.fromStop !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.fromStop);
+                if (message.toStop != null && message.toStop !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.toStop);
+                if (message.quota != null && message.quota !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.quota);
+                if (message.untilMs != null && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.untilMs);
+                if (message.seats != null && message.seats.length)
+                    writer.uint32(/* id 7, wireType 2 =*/58).uint32s(message.seats);
+                if (message.sold != null && message.sold.length)
+                    writer.uint32(/* id 8, wireType 2 =*/66).uint32s(message.sold);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a BlockRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.BlockRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.BlockRow & railkv.v1.BlockRow.$Shape} BlockRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BlockRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.BlockRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.className = value;
+                            else
+                                delete message.className;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.fromStop = value;
+                            else
+                                delete message.fromStop;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.toStop = value;
+                            else
+                                delete message.toStop;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.quota = value;
+                            else
+                                delete message.quota;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.untilMs = value;
+                            else
+                                delete message.untilMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType === 2) {
+                                if (!(message.seats && message.seats.length))
+                                    message.seats = [];
+                                reader.uint32s(message.seats);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.seats && message.seats.length))
+                                message.seats = [];
+                            message.seats.push(reader.uint32());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType === 2) {
+                                if (!(message.sold && message.sold.length))
+                                    message.sold = [];
+                                reader.uint32s(message.sold);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.sold && message.sold.length))
+                                message.sold = [];
+                            message.sold.push(reader.uint32());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BlockRow;
         })();
 
         v1.PassRow = (function() {
@@ -60306,6 +61845,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [told] OrderRow told
              * @property {Array.<railkv.v1.Untold.$Properties>|null} [untold] OrderRow untold
              * @property {railkv.v1.AmendedOrderRow.$Properties|null} [amended] OrderRow amended
+             * @property {Array.<railkv.v1.ChoiceRow.$Properties>|null} [choices] OrderRow choices
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -60335,6 +61875,7 @@ export const railkv = $root.railkv = (() => {
                 this.seats = [];
                 this.changes = [];
                 this.untold = [];
+                this.choices = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -60446,6 +61987,14 @@ export const railkv = $root.railkv = (() => {
             OrderRow.prototype.amended = null;
 
             /**
+             * OrderRow choices.
+             * @member {Array.<railkv.v1.ChoiceRow.$Properties>} choices
+             * @memberof railkv.v1.OrderRow
+             * @instance
+             */
+            OrderRow.prototype.choices = $util.emptyArray;
+
+            /**
              * Creates a new OrderRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.OrderRow
@@ -60506,6 +62055,9 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Untold.encode(message.untold[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.amended != null)
                     $root.railkv.v1.AmendedOrderRow.encode(message.amended, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
+                if (message.choices != null && message.choices.length)
+                    for (let i = 0; i < message.choices.length; ++i)
+                        $root.railkv.v1.ChoiceRow.encode(message.choices[i], writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -60663,6 +62215,14 @@ export const railkv = $root.railkv = (() => {
                             message.amended = $root.railkv.v1.AmendedOrderRow.decode(reader, reader.size(), $undefined, _depth + 1, message.amended);
                             continue;
                         }
+                    case 30: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.choices && message.choices.length))
+                                message.choices = [];
+                            message.choices.push($root.railkv.v1.ChoiceRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -60681,6 +62241,178 @@ export const railkv = $root.railkv = (() => {
             };
 
             return OrderRow;
+        })();
+
+        v1.ChoiceRow = (function() {
+
+            /**
+             * Properties of a ChoiceRow.
+             * @typedef {Object} railkv.v1.ChoiceRow.$Properties
+             * @property {string|null} [kind] ChoiceRow kind
+             * @property {string|null} [chosenSeat] ChoiceRow chosenSeat
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ChoiceRow.
+             * @memberof railkv.v1
+             * @interface IChoiceRow
+             * @augments railkv.v1.ChoiceRow.$Properties
+             * @deprecated Use railkv.v1.ChoiceRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a ChoiceRow.
+             * @typedef {railkv.v1.ChoiceRow.$Properties} railkv.v1.ChoiceRow.$Shape
+             */
+
+            /**
+             * Constructs a new ChoiceRow.
+             * @memberof railkv.v1
+             * @classdesc Represents a ChoiceRow.
+             * @constructor
+             * @param {railkv.v1.ChoiceRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ChoiceRow = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ChoiceRow kind.
+             * @member {string} kind
+             * @memberof railkv.v1.ChoiceRow
+             * @instance
+             */
+            ChoiceRow.prototype.kind = "";
+
+            /**
+             * ChoiceRow chosenSeat.
+             * @member {string} chosenSeat
+             * @memberof railkv.v1.ChoiceRow
+             * @instance
+             */
+            ChoiceRow.prototype.chosenSeat = "";
+
+            /**
+             * Creates a new ChoiceRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ChoiceRow
+             * @static
+             * @param {railkv.v1.ChoiceRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ChoiceRow} ChoiceRow instance
+             * @type {{
+             *   (properties: railkv.v1.ChoiceRow.$Shape): railkv.v1.ChoiceRow & railkv.v1.ChoiceRow.$Shape;
+             *   (properties?: railkv.v1.ChoiceRow.$Properties): railkv.v1.ChoiceRow;
+             * }}
+             */
+            ChoiceRow.create = function(properties) {
+                return new ChoiceRow(properties);
+            };
+
+            /**
+             * Encodes the specified ChoiceRow message. Does not implicitly {@link railkv.v1.ChoiceRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ChoiceRow
+             * @static
+             * @param {railkv.v1.ChoiceRow.$Properties} message ChoiceRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ChoiceRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.kind);
+                if (message.chosenSeat != null && message.chosenSeat !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.chosenSeat);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ChoiceRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ChoiceRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ChoiceRow & railkv.v1.ChoiceRow.$Shape} ChoiceRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ChoiceRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ChoiceRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.chosenSeat = value;
+                            else
+                                delete message.chosenSeat;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ChoiceRow;
         })();
 
         v1.AmendedOrderRow = (function() {

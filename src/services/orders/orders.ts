@@ -6,7 +6,6 @@ import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
-import type { FareTable } from '../../fares/fare-table.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
@@ -17,6 +16,7 @@ import { BuyerOrders } from './buyer-orders.js';
 import { FareWatch } from './fare-watch.js';
 import { Placing } from './placing.js';
 import { Pricing } from './pricing.js';
+import { fareOfKind } from './reduced-fares.js';
 import { checkRefundInFull, Refunds, type TicketReturn } from './refunds.js';
 import { RunPlans, stopOf } from './run-plans.js';
 import { SoldOutJourneys } from './sold-out-journeys.js';
@@ -101,12 +101,12 @@ export class Orders implements OrdersService, HasFaults, Worker {
         'INVALID_REQUEST',
         `the request has ${asked.length} journeys: ask for ${JOURNEYS_MAX} at most`,
       );
-    const { fares } = this.options.tariff();
+    const tariff = this.options.tariff();
     const call = this.#call(deadlineMs);
     return {
-      currency: fares.currency,
+      currency: tariff.fares.currency,
       journeys: await Promise.all(
-        asked.map(async (journey) => ({ classes: await this.#classes(journey, fares, call) })),
+        asked.map(async (journey) => ({ classes: await this.#classes(journey, tariff, call) })),
       ),
     };
   }
@@ -266,7 +266,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
   /** Returns the fare of each class that has one. The list is empty if the run or a stop does not exist. */
   async #classes(
     { run, fromStop, toStop, planVersion }: pb.Journey.$Properties,
-    table: FareTable,
+    { fares: table, rules: { reducedFares } }: Tariff,
     call: CallOptions,
   ): Promise<pb.ClassFare.$Properties[]> {
     try {
@@ -285,7 +285,12 @@ export class Orders implements OrdersService, HasFaults, Worker {
       const fares = await this.#pricing.faresFor(table, plan);
       return classes.flatMap((each) => {
         const quote = fares.quote(journey, each);
-        return quote.kind === 'fare' ? [{ class: each, amount: quote.amount }] : [];
+        if (quote.kind !== 'fare') return [];
+        const reduced = [...reducedFares.keys()].map((kind) => ({
+          kind,
+          amount: fareOfKind(reducedFares, kind, quote.amount),
+        }));
+        return [{ class: each, amount: quote.amount, ...(reduced.length > 0 && { reduced }) }];
       });
     } catch (error) {
       if (!(error instanceof RailkvError) || !WITHOUT_PRICE.has(error.reason)) throw error;

@@ -7,7 +7,7 @@
  */
 
 import { formatAmount } from '../../client/currency.js';
-import type { CallOptions, Order, Price, RailkvClient } from '../../client/index.js';
+import type { CallOptions, Order, Passenger, Price, RailkvClient } from '../../client/index.js';
 import type { Clock, Logger } from '../../env/env.js';
 import type { Fares } from '../../fares/fares.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -20,6 +20,8 @@ import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
 import type { Pricing } from './pricing.js';
+import { fareOfKind } from './reduced-fares.js';
+import { sum } from './refund-quote.js';
 import { refundTermsOf, timeToPayMs } from './rules.js';
 import { allowsPurchase, type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
 import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
@@ -89,7 +91,7 @@ export class Placing {
       if (spoiled !== undefined) throw spoiled;
       const heldMs = holdMs(intent, tariff, this.parts.clock.wallMs());
       const fares = faresOf(intent, await this.parts.pricing.faresFor(tariff.fares, intent.plan), tariff);
-      this.#checkChargeable(fares);
+      if (sum(fares.fares) > 0) this.#checkChargeable(fares);
       const terms = { ...fares, refundTerms: refundTermsOf(tariff.rules), holdMs: heldMs };
       if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
         throw soldOut(intent);
@@ -98,9 +100,10 @@ export class Placing {
       order = await this.#hold(intent, buyer, terms, call);
     } catch (error) {
       const known = await this.#placedBefore(error, intent, buyer, call);
-      if (known.state === 'held') await this.#list(buyer, known, undefined, newest, call);
-      // An order that lost its key to a concurrent order was cancelled, and must be rejected again.
-      if (known.state === 'cancelled' || known.state === 'expired') await newest();
+      const isFree = known.money === undefined;
+      if (known.state === (isFree ? 'sold' : 'held')) await this.#list(buyer, known, undefined, newest, call);
+      // An order that lost its key to a concurrent order was cancelled or, if it is free, refunded. It must be rejected again.
+      if (known.state === 'cancelled' || known.state === 'expired' || isFree) await newest();
       return known;
     }
     if (order === undefined) throw soldOut(intent);
@@ -116,28 +119,30 @@ export class Placing {
     readonly fares: readonly number[];
     readonly currency: string;
   }): void {
-    const problem = this.parts.payments.priceProblem(
-      currency,
-      fares.reduce((sum, fare) => sum + fare, 0),
-    );
+    const problem = this.parts.payments.priceProblem(currency, sum(fares));
     if (problem !== undefined)
       throw new RailkvError('NO_FARE', `this order could not be paid: ${problem}`, {
         metadata: { lineHasFares: 'true' },
       });
   }
 
-  /** Reads an order linearizably, or returns undefined if it does not exist. */
+  /** Reads an order linearizably, or returns undefined if it does not exist or its run is retired. */
   async find(reference: string, buyer: string, call: CallOptions): Promise<Order | undefined> {
     try {
       return await this.parts.railkv.tickets.order(reference, { ...call, buyer, read: 'linearizable' });
     } catch (error) {
-      if (error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND') return undefined;
+      if (
+        error instanceof RailkvError &&
+        (error.reason === 'ORDER_NOT_FOUND' || error.reason === 'RUN_RETIRED')
+      )
+        return undefined;
       throw error;
     }
   }
 
   async #intentOf(request: pb.PlaceRequest.$Properties, call: CallOptions): Promise<OrderIntent> {
-    const { key, purchase, price } = request;
+    const { key, price } = request;
+    const purchase = request.purchaseWithChoices ?? request.purchase;
     if (!CALLER_SHAPE.test(key ?? ''))
       throw invalid(
         'key',
@@ -219,7 +224,7 @@ export class Placing {
   }
 
   /**
-   * Holds the seats. Returns undefined if the journey is sold out, which the nodes report only for a key that has no order.
+   * Holds the seats, or sells them immediately if they are free, so that no payment of 0 reaches a provider. Returns undefined if the journey is sold out, which the nodes report only for a key that has no order.
    * @throws RailkvError REQUEST_ID_REUSED if the key already has an order, even an identical one, or any error of `tickets.buy`.
    */
   async #hold(
@@ -229,21 +234,20 @@ export class Placing {
     call: CallOptions,
   ): Promise<Order | undefined> {
     const { plan, from, to, key, passengers } = intent;
+    const { tickets, ledger } = this.parts.railkv;
+    const request = {
+      ...call,
+      offer: { run: plan.run, from, to },
+      class: intent.class,
+      passengers: passengers.map(passengerFrom),
+      requestId: key,
+      buyer,
+      soleAttempt: isSoleAttempt(intent),
+      failIfRepeated: true,
+    };
     try {
-      const order = await this.parts.railkv.ledger.hold({
-        ...call,
-        ...terms,
-        offer: { run: plan.run, from, to },
-        class: intent.class,
-        passengers: passengers.map(({ passengerId, preference }) => ({
-          id: passengerId ?? '',
-          ...((preference === 'window' || preference === 'aisle') && { preference }),
-        })),
-        requestId: key,
-        buyer,
-        soleAttempt: isSoleAttempt(intent),
-        failIfRepeated: true,
-      });
+      if (isFreeByRule(intent, terms)) return await tickets.buy({ ...request, noPrice: true });
+      const order = await ledger.hold({ ...request, ...terms });
       // The node returns the result that it stores for retries of the key. That result omits the payment state, because the state
       // changes later. Add the initial payment state here.
       const { fares, currency } = terms;
@@ -278,9 +282,13 @@ export class Placing {
         log.warn({ reference, err: error }, "order could not be added to its buyer's list");
         return;
       }
-      await railkv.tickets.cancel(reference, { ...call, buyer }).catch((failure: unknown) => {
+      const [undo, done] =
+        order.money === undefined
+          ? (['refund', 'ALREADY_REFUNDED'] as const)
+          : (['cancel', 'ALREADY_CANCELLED'] as const);
+      await railkv.tickets[undo](reference, { ...call, buyer }).catch((failure: unknown) => {
         // A concurrent attempt with the same key may have cancelled the order first.
-        if (!(failure instanceof RailkvError) || failure.reason !== 'ALREADY_CANCELLED') throw failure;
+        if (!(failure instanceof RailkvError) || failure.reason !== done) throw failure;
       });
       throw error;
     }
@@ -293,6 +301,17 @@ export class Placing {
  */
 const isSoleAttempt = ({ keyUse }: OrderIntent): boolean =>
   keyUse === KEY_USE_NEW || keyUse === KEY_USE_SETTLED;
+
+/** Whether every passenger is of a kind that the rules declare free. */
+const isFreeByRule = ({ passengers }: OrderIntent, { fares }: Price): boolean =>
+  sum(fares) === 0 && passengers.every(({ kind }) => kind);
+
+const passengerFrom = ({ passengerId, preference, seat, kind }: pb.Passenger.$Properties): Passenger => ({
+  id: passengerId ?? '',
+  ...((preference === 'window' || preference === 'aisle') && { preference }),
+  ...(seat && { seat }),
+  ...(kind && { kind }),
+});
 
 const journeyOf = (intent: OrderIntent): Journey => ({
   run: intent.plan.run,
@@ -317,15 +336,19 @@ const unknown = ({ key, reference }: OrderIntent, cause: unknown): RailkvError =
     },
   );
 
+/** Compares the seat that was chosen and not the present one, because an amendment may have moved the ticket. */
 function isOf(order: Order, { from, to, passengers, class: asked }: OrderIntent): boolean {
-  const ids = new Set(passengers.map(({ passengerId }) => passengerId ?? ''));
+  const byId = new Map(passengers.map(passengerFrom).map((passenger) => [passenger.id, passenger]));
   return (
-    order.money !== undefined &&
+    (order.money !== undefined || order.tickets.every(({ kind }) => kind !== undefined)) &&
     order.class === asked &&
     order.from.stop === from.stop &&
     order.to.stop === to.stop &&
-    order.tickets.length === ids.size &&
-    order.tickets.every(({ passengerId }) => ids.has(passengerId))
+    order.tickets.length === byId.size &&
+    order.tickets.every(({ passengerId, kind, chosenSeat }) => {
+      const passenger = byId.get(passengerId);
+      return passenger !== undefined && passenger.kind === kind && passenger.seat === chosenSeat;
+    })
   );
 }
 
@@ -377,16 +400,16 @@ function faresOf(
       { metadata: { cause: quote.kind, lineHasFares: String(fares.lines.has(run.line)) } },
     );
   }
-  const fare = quote.amount;
+  const amounts = passengers.map(({ kind }) => fareOfKind(rules.reducedFares, kind ?? '', quote.amount));
   const { currency } = fares.table;
-  const total = fare * count;
+  const total = sum(amounts);
   if (price !== 0 && price !== total)
     throw new RailkvError(
       'PRICE_CHANGED',
       `the price is now ${formatAmount(total, currency)}, not ${formatAmount(price, currency)}: nothing was ordered`,
       { metadata: { price: String(total), currency } },
     );
-  return { fares: passengers.map(() => fare), currency };
+  return { fares: amounts, currency };
 }
 
 /** @throws RailkvError NOT_YET_ON_SALE, DEPARTED */

@@ -1,5 +1,5 @@
 /**
- * Parses the railway's order rules from YAML: payment deadlines, per-buyer limits and refund fees. The defaults are those of
+ * Parses the railway's order rules from YAML: payment deadlines, per-buyer limits, reduced fares and refund fees. The defaults are those of
  * 12306, China Railway's booking system.
  */
 import { z } from 'zod';
@@ -8,6 +8,7 @@ import { FileError } from '../../text/file-error.js';
 import { formatDuration } from '../../text/quantities.js';
 import { isTimezone } from '../../text/time-zones.js';
 import { parseYaml } from '../../text/yaml-file.js';
+import { reducedFares } from './reduced-fares.js';
 import { count, duration, isOff, percent } from './rule-values.js';
 
 /** These limits are imposed by the store. An order has room for the refund fees of `ROWS_MAX` rows. */
@@ -73,6 +74,8 @@ const rulesSchema = z
         }),
       )
       .prefault({}),
+    /** The percentage of the full fare that each kind of passenger pays. */
+    reducedFares: reducedFares.prefault({}),
     /** The time zone in which the daily limits reset at midnight. */
     timezone: timezone.default('Asia/Shanghai'),
   })

@@ -84,9 +84,11 @@ export class SoldOutJourneys {
 
 /**
  * Whether some segment has too few free seats, which proves that the journey is sold out. A journey can also be sold out because
- * no single seat is free on all its segments, but only the nodes can detect that.
+ * no single seat is free on all its segments, but only the nodes can detect that. They also decide while the boarding stop has a quota.
  */
-function lacksSeats({ open, inventory }: RunDetail, journey: Journey): boolean {
+function lacksSeats({ open, inventory, blocks = [] }: RunDetail, journey: Journey): boolean {
+  if (blocks.some(({ quota, fromStop, seats }) => quota && fromStop === journey.fromStop && seats.length > 0))
+    return false;
   const free = inventory.find((each) => each.class === journey.class)?.free ?? [];
   return open && free.slice(journey.fromStop, journey.toStop).some((seats) => seats < journey.seats);
 }

@@ -81,3 +81,7 @@ export const LIST_LIMIT_MAX = 1_000;
 export const SCAN_LIMIT_DEFAULT = 100;
 /** A page of a scan ends once its values have about this size, even if more keys were requested. */
 export const SCAN_VALUE_BYTES = 1024 * 1024;
+
+/** The most blocks of a run, and the most seats of a block. All blocks are stored in the run's row. */
+export const BLOCKS_MAX = 64;
+export const BLOCK_SEATS_MAX = 256;

@@ -213,7 +213,11 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       return undefined;
     const timeMs = Math.max(nowMs, this.state.timeMs);
     const isEarly = run.sale !== undefined && timeMs < opensAt(run.sale, from);
-    if (!isEarly && inventory.remaining(from, to) >= (wanted.passengers?.length ?? 0)) return undefined;
+    if (
+      !isEarly &&
+      run.seatsLeft(wanted.class ?? '', inventory, from, to) >= (wanted.passengers?.length ?? 0)
+    )
+      return undefined;
     const refused = refusePlan(timeMs, run, run.presentPlan, wanted)?.refusal;
     if (refused && refused.reason !== 'NOT_YET_ON_SALE') return undefined; // the log records any other refusal
     if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // expired, or the group's time is ahead
@@ -222,6 +226,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (run.requests.get(requestRow(caller, requestId)) !== undefined) return undefined;
     const hold = run.requests.firstHold();
     if (hold !== undefined && heldUntilMs(hold.outcome.order) <= timeMs) return undefined;
+    if ((run.blocks.nextToEnd?.untilMs ?? Infinity) <= timeMs) return undefined;
     const position = { group: this.group, index: this.appliedIndex };
     return { requestId, position, refusal: refused ?? refusal('SOLD_OUT'), unrecorded: true };
   }

@@ -392,14 +392,15 @@ export class TicketState {
   }
 
   /**
-   * Updates the run's earliest deadline. Call it after its holds or its pass have changed, or if the run is due but none of its holds is.
+   * Updates the run's earliest deadline. Call it after its holds, its blocks or its pass have changed, or if the run is due but none of its holds is.
    * A pass is due one millisecond from now, which puts it behind all work that is already due.
    */
   noteDue(run: Run): void {
     if (run.restartFutureHolds(this.timeMs)) this.runs.touch(run);
     const hold = run.requests.firstHold();
-    const holdMs = hold && heldUntilMs(hold.outcome.order);
-    const deadlineMs = run.hasPass ? Math.min(holdMs ?? Infinity, this.timeMs + 1) : holdMs;
+    const blockMs = run.blocks.nextToEnd?.untilMs;
+    const expiryMs = hold ? Math.min(heldUntilMs(hold.outcome.order), blockMs ?? Infinity) : blockMs;
+    const deadlineMs = run.hasPass ? Math.min(expiryMs ?? Infinity, this.timeMs + 1) : expiryMs;
     this.setDue(run, deadlineMs);
   }
 

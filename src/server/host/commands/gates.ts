@@ -100,7 +100,12 @@ export class Gates {
     if (level >= LEVEL_OF.lifeCycle) return undefined; // no check below needs a higher level
     const needed = [
       isOfLifeCycle(command)
-        ? { level: LEVEL_OF.lifeCycle, why: 'the command changes a published run or has sale times' }
+        ? {
+            level: LEVEL_OF.lifeCycle,
+            why: command.purchase
+              ? 'the purchase names seats or kinds'
+              : 'the command changes a published run or has sale times',
+          }
         : undefined,
       isOfLedger(command)
         ? { level: LEVEL_OF.ledger, why: 'the command involves payments or notifications' }

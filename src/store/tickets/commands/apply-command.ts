@@ -16,6 +16,7 @@ import { keepUntil, type RequestRecord } from '../requests/request-record.js';
 import { applyRetirement, scheduleSweep } from '../runs/retirement.js';
 import type { Run } from '../runs/run.js';
 import type { Applying, ApplyingCommand } from './applying.js';
+import { setBlock } from './block-commands.js';
 import { commandPlainKey, type DecodedCommand } from './command.js';
 import { report } from './ledger-commands.js';
 import { amend, publish, setSale } from './operator-commands.js';
@@ -166,6 +167,7 @@ function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Proper
   if (command.publish) return publish(at, run, command.publish);
   if (command.amend) return amend(at, run, command.amend);
   if (command.setRunning) return setRunning(at, run, command.setRunning);
+  if (command.setBlock) return setBlock(at, run, command.setBlock);
   if (!command.setSale) fail('unknown kind of command on a run');
   return setSale(at, run, command.setSale);
 }

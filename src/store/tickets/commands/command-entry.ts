@@ -3,6 +3,7 @@
  * it.
  */
 import { pb } from '../../../proto/index.js';
+import { hasChoices } from '../../../proto/passenger-choices.js';
 import {
   COLUMNS_ENTRY_FORMAT,
   LEDGER_ENTRY_FORMAT,
@@ -52,7 +53,13 @@ export class CommandEntry {
   ): void {
     const { format, rangeVersion } = this;
     const purchases = this.#purchases;
-    if (purchase !== undefined && format >= COLUMNS_ENTRY_FORMAT && this.#isValid(caller)) {
+    // The columns have no room for chosen seats and kinds.
+    if (
+      purchase?.purchase &&
+      !hasChoices(purchase.purchase) &&
+      format >= COLUMNS_ENTRY_FORMAT &&
+      this.#isValid(caller)
+    ) {
       purchases.add(caller, seller, maybeDone, purchase, bytes);
       return;
     }

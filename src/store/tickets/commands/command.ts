@@ -9,6 +9,7 @@ import { plainKey, runKey } from '../../../proto/keys.js';
 import { memoiseLastRun } from '../../../proto/last-run.js';
 import { lifeCycleBodyOf } from '../../../proto/life-cycle-commands.js';
 import { reportOf } from '../../../proto/order-reports.js';
+import { hasChoice } from '../../../proto/passenger-choices.js';
 import { whyUndecodable } from '../../../proto/why-undecodable.js';
 import type { BucketId } from '../../state/bucket.js';
 import {
@@ -19,10 +20,12 @@ import {
   STOPS_MAX,
 } from '../limits.js';
 import type { CommandHash } from '../requests/command-hash.js';
+import { setBlockProblem } from './block-commands.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { priceProblem, reportProblem, undecodableTermsProblem } from './ledger-rules.js';
 import { amendProblem, runningProblem, saleProblem } from './life-cycle-rules.js';
 import { planProblem } from './plan-rules.js';
+import { choicesProblem } from './purchase-choices.js';
 
 const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
 const KEY = /^\P{Cs}+$/u;
@@ -66,7 +69,7 @@ function passengersProblem(passengers: readonly pb.Passenger.$Properties[]): Pro
   }
   if (passengers.length > 1 && repeats(passengers.map((passenger) => passenger.passengerId ?? '')))
     return { field: 'passengers', message: 'must not name a passenger twice' };
-  return undefined;
+  return passengers.some(hasChoice) ? choicesProblem(passengers) : undefined;
 }
 
 export function journeyProblem(purchase: pb.Purchase.$Properties): Problem | undefined {
@@ -137,6 +140,7 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
   if (command.amend) return amendProblem(command.amend);
   if (command.setRunning) return runningProblem(command.setRunning);
   if (command.seal ?? command.retire) return runProblem('run', commandRun(command));
+  if (command.setBlock) return setBlockProblem(command.setBlock);
   if (command.kvPut) return keyProblem(command.kvPut.key) ?? valueProblem('value', command.kvPut.value);
   if (command.kvDelete) return keyProblem(command.kvDelete.key);
   if (command.kvCompareAndSet) {

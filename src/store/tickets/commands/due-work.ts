@@ -1,4 +1,4 @@
-/** The work that every log entry does before its commands: it expires holds, adjusts orders to amendments and deletes retired runs. */
+/** The work that every log entry does before its commands: it expires holds and blocks, adjusts orders to amendments and deletes retired runs. */
 import { fail } from '../../../env/invariant.js';
 import {
   ENTRY_ADJUSTS_MAX,
@@ -37,8 +37,16 @@ export function doDueWork(at: Applying): void {
       state.noteDue(run);
       continue;
     }
+    const block = run.blocks.nextToEnd;
+    if (block !== undefined && block.untilMs <= at.nowMs) {
+      left -= block.seats.length; // releasing a seat costs about as much as expiring a hold
+      run.blocks.end(block);
+      state.runs.touch(run);
+      state.noteDue(run);
+      continue;
+    }
     const hold = run.requests.firstHold();
-    if (hold === undefined) fail('a run without holds is due');
-    if (!expireHold(at, run, hold)) state.noteDue(run); // the group's time was set back
+    if (hold === undefined && block === undefined) fail('a run without holds or timed blocks is due');
+    if (hold === undefined || !expireHold(at, run, hold)) state.noteDue(run); // the group's time was set back
   }
 }

@@ -2,6 +2,7 @@
 
 import type { pb } from '../../../proto/index.js';
 import { lifeCycleBodyOf } from '../../../proto/life-cycle-commands.js';
+import { hasChoices } from '../../../proto/passenger-choices.js';
 import { DELAY_S_MAX } from '../../../proto/run-limits.js';
 import {
   AMENDMENT_REASON_LENGTH_MAX,
@@ -17,13 +18,15 @@ const REASON = new RegExp(`^[^\\p{Cc}\\p{Cs}]{1,${AMENDMENT_REASON_LENGTH_MAX}}$
 
 /** Whether the command needs LIFE_CYCLE_ENTRY_FORMAT. */
 export function isOfLifeCycle(command: pb.Command.$Properties): boolean {
-  if (command.purchase) return false;
+  if (command.purchase) return hasChoices(command.purchase);
   if (command.kvCompareAndSet) return command.kvCompareAndSet.remove === true;
   return lifeCycleBodyOf(command) !== undefined || !!(command.publish ?? command.setSale)?.sale;
 }
 
 /** Removes the fields that older versions do not know, so that the command reads as it does there. */
 export function dropLifeCycle(command: pb.Command.$Properties): void {
+  for (const passenger of command.purchase?.passengers ?? [])
+    Object.assign(passenger, { seat: '', kind: '' });
   if (command.publish) delete command.publish.sale;
   if (command.setSale) delete command.setSale.sale;
   if (command.kvCompareAndSet) delete command.kvCompareAndSet.remove;

@@ -5,17 +5,18 @@
 
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
+import { hasChoices } from '../../../proto/passenger-choices.js';
 import { priceOf } from '../orders/money.js';
-import { boughtUnder, describeOrder, HELD, isLive, type Order, SOLD } from '../orders/order.js';
+import { boughtUnder, choiceOf, describeOrder, HELD, isLive, type Order, SOLD } from '../orders/order.js';
 import { CHANGES, startHistory } from '../orders/order-history.js';
 import { type Result, refuse, refuseCancelled, refuseChanging, refuseStopUse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 import { refuseSaleTime } from '../runs/sale-times.js';
-import type { Preference } from '../seats/seat-choice.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
+import { seatsFor } from './purchase-choices.js';
 
 export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Properties): Result {
   const { plan } = run;
@@ -27,8 +28,8 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   const toStop = wanted.toStop ?? 0;
   const inventory = run.classes.get(className) ?? fail('the class was checked');
   const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
-  const seats = inventory.choose(fromStop, toStop, (wanted.passengers ?? []).map(preferenceOf));
-  if (seats === undefined) return refuse('SOLD_OUT');
+  const seats = seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted);
+  if (!Array.isArray(seats)) return seats;
 
   const holdMs = wanted.holdMs ?? 0;
   const deadlineMs = holdMs > 0 ? at.nowMs + holdMs : 0;
@@ -51,6 +52,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     money,
     history: notes ? startHistory(holdMs > 0 ? CHANGES.held : CHANGES.sold, at.nowMs) : undefined,
     amended: plan.version > 1 ? boughtUnder(plan.version) : undefined,
+    choices: hasChoices(wanted) ? wanted.passengers?.map(choiceOf) : undefined,
   };
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
   const record: OrderRecord = {
@@ -73,9 +75,6 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
 }
 
 const NO_DETAILS: Result = {};
-
-const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
-  preference === 'window' || preference === 'aisle' ? preference : undefined;
 
 /**
  * Returns RUN_NOT_FOUND. A train may be published under a name that combines several train numbers. If the caller gave only one of

@@ -15,7 +15,7 @@ import {
   OWED,
   UNPAID,
 } from './money.js';
-import { type AmendedOrder, addsUp, isTicketStatus, type Order } from './order.js';
+import { type AmendedOrder, addsUp, type Choice, isTicketStatus, type Order } from './order.js';
 import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-history.js';
 import { storedTerms } from './stored-terms.js';
 
@@ -38,10 +38,16 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     money: row.money ? decodeMoney(row.money, states.length) : undefined,
     history: row.changes && row.changes.length > 0 ? decodeNews(row) : undefined,
     amended: row.amended ? decodeAmended(row.amended) : undefined,
+    choices: row.choices?.length ? row.choices.map(decodeChoice) : undefined,
   };
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
 }
+
+const decodeChoice = ({ kind, chosenSeat }: pb.ChoiceRow.$Properties): Choice => ({
+  kind: kind ?? '',
+  chosenSeat: chosenSeat ?? '',
+});
 
 const decodeAmended = (row: pb.AmendedOrderRow.$Properties): AmendedOrder => ({
   boughtVersion: row.boughtVersion ?? 0,
@@ -138,6 +144,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   if (money !== undefined) row.money = { ...money, fares: [...money.fares] };
   if (order.amended !== undefined)
     row.amended = { ...order.amended, boughtSeats: [...order.amended.boughtSeats] };
+  if (order.choices !== undefined) row.choices = [...order.choices];
   if (history === undefined) return row;
   row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion }) => ({
     kind: kind.number,

@@ -44,7 +44,20 @@ export interface Order {
   history: OrderHistory | undefined;
   /** Undefined if the order was bought under the published plan and neither an amendment nor a delay has changed it. */
   amended: AmendedOrder | undefined;
+  /** One for each ticket. Undefined if the purchase named neither seats nor kinds. */
+  readonly choices: readonly Choice[] | undefined;
 }
+
+/** What a purchase said about a passenger. A field is empty if it said nothing. */
+export interface Choice {
+  readonly kind: string;
+  readonly chosenSeat: string;
+}
+
+export const choiceOf = ({ kind, seat }: pb.Passenger.$Properties): Choice => ({
+  kind: kind ?? '',
+  chosenSeat: seat ?? '',
+});
 
 /** How an order relates to the versions of its run's plan. */
 export interface AmendedOrder {
@@ -193,6 +206,8 @@ export function describeOrder(
     boarding,
     alighting,
   };
+  if (order.choices)
+    described.tickets?.forEach((ticket, at) => void Object.assign(ticket, order.choices?.[at]));
   if (plan.version > 1) described.planVersion = plan.version;
   if (when === 'bought') return described;
   const delay = run.delays && journeyDelay(run.delays, order.fromStop, order.toStop);

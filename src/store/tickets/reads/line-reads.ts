@@ -95,8 +95,8 @@ class Offer {
     const { classes, closed, delays, sale } = run;
     let changed = this.#closed !== closed || this.#sale !== sale || this.#delays !== delays;
     let at = 0;
-    for (const inventory of classes.values()) {
-      const left = inventory.remaining(this.#from, this.#to);
+    for (const [name, inventory] of classes) {
+      const left = run.seatsLeft(name, inventory, this.#from, this.#to);
       changed ||= this.#left[at] !== left;
       this.#left[at] = left;
       at += 1;

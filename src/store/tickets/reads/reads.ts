@@ -17,6 +17,7 @@ import type { LineIndex } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import type { PreparedAnswer, Question } from './question.js';
+import { seatMapOf } from './seat-map.js';
 
 /** The bucket of a run. The train may be given by its published name or by one of its numbers. */
 export function bucketOf(index: LineIndex, { train, date }: pb.RunKey.$Properties): BucketId {
@@ -26,13 +27,15 @@ export function bucketOf(index: LineIndex, { train, date }: pb.RunKey.$Propertie
 // --- one run ---
 
 /** Reads the plan and the seat counts of a run. The response is RUN_NOT_FOUND if the run is not published. */
-export function runQuestion({ run }: pb.GetRunRequest.$Properties): Question {
+export function runQuestion({ run, seatMap }: pb.GetRunRequest.$Properties): Question {
   const { line, train, date } = run ?? {};
   return {
-    name: JSON.stringify([line, train, date]),
+    name: JSON.stringify(
+      seatMap ? [line, train, date, [seatMap.fromStop, seatMap.toStop]] : [line, train, date],
+    ),
     line: line ?? '',
     check: () => refuseProblem(runProblem('run', run)),
-    prepare: (index) => new RunAnswer(bucketOf(index, run ?? {})),
+    prepare: (index) => new RunAnswer(bucketOf(index, run ?? {}), seatMap),
   };
 }
 
@@ -41,7 +44,10 @@ class RunAnswer implements PreparedAnswer {
   /** The encoded plan. An amendment changes the line's timetable, so this object is then replaced. */
   #plan: Uint8Array | undefined;
 
-  constructor(bucket: BucketId) {
+  constructor(
+    bucket: BucketId,
+    private readonly journey: pb.GetRunRequest.$Properties['seatMap'],
+  ) {
     this.runs = [bucket];
   }
 
@@ -50,6 +56,8 @@ class RunAnswer implements PreparedAnswer {
     const seats = pb.GetRunResponse.encode({
       open: !run.closed && !run.presentPlan.cancelled,
       inventory: inventoryOf(run),
+      blocks: run.blocks.describe(),
+      seatMap: this.journey ? seatMapOf(run, this.journey) : null,
       sale: run.sale ?? null,
       delays: run.delays ?? null,
       adjusting: run.isAdjusting,
@@ -86,6 +94,7 @@ function inventoryOf(run: Run): pb.ClassInventory.$Properties[] {
     free: Array.from({ length: inventory.segments }, (_, at) => inventory.remaining(at, at + 1)),
     held: [...inventory.held],
     sold: [...inventory.sold],
+    blocked: inventory.blocked.some((count) => count > 0) ? [...inventory.blocked] : [],
     displaced: inventory.hasDisplaced ? [...inventory.displaced] : [],
   }));
 }

@@ -81,7 +81,13 @@ export function openRun({ store, owes }: RunParts, bucket: BucketId): Run | unde
       const held = head.held.slice(at * segments, (at + 1) * segments);
       run.classes.set(
         name,
-        new Inventory(layout, segments, decodeTaken(taken[at]!, layout.count, segments), held),
+        new Inventory(
+          layout,
+          segments,
+          decodeTaken(taken[at]!, layout.count, segments),
+          held,
+          run.blocks.countsOf(name, segments),
+        ),
       );
     }
     return run;
@@ -108,6 +114,7 @@ export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Gene
   const plan = decodePlan(run, rows.get(ROW_RUN));
   for (const [name, layout] of plan?.layouts ?? [])
     run.classes.set(name, new Inventory(layout, plan?.segments ?? 0));
+  run.blocks.takeSeats();
   const index = new RunIndex(parts.store, bucket, parts.seed());
   const last = { orderRows: 0, lastPage: 0 };
   const requestIds = new Set<string>();
@@ -145,7 +152,7 @@ export function* rebuildRun(parts: RunParts, bucket: BucketId, rows: Rows): Gene
   return run;
 }
 
-/** Checks that the stored inventory rows mark exactly the seats and segments that the orders occupy. */
+/** Checks that the stored inventory rows mark exactly the seats and segments that the orders and blocks occupy. */
 function checkInventory({ classes, train, date }: Run, rows: Rows): void {
   for (const [name, inventory] of classes) {
     const row = rows.get(inventoryRow(name));

@@ -35,6 +35,7 @@ import { type GroupOutbox, pendingTasksOf, TASK_BITS } from '../orders/outbox.js
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
 import { RunPlan } from '../run-plan.js';
+import { Blocks } from '../seats/blocks.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
 import { type Delays, delaysFor, delaysOf } from './delays.js';
@@ -66,6 +67,10 @@ export class Run {
   /** Whether the run is retired and still has rows. It then has neither a plan nor an inventory, and its orders must not be used. */
   isDeleting = false;
   readonly classes = new Map<string, Inventory>();
+  readonly blocks = new Blocks(this.classes, (className) => {
+    this.#dirtyClasses.add(className);
+    this.#dirtyPlan = true;
+  });
   /** The hashes of the plan's row and the inventory rows. */
   readonly seatRows = new Map<RowKey, Digest>();
   /** Undefined while the run is open only for queries. */
@@ -93,7 +98,7 @@ export class Run {
 
   /** Drops decoded orders beyond the table's limit. @returns the approximate size in memory */
   shrink(): number {
-    let bytes = RUN_BYTES + (this.table?.shrink() ?? 0) + (this.plan?.bytes ?? 0);
+    let bytes = RUN_BYTES + (this.table?.shrink() ?? 0) + (this.plan?.bytes ?? 0) + this.blocks.bytes;
     for (const inventory of this.classes.values()) bytes += inventory.bytes;
     return bytes;
   }
@@ -107,8 +112,20 @@ export class Run {
 
   /** Takes the plan, the sale and the state of the latest amendment from the run's stored row. */
   adoptRow(value: Uint8Array): RunPlan | undefined {
-    const { plan, closed, sale, amendments, pass, effects, delays, delayPass, refundedMs, sealed, deleting } =
-      pb.RunRow.decode(value);
+    const {
+      plan,
+      closed,
+      sale,
+      blocks,
+      amendments,
+      pass,
+      effects,
+      delays,
+      delayPass,
+      refundedMs,
+      sealed,
+      deleting,
+    } = pb.RunRow.decode(value);
     this.isDeleting = deleting;
     if (deleting) return undefined;
     this.isSealed = sealed;
@@ -116,6 +133,7 @@ export class Run {
     if (!plan) throw damage('a run row without a plan');
     this.plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
     this.closed = closed;
+    this.blocks.adopt(blocks);
     this.sale = saleTimesOf(sale);
     this.passCursor = pass ? toLatin1(pass.afterRow ?? new Uint8Array()) : undefined;
     this.effects = effects ? new Effects(effects) : undefined;
@@ -132,6 +150,7 @@ export class Run {
       closed,
       planVersion: plan.version,
       sale: this.sale ?? null,
+      blocks: [...this.blocks.all],
       amendments: [...plan.amendments],
       pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor) },
       effects: this.effects?.describe() ?? null,
@@ -161,19 +180,21 @@ export class Run {
       this.classes.set(name, inventory);
       this.#dirtyClasses.add(name);
     }
+    this.blocks.amend(this.plan ?? plan, plan);
     this.plan = plan;
     this.#dirtyPlan = true;
   }
 
   /** New inventories for a plan, with the seats that are taken now. The number of stops changes only in a run without orders. */
-  inventoriesFor({ layouts, segments }: RunPlan): Map<string, Inventory> {
+  inventoriesFor(plan: RunPlan): Map<string, Inventory> {
+    const { layouts, segments } = plan;
     return new Map(
       [...layouts].map(([name, layout]) => {
         const present = this.classes.get(name);
-        return [
-          name,
-          present?.segments === segments ? present.copyFor(layout) : new Inventory(layout, segments),
-        ];
+        if (present?.segments !== segments) return [name, new Inventory(layout, segments)];
+        const copy = present.copyFor(layout);
+        this.blocks.releaseLost(copy, name, this.presentPlan, plan);
+        return [name, copy];
       }),
     );
   }
@@ -218,6 +239,11 @@ export class Run {
     this.#dirtyPlan = true;
   }
 
+  /** How many seats a journey can buy in a class: the free ones, and those of the quotas of its boarding stop. */
+  seatsLeft(className: string, inventory: Inventory, from: number, to: number): number {
+    return inventory.remaining(from, to) + this.blocks.quotaSeats(className, from, to).length;
+  }
+
   classOf(order: Order): Inventory {
     return this.classes.get(order.className) ?? fail('an order of a class the run does not have');
   }
@@ -239,6 +265,7 @@ export class Run {
     for (const row of [...this.seatRows.keys()]) this.#delete(row);
     this.plan = undefined;
     this.classes.clear();
+    this.blocks.adopt([]);
     this.#dirtyClasses.clear();
     this.isSealed = false;
     this.isDeleting = true;
@@ -266,6 +293,7 @@ export class Run {
   /** Takes the seats of a new order and records it under its request id. @param sharesRow with other orders of the run */
   place(record: OrderRecord, sharesRow: boolean): void {
     const { order } = record.outcome;
+    this.blocks.sell(order, order.seats);
     this.takeSeats(order);
     this.#dirtyClasses.add(order.className);
     this.requests.add(record, sharesRow);
@@ -344,6 +372,8 @@ export class Run {
         fail('the ticket that ends is not the live one of its passenger');
       moveTicket(order, at, as);
       inventory.release(order.seats[at]!, order.fromStop, order.toStop, was);
+      // During the pass of an amendment a freed seat does not return to its quota, so that a displaced passenger can get it.
+      this.blocks.ticketEnded(order, order.seats[at]!, !this.isAdjusting);
     }
     this.#dirtyClasses.add(order.className);
   }

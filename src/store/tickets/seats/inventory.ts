@@ -1,6 +1,6 @@
 /**
  * The occupancy of one class of a run, by seat and segment. It takes, releases and counts seats, and knows nothing about orders.
- * Every change asserts that free + held + sold = published + displaced on each segment.
+ * Every change asserts that free + held + sold + blocked = published + displaced on each segment.
  *
  * A ticket is displaced while it has a seat that an amendment removed. Such a seat has no gaps and is never counted as free, so it cannot
  * be sold again when its ticket leaves it.
@@ -12,14 +12,15 @@ import { chooseSeats, type Preference } from './seat-choice.js';
 import type { SeatLayout } from './seat-layout.js';
 import { SegmentBits } from './segment-bits.js';
 
-export type Holding = 'held' | 'sold';
+export type Holding = 'held' | 'sold' | 'blocked';
 
 /** The memory overhead of an inventory's objects, without the contents of their arrays. */
-const OBJECT_BYTES = 1_600;
+const OBJECT_BYTES = 1_800;
 
 export class Inventory {
   readonly held: Int32Array;
   readonly sold: Int32Array;
+  readonly blocked: Int32Array;
   /** How many of the held and sold tickets are displaced, by segment. */
   readonly displaced: Int32Array;
   readonly gaps: GapSeats;
@@ -31,17 +32,21 @@ export class Inventory {
 
   /**
    * @param taken by default all seats are free
-   * @param held how many of the taken seats are held, by segment. The others are sold.
+   * @param held how many of the taken seats are held, by segment
+   * @param blocked how many of them are blocked. The others are sold.
    */
   constructor(
     readonly layout: SeatLayout,
     readonly segments: number,
     readonly taken = new SegmentBits(layout.count, segments),
     held: readonly number[] = [],
+    blocked: readonly number[] = [],
   ) {
     this.held = new Int32Array(segments);
     this.held.set(held);
     this.sold = new Int32Array(segments);
+    this.blocked = new Int32Array(segments);
+    this.blocked.set(blocked);
     this.displaced = new Int32Array(segments);
     this.gaps = new GapSeats(segments, layout.count);
     this.#free = new Int32Array((segments + 1) ** 2);
@@ -49,7 +54,7 @@ export class Inventory {
     this.#countGaps();
     for (let segment = 0; segment < segments; segment += 1) {
       const occupied = layout.published - this.remaining(segment, segment + 1) + this.displaced[segment]!;
-      this.sold[segment] = occupied - this.held[segment]!;
+      this.sold[segment] = occupied - this.held[segment]! - this.blocked[segment]!;
       this.#assertConserved(segment);
     }
   }
@@ -69,7 +74,7 @@ export class Inventory {
   copyFor(layout: SeatLayout): Inventory {
     const taken = new SegmentBits(layout.count, this.segments);
     taken.words.set(this.taken.words);
-    return new Inventory(layout, this.segments, taken, [...this.held]);
+    return new Inventory(layout, this.segments, taken, [...this.held], [...this.blocked]);
   }
 
   /** A seat is free for a journey if one of its gaps starts no later and ends no earlier. */
@@ -169,7 +174,7 @@ export class Inventory {
   }
 
   #count(as: Holding, from: number, to: number, by: number, settled = true): void {
-    const counts = as === 'held' ? this.held : this.sold;
+    const counts = as === 'held' ? this.held : as === 'sold' ? this.sold : this.blocked;
     for (let segment = from; segment < to; segment += 1) {
       counts[segment]! += by;
       if (settled) this.#assertConserved(segment);
@@ -179,8 +184,9 @@ export class Inventory {
   #assertConserved(segment: number): void {
     const held = this.held[segment]!;
     const sold = this.sold[segment]!;
-    const seats = this.remaining(segment, segment + 1) + held + sold - this.displaced[segment]!;
-    if (held < 0 || sold < 0 || seats !== this.published)
-      fail('free, held and sold seats of a segment are not those published');
+    const blocked = this.blocked[segment]!;
+    const seats = this.remaining(segment, segment + 1) + held + sold + blocked - this.displaced[segment]!;
+    if (held < 0 || sold < 0 || blocked < 0 || seats !== this.published)
+      fail('free, held, sold and blocked seats of a segment are not those published');
   }
 }

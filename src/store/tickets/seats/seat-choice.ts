@@ -134,7 +134,11 @@ function honours(layout: SeatLayout, seats: readonly number[], party: readonly P
 }
 
 /** Gives each passenger who has a preference the first remaining seat of that kind, and then assigns the other seats in order. */
-function assignSeats(layout: SeatLayout, seats: readonly number[], party: readonly Preference[]): number[] {
+export function assignSeats(
+  layout: SeatLayout,
+  seats: readonly number[],
+  party: readonly Preference[],
+): number[] {
   const left = [...seats];
   const given: (number | undefined)[] = party.map((preference) => {
     const bit = kindBit(preference);

@@ -1,11 +1,12 @@
 /**
  * The seats of one class of a run, ordered by coach number, row, and letter as the coach lists them. Internally a seat is its
- * position in that order. Labels such as 23B are only for display.
+ * position in that order. Callers name it by its coach and label, such as 3-23B.
  *
  * An amendment never changes a position, because orders store them. A seat is identified by its coach number and label: one that the
  * amended train still has keeps its position, a new one gets the next position, and a missing one is marked as removed.
  */
 import type { pb } from '../../../proto/index.js';
+import { parseSeatName, seatName } from '../../../proto/passenger-choices.js';
 
 export type SeatKind = 'window' | 'aisle';
 export const WINDOW = 1;
@@ -102,6 +103,20 @@ export class SeatLayout {
   /** The label of a seat, such as 23B. */
   label(seat: number): string {
     return `${this.row[seat]}${this.#letter[seat]}`;
+  }
+
+  /** The name of a seat within its train, such as 3-23B. */
+  name(seat: number): string {
+    return seatName(this.coach[seat]!, this.label(seat));
+  }
+
+  /** The position of the seat with this name, or undefined if the class does not have it or an amendment has removed it. */
+  find(name: string): number | undefined {
+    const { coach = -1, row, letter } = parseSeatName(name) ?? {};
+    for (let seat = this.coach.indexOf(coach); seat >= 0; seat = this.coach.indexOf(coach, seat + 1))
+      if (this.row[seat] === row && this.#letter[seat] === letter)
+        return this.isRemoved(seat) ? undefined : seat;
+    return undefined;
   }
 
   /** The bit set of the seats that have all the flags in `kind` (WINDOW, AISLE). */

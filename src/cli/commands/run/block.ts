@@ -1,0 +1,173 @@
+/** `railkv run block`, `unblock` and `blocks`: keep seats off sale, or keep them as a quota for one station. */
+import type { Command } from 'commander';
+import type { RailkvClient, RunDetail, RunKey, SeatBlock } from '../../../client/index.js';
+import { parseSeatName } from '../../../proto/passenger-choices.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { dateIn, isoIn, timeIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import { checkDate, parseDurationFlag } from '../../dates.js';
+import { findRun } from '../../find-run.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
+import { renderTable, right } from '../../output/table.js';
+import { parseSeats } from '../../passengers.js';
+import { settled } from '../../purchase.js';
+import { findStop, zoneAt } from './named-stops.js';
+import { type RunValues, repeated, runOptions } from './run-options.js';
+
+interface NamedValues extends RunValues {
+  readonly name: string;
+  readonly requestId?: string;
+}
+
+interface BlockValues extends NamedValues {
+  readonly seat?: readonly string[];
+  readonly count?: string;
+  readonly class?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly quota?: true;
+  readonly releaseBefore?: string;
+}
+
+/** The table names at most this many seats of a block. */
+const SEATS_SHOWN = 6;
+
+export function addBlocks(parent: Command, cli: Cli): void {
+  const block = runOptions(parent.command('block'))
+    .description('Take free seats off sale, or keep them as a quota for passengers who board at one station.')
+    .requiredOption('--name <name>', 'a name for the block, which every caller can read')
+    .option('--seat <seat>', 'a seat to block, such as 3-12A; repeat, or separate by commas', repeated)
+    .option('--count <number>', 'block this many free seats of --class, instead of naming them')
+    .option('--class <class>', 'seat class (default: that of the named seats)')
+    .option('--from <station>', 'where the block begins (default: the first stop)')
+    .option('--to <station>', 'where the block ends (default: the last stop)')
+    .option('--quota', 'sell the seats, but only to passengers who board at --from')
+    .option('--release-before <duration>', 'release the seats this long before the departure from --from');
+  clusterOptions(timezoneOption(requestIdOption(block)))
+    .addHelpText(
+      'after',
+      examples([
+        'railkv run block --train G1 --date +14d --name crew --seat 4-1A,4-1B',
+        'railkv run block --train G1 --date +14d --name nanjing --quota --from 南京南 --class second --count 40 --release-before 24h',
+      ]),
+    )
+    .action((values: BlockValues) =>
+      cli.run(block, 'changes', (invocation) => blockSeats(values, invocation)),
+    );
+
+  const unblock = runOptions(parent.command('unblock'))
+    .description('Put the seats of a block or a quota on general sale. Tickets that were sold stay valid.')
+    .requiredOption('--name <name>', 'the name of the block');
+  clusterOptions(timezoneOption(requestIdOption(unblock)))
+    .addHelpText('after', examples(['railkv run unblock --train G1 --date +14d --name crew']))
+    .action((values: NamedValues) =>
+      cli.run(unblock, 'changes', async (invocation) => {
+        const { client, run } = await open(values, invocation);
+        await settled(
+          client.tickets.unblock(run, values.name, { ...invocation.call, ...requestIdOf(values) }),
+        );
+        return await listBlocks(client, run, invocation);
+      }),
+    );
+
+  const list = runOptions(parent.command('blocks')).description('List the blocks and quotas of a train.');
+  clusterOptions(timezoneOption(list))
+    .addHelpText('after', examples(['railkv run blocks --train G1 --date +14d']))
+    .action((values: RunValues) =>
+      cli.run(list, 'reads', async (invocation) => {
+        const { client, run } = await open(values, invocation);
+        return await listBlocks(client, run, invocation);
+      }),
+    );
+}
+
+async function open(
+  values: RunValues,
+  invocation: Invocation,
+): Promise<{ client: RailkvClient; run: RunKey }> {
+  checkDate(values.date);
+  const client = await invocation.client();
+  return { client, run: await findRun(client, values, invocation) };
+}
+
+async function blockSeats(values: BlockValues, invocation: Invocation): Promise<Result> {
+  const seats = seatsOf(values);
+  const beforeMs = values.releaseBefore === undefined ? undefined : parseDurationFlag(values.releaseBefore);
+  const { client, run } = await open(values, invocation);
+  const plan = await client.tickets.run(run, invocation.call);
+  const fromStop = values.from === undefined ? 0 : findStop(plan, values.from);
+  const toStop = values.to === undefined ? plan.stops.length - 1 : findStop(plan, values.to);
+  const departureMs = plan.dayStartMs + 1_000 * (plan.stops[fromStop]?.departureS ?? 0);
+  const request = {
+    run,
+    name: values.name,
+    class: values.class ?? classOf(plan, seats),
+    fromStop,
+    toStop,
+    seats,
+    quota: values.quota ?? false,
+    ...(beforeMs !== undefined && { untilMs: departureMs - beforeMs }),
+  };
+  await settled(client.tickets.block(request, { ...invocation.call, ...requestIdOf(values) }));
+  return await listBlocks(client, run, invocation);
+}
+
+function seatsOf({ seat, count }: BlockValues): readonly string[] | number {
+  if (seat !== undefined && count === undefined) return parseSeats(seat);
+  if (seat !== undefined || count === undefined)
+    throw new UsageError('a block needs either --seat or --count', 'give exactly one of them');
+  if (/^[1-9]\d{0,5}$/.test(count)) return Number(count);
+  throw new UsageError(
+    `'${count}' is not a valid number of seats`,
+    'give a whole number, such as --count 20',
+  );
+}
+
+function classOf({ coaches }: RunDetail, seats: readonly string[] | number): string {
+  if (typeof seats === 'number')
+    throw new UsageError(
+      '--count needs --class',
+      `choose one of ${[...new Set(coaches.map((coach) => coach.class))].join(', ')}`,
+    );
+  const coach = coaches.find(({ number }) => number === parseSeatName(seats[0] ?? '')?.coach);
+  if (coach !== undefined) return coach.class;
+  throw new CommandFailed('SEAT_NOT_FOUND', `the train has no seat ${seats[0]}`, {
+    next: `its coaches are ${coaches.map(({ number }) => number).join(', ')}`,
+  });
+}
+
+async function listBlocks(client: RailkvClient, run: RunKey, { call, colours }: Invocation): Promise<Result> {
+  const plan = await client.tickets.run(run, call);
+  const blocks = plan.blocks ?? [];
+  const stationAt = (stop: number): string => plan.stops[stop]?.name || (plan.stops[stop]?.station ?? '');
+  const until = ({ fromStop, untilMs }: SeatBlock): string =>
+    untilMs === undefined
+      ? ''
+      : `${dateIn(zoneAt(plan, fromStop), untilMs)} ${timeIn(zoneAt(plan, fromStop), untilMs)}`;
+  const rows = blocks.map((block) => [
+    block.name,
+    block.quota ? 'quota' : 'block',
+    block.class,
+    stationAt(block.fromStop),
+    stationAt(block.toStop),
+    String(block.seats.length),
+    block.quota ? String(block.sold) : '',
+    until(block),
+    block.seats.slice(0, SEATS_SHOWN).join(' ') + (block.seats.length > SEATS_SHOWN ? ' ...' : ''),
+  ]);
+  const header = ['NAME', 'KIND', 'CLASS', 'FROM', 'TO', right('BLOCKED'), right('SOLD'), 'UNTIL', 'SEATS'];
+  return {
+    human:
+      rows.length === 0 ? `${run.train} on ${run.date} has no blocks\n` : renderTable(header, rows, colours),
+    json: {
+      ...run,
+      blocks: blocks.map(({ untilMs, ...block }) => ({
+        ...block,
+        seats: [...block.seats],
+        until: untilMs === undefined ? null : isoIn(zoneAt(plan, block.fromStop), untilMs),
+      })),
+    },
+  };
+}

@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import type { BuyRequest, SeatMap } from '../../client/index.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { runWith } from '../testing/fakes.js';
+import { sampleOffer, sampleOrder } from '../testing/samples.js';
+
+const G1 = ['--train', 'G1', '--date', '2026-12-01', '--from', '北京南', '--to', '上海虹桥'];
+const offer = sampleOffer();
+const search = () => Promise.resolve({ offers: [offer], unanswered: [], ageMs: 10 });
+const layout = { rows: 3, letters: 'ACDF', missing: ['3F'], windows: 'AF', aisles: 'CD' };
+const MAP: SeatMap = {
+  run: offer.run,
+  coaches: [
+    { ...layout, number: 1, class: 'first', free: [] },
+    { ...layout, number: 2, class: 'second', free: ['2-1C', '2-3A'] },
+  ],
+  asOf: offer.asOf,
+};
+const seats = (...args: string[]) =>
+  runWith(['seats', ...G1, ...args], { tickets: { search, seats: () => Promise.resolve(MAP) } });
+
+describe('seats', () => {
+  it('draws a coach with its aisle, and suggests buying a free seat', async () => {
+    const { stdout, stderr } = await seats('--class', 'second');
+    expect(stdout).toContain(
+      [
+        'coach 2  second  2 free',
+        '     1  2  3',
+        '  A  x  x  o  window',
+        '  C  o  x  x',
+        '',
+        '  D  x  x  x',
+        '  F  x  x     window\n',
+      ].join('\n'),
+    );
+    expect(stdout).not.toContain('coach 1');
+    expect(stdout + stderr).toContain('--class second --seat 2-1C');
+  });
+
+  it('lists the free seats as JSON', async () => {
+    expect(JSON.parse((await seats('--coach', '02', '-o', 'json')).stdout)).toMatchObject({
+      coaches: [{ number: 2, free: ['2-1C', '2-3A'] }],
+    });
+  });
+
+  it('names the classes and coaches that exist', async () => {
+    expect((await seats('--class', 'third')).stderr).toContain('choose one of first, second');
+    expect((await seats('--coach', 'x')).stderr).toContain('choose one of 1, 2');
+  });
+});
+
+describe('buy with --seat and --kind', () => {
+  async function buy(...args: string[]) {
+    const asked: BuyRequest[] = [];
+    const ran = await runWith(
+      ['buy', ...G1, '--class', 'second', '--passenger', 'A', '--passenger', 'B', ...args],
+      {
+        tickets: {
+          search,
+          buy: (request) => {
+            asked.push(request);
+            return Promise.resolve(sampleOrder());
+          },
+        },
+      },
+    );
+    return { ...ran, passengers: asked[0]?.passengers };
+  }
+
+  it('gives each passenger their choices', async () => {
+    expect((await buy('--seat', '03-02a, 3-10B', '--kind', 'B=Child')).passengers).toEqual([
+      { id: 'A', seat: '3-2A' },
+      { id: 'B', seat: '3-10B', kind: 'child' },
+    ]);
+  });
+
+  it.each([
+    [['--seat', '3-1A'], 'once for each passenger'],
+    [['--seat', '3-1A,3-1a'], 'named twice'],
+    [['--seat', '1A,1B'], '--seat 3-12A'],
+    [['--kind', 'child'], 'ID is one of A, B'],
+    [['--kind', 'A='], 'not a valid kind'],
+    [['--kind', 'A=child', '--kind', 'A=student'], 'has two kinds'],
+  ])('refuses %j', async (args, message) => {
+    const { code, stderr, passengers } = await buy(...args);
+    expect([code, passengers]).toEqual([EXIT.usage, undefined]);
+    expect(stderr).toContain(message);
+  });
+});

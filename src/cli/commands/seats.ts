@@ -1,0 +1,88 @@
+/** `railkv seats`: draws the coaches of a train with the seats that are free for one journey. */
+import type { Command } from 'commander';
+import type { CoachSeats, Offer } from '../../client/index.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { shellWord } from '../../text/shell-word.js';
+import { dateIn } from '../../text/time-zones.js';
+import { type Cli, examples } from '../cli.js';
+import type { Invocation, Result } from '../invocation.js';
+import { clusterOptions, timezoneOption } from '../options.js';
+import { renderCoach } from '../output/seat-map.js';
+import { findOffer, type JourneyValues, journeyOptions, trainChoiceOf } from '../purchase.js';
+
+interface SeatsValues extends JourneyValues {
+  readonly class?: string;
+  readonly coach?: string;
+}
+
+export function addSeats(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('seats')
+    .helpGroup('Tickets:')
+    .description('Show the seat map of a train, with the seats that are free between two stations.');
+  journeyOptions(command)
+    .option('--class <class>', 'show only the coaches of this class')
+    .option('--coach <number>', 'show only this coach');
+  clusterOptions(timezoneOption(command))
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv seats --train G1 --date +14d --from 北京南 --to 上海虹桥 --class first',
+          'railkv seats --train G1 --date +14d --from VNP --to AOH --coach 3 -o json',
+        ],
+        'A seat is named by its coach, row and letter: 3-12A is seat 12A of coach 3. Buy it with railkv buy --seat 3-12A.',
+      ),
+    )
+    .action((values: SeatsValues) =>
+      cli.run(command, 'reads', (invocation) => showSeats(values, invocation)),
+    );
+}
+
+async function showSeats(values: SeatsValues, invocation: Invocation): Promise<Result> {
+  const choice = trainChoiceOf(values);
+  const client = await invocation.client();
+  const offer = await findOffer(client, choice, invocation);
+  const coaches = selected((await client.tickets.seats(offer, invocation.call)).coaches, values);
+  const { run, from, to } = offer;
+  const next = offer.open ? purchaseOf(offer, coaches) : undefined;
+  return {
+    human: [
+      `${run.train}  ${dateOf(offer)}  ${from.name} - ${to.name}  (o free, x taken)${offer.open ? '' : '  not on sale'}\n`,
+      ...coaches.map((coach) => renderCoach(coach, invocation.colours)),
+    ].join('\n'),
+    ...(next !== undefined && { next }),
+    json: {
+      ...run,
+      from: { ...from },
+      to: { ...to },
+      open: offer.open,
+      coaches: coaches.map((coach) => ({ ...coach, missing: [...coach.missing], free: [...coach.free] })),
+    },
+  };
+}
+
+function selected(all: readonly CoachSeats[], values: SeatsValues): readonly CoachSeats[] {
+  const ofClass = all.filter((coach) => coach.class === (values.class ?? coach.class));
+  if (ofClass.length === 0)
+    throw new CommandFailed('CLASS_NOT_FOUND', `the train has no class ${values.class}`, {
+      next: `choose one of ${[...new Set(all.map((coach) => coach.class))].join(', ')}`,
+    });
+  const coaches = ofClass.filter(({ number }) => number === Number(values.coach ?? number));
+  if (coaches.length > 0) return coaches;
+  const where = values.class === undefined ? '' : ` in class ${values.class}`;
+  throw new CommandFailed('COACH_NOT_FOUND', `the train has no coach ${values.coach}${where}`, {
+    next: `choose one of ${ofClass.map(({ number }) => number).join(', ')}`,
+  });
+}
+
+const dateOf = ({ from, timezone, departureMs }: Offer): string =>
+  dateIn(from.timezone ?? timezone, departureMs);
+
+/** The command that buys the first free seat. */
+function purchaseOf(offer: Offer, coaches: readonly CoachSeats[]): string | undefined {
+  const coach = coaches.find(({ free }) => free.length > 0);
+  if (coach === undefined) return undefined;
+  const { run, from, to } = offer;
+  return `railkv buy --train ${shellWord(run.train)} --date ${dateOf(offer)} --from ${shellWord(from.station)} --to ${shellWord(to.station)} --class ${shellWord(coach.class)} --seat ${coach.free[0]} --passenger ID`;
+}

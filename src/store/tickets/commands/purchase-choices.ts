@@ -1,0 +1,72 @@
+/** Validates the seats and kinds that the passengers of a purchase name, and finds the seats for a purchase. */
+import type { pb } from '../../../proto/index.js';
+import { PASSENGER_KIND, PASSENGER_KIND_SHAPE, parseSeatName } from '../../../proto/passenger-choices.js';
+import { type Result, refuse, refuseWith } from '../refusals.js';
+import type { Inventory } from '../seats/inventory.js';
+import { assignSeats, type Preference } from '../seats/seat-choice.js';
+import type { Problem } from './field-rules.js';
+
+export function choicesProblem(passengers: readonly pb.Passenger.$Properties[]): Problem | undefined {
+  const at = passengers.findIndex(({ kind }) => kind && !PASSENGER_KIND.test(kind));
+  if (at >= 0) return { field: `passengers[${at}].kind`, message: `must be ${PASSENGER_KIND_SHAPE}` };
+  if (!passengers.some(({ seat }) => seat)) return undefined;
+  if (!passengers.every(({ seat }) => seat))
+    return { field: 'passengers', message: 'must all name a seat if one of them does' };
+  return seatNamesProblem('passengers', passengers.map(seatOf));
+}
+
+export function seatNamesProblem(field: string, names: readonly string[]): Problem | undefined {
+  if (!names.every((name) => parseSeatName(name) !== undefined))
+    return { field, message: 'must name each seat by its coach, row and letter, such as 3-12A' };
+  return new Set(names).size < names.length ? { field, message: 'must not name a seat twice' } : undefined;
+}
+
+const seatOf = ({ seat }: pb.Passenger.$Properties): string => seat ?? '';
+
+const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
+  preference === 'window' || preference === 'aisle' ? preference : undefined;
+
+/**
+ * Returns a seat for each passenger without taking it, or a refusal.
+ * @param quota the seats of quotas that the journey can have, which are used before the free ones
+ */
+export function seatsFor(
+  inventory: Inventory,
+  quota: readonly number[],
+  wanted: pb.Purchase.$Properties,
+): number[] | Result {
+  const [from, to, passengers] = [wanted.fromStop ?? 0, wanted.toStop ?? 0, wanted.passengers ?? []];
+  if (!passengers[0]?.seat) {
+    const party = passengers.map(preferenceOf);
+    const free = party.length > quota.length ? inventory.choose(from, to, party.slice(quota.length)) : [];
+    if (free === undefined) return refuse('SOLD_OUT');
+    return quota.length === 0
+      ? free
+      : [...assignSeats(inventory.layout, quota, party.slice(0, quota.length)), ...free];
+  }
+  // SOLD_OUT comes first, because the leader returns it from memory without looking at the named seats.
+  if (inventory.remaining(from, to) + quota.length < passengers.length) return refuse('SOLD_OUT');
+  const isFree = (seat: number): boolean => quota.includes(seat) || inventory.isFree(seat, from, to);
+  return namedSeats(inventory, wanted.class ?? '', passengers.map(seatOf), isFree);
+}
+
+/** Returns the positions of seats, or the refusal for the first one that is missing or not free. */
+export function namedSeats(
+  { layout }: Inventory,
+  className: string,
+  names: readonly string[],
+  isFree: (seat: number) => boolean,
+): number[] | Result {
+  const seats: number[] = [];
+  for (const name of names) {
+    const seat = layout.find(name);
+    if (seat === undefined)
+      return refuseWith('SEAT_NOT_FOUND', `class ${className} of this run has no seat ${name}`, {
+        seat: name,
+      });
+    if (!isFree(seat))
+      return refuseWith('SEAT_TAKEN', `seat ${name} is not free between these stops`, { seat: name });
+    seats.push(seat);
+  }
+  return seats;
+}

@@ -1,0 +1,214 @@
+/**
+ * The blocks of one run: seats that the railway keeps off general sale between two stops. The inventory counts them as blocked.
+ *
+ * A quota is a block whose seats are sold only to passengers who board at its first stop. A seat leaves the quota when it is sold, and
+ * returns when its ticket ends. Otherwise a buyer could move every seat of a quota to general sale by holding and cancelling it.
+ */
+import { fail } from '../../../env/invariant.js';
+import type { pb } from '../../../proto/index.js';
+import type { Inventory } from './inventory.js';
+import type { SeatLayout } from './seat-layout.js';
+
+/** The seats of one class between two stops. */
+export interface Stretch {
+  readonly className: string;
+  readonly fromStop: number;
+  readonly toStop: number;
+}
+
+export interface Block extends Stretch {
+  readonly name: string;
+  readonly quota: boolean;
+  /** When the block ends by itself, or 0 for never. */
+  readonly untilMs: number;
+  /** The positions of the seats that are blocked now, in ascending order. */
+  seats: number[];
+  /** The positions of the seats that have left a quota for a ticket that is still live. */
+  sold: number[];
+}
+
+/** The parts of a run's plan on which its blocks depend. */
+interface Plan {
+  readonly cancelled: boolean;
+  readonly stops: readonly { readonly station: string }[];
+  readonly layouts: ReadonlyMap<string, SeatLayout>;
+}
+
+const BLOCK_BYTES = 400;
+const SEAT_BYTES = 8;
+const NO_SEATS: readonly number[] = [];
+
+const without = (seats: readonly number[], seat: number): number[] => seats.filter((each) => each !== seat);
+const ascending = (seats: readonly number[]): number[] => seats.toSorted((a, b) => a - b);
+
+export class Blocks {
+  /** Oldest first. */
+  #all: Block[] = [];
+
+  /** @param changed is called after the blocks and the inventory of a class have changed */
+  constructor(
+    private readonly classes: ReadonlyMap<string, Inventory>,
+    private readonly changed: (className: string) => void,
+  ) {}
+
+  get all(): readonly Block[] {
+    return this.#all;
+  }
+
+  /** The approximate size in memory. */
+  get bytes(): number {
+    return this.#all.reduce(
+      (sum, { seats, sold }) => sum + BLOCK_BYTES + SEAT_BYTES * (seats.length + sold.length),
+      0,
+    );
+  }
+
+  /** The block that is the next to end by itself. */
+  get nextToEnd(): Block | undefined {
+    let next: Block | undefined;
+    for (const block of this.#all)
+      if (block.untilMs > 0 && block.untilMs < (next?.untilMs ?? Infinity)) next = block;
+    return next;
+  }
+
+  /** Takes the blocks from the run's stored row, and leaves the inventories alone. */
+  adopt(rows: readonly pb.BlockRow.$Properties[]): void {
+    this.#all = rows.map((row) => ({
+      name: row.name ?? '',
+      className: row.className ?? '',
+      fromStop: row.fromStop ?? 0,
+      toStop: row.toStop ?? 0,
+      quota: row.quota ?? false,
+      untilMs: row.untilMs ?? 0,
+      seats: row.seats ?? [],
+      sold: row.sold ?? [],
+    }));
+  }
+
+  /** The number of blocked seats on each segment of a class. */
+  countsOf(className: string, segments: number): number[] {
+    const counts = new Array<number>(segments).fill(0);
+    for (const block of this.#all)
+      if (block.className === className)
+        for (let segment = block.fromStop; segment < block.toStop; segment += 1)
+          counts[segment]! += block.seats.length;
+    return counts;
+  }
+
+  /** Marks the blocked seats in inventories that are being rebuilt. */
+  takeSeats(): void {
+    for (const block of this.#all) this.#take(block, block.seats);
+  }
+
+  /** @param block its seats must be free */
+  add(block: Block): void {
+    this.#take(block, block.seats);
+    this.#all.push({ ...block, seats: ascending(block.seats) });
+    this.changed(block.className);
+  }
+
+  /** Puts the seats of a block on general sale. Tickets that were sold from a quota stay valid. */
+  end(block: Block): void {
+    release(this.#inventoryOf(block), block, block.seats);
+    this.#all = this.#all.filter((each) => each !== block);
+    this.changed(block.className);
+  }
+
+  /** The seats of quotas that a journey can have, besides the free ones. A journey may continue beyond its quota on a seat that is free there. */
+  quotaSeats(className: string, from: number, to: number): readonly number[] {
+    let seats = NO_SEATS;
+    for (const block of this.#all) {
+      if (!isQuotaAt(block, className, from)) continue;
+      const inventory = this.#inventoryOf(block);
+      seats = seats.concat(
+        block.seats.filter((seat) => to <= block.toStop || inventory.isFree(seat, block.toStop, to)),
+      );
+    }
+    return seats;
+  }
+
+  /** Frees those seats of a new order that a quota has, so that the order can take them. */
+  sell({ className, fromStop }: Stretch, seats: readonly number[]): void {
+    for (const block of this.#all) {
+      if (!isQuotaAt(block, className, fromStop)) continue;
+      const sold = seats.filter((seat) => block.seats.includes(seat));
+      if (sold.length === 0) continue;
+      release(this.#inventoryOf(block), block, sold);
+      block.seats = sold.reduce(without, block.seats);
+      block.sold = [...block.sold, ...sold];
+      this.changed(className);
+    }
+  }
+
+  /**
+   * Returns the seat of a ticket that has ended to its quota, if it has one and no other ticket has the seat within the quota's stops.
+   * @param mayReturn false leaves the seat on general sale
+   */
+  ticketEnded({ className, fromStop }: Stretch, seat: number, mayReturn: boolean): void {
+    for (const block of this.#all) {
+      if (!isQuotaAt(block, className, fromStop) || !block.sold.includes(seat)) continue;
+      block.sold = without(block.sold, seat);
+      if (mayReturn && this.#inventoryOf(block).isFree(seat, block.fromStop, block.toStop)) {
+        this.#take(block, [seat]);
+        block.seats = ascending([...block.seats, seat]);
+      }
+      this.changed(className);
+    }
+  }
+
+  /** Frees the seats that an amendment takes out of the blocks, in a copy of the inventory of a class. */
+  releaseLost(copy: Inventory, className: string, before: Plan, next: Plan): void {
+    for (const block of this.#all) {
+      if (block.className !== className) continue;
+      const isKept = keptBy(block, before, next);
+      release(
+        copy,
+        block,
+        block.seats.filter((seat) => !isKept(seat)),
+      );
+    }
+  }
+
+  /** Forgets the seats that `releaseLost` frees, and the blocks that have none left. */
+  amend(before: Plan, next: Plan): void {
+    for (const block of this.#all) {
+      const isKept = keptBy(block, before, next);
+      block.seats = block.seats.filter(isKept);
+      block.sold = block.sold.filter(isKept);
+    }
+    this.#all = this.#all.filter(({ seats, sold }) => seats.length + sold.length > 0);
+  }
+
+  describe(): pb.Block.$Properties[] {
+    return this.#all.map((block) => {
+      const { name, className, fromStop, toStop, quota, untilMs, seats, sold } = block;
+      const { layout } = this.#inventoryOf(block);
+      const names = seats.map((seat) => layout.name(seat));
+      return { name, class: className, fromStop, toStop, quota, untilMs, seats: names, sold: sold.length };
+    });
+  }
+
+  #take(block: Block, seats: readonly number[]): void {
+    for (const seat of seats) this.#inventoryOf(block).take(seat, block.fromStop, block.toStop, 'blocked');
+  }
+
+  #inventoryOf({ className }: Stretch): Inventory {
+    return this.classes.get(className) ?? fail('a block of a class that the run does not have');
+  }
+}
+
+const isQuotaAt = (block: Block, className: string, from: number): boolean =>
+  block.quota && block.fromStop === from && block.className === className;
+
+function release(inventory: Inventory, { fromStop, toStop }: Block, seats: readonly number[]): void {
+  for (const seat of seats) inventory.release(seat, fromStop, toStop, 'blocked');
+}
+
+/** Which seats of a block outlive an amendment. None does if the run is cancelled, or if its stop indexes get other stations. */
+function keptBy({ className }: Block, before: Plan, next: Plan): (seat: number) => boolean {
+  const layout = next.layouts.get(className) ?? fail('an amendment dropped the layout of a class');
+  const isSameRoute =
+    before.stops.length === next.stops.length &&
+    before.stops.every(({ station }, at) => station === next.stops[at]?.station);
+  return (seat) => isSameRoute && !next.cancelled && !layout.isRemoved(seat);
+}

@@ -1,0 +1,116 @@
+/** Tests chosen seats and reduced fares through the SDK and the order service, on three whole nodes. */
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { pb } from '../../src/proto/index.js';
+import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
+import { readRules } from '../../src/services/orders/rules.js';
+import type { Cluster } from '../sim/cluster.js';
+import { ALICE, OrderServices } from '../sim/order-services.js';
+import { servedOtherwise } from '../sim/served-rows.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
+const TRIP = { run: RUN, from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
+const rules = (child: string) => readRules(`reducedFares: { child: ${child}, infant: free }`, 'r');
+
+let cluster: Cluster;
+let group: number;
+let shop: OrderServices;
+afterEach(() => cluster.shutDown());
+
+async function start(versions: Versions = VERSIONS): Promise<void> {
+  ({ cluster, group } = await trainOnSale({ versions }, 1));
+  shop = await OrderServices.start(cluster);
+  shop.rules = rules('50%');
+}
+
+function place(key: string, passengers: pb.Passenger.$Properties[], price = 0) {
+  const purchaseWithChoices = { run: RUN, toStop: 3, class: 'second', passengers };
+  return shop.finish(shop.orders.place(ALICE, { key, purchaseWithChoices, price }, shop.byMs));
+}
+
+const freeSeats = async () =>
+  (await shop.finish(shop.railkv.tickets.seats(TRIP, { read: 'linearizable' }))).coaches.flatMap(
+    ({ free }) => free,
+  );
+
+describe('an order with choices', () => {
+  it('has its seats and the fare of each kind, and its key matches no other choices', async () => {
+    await start();
+    const [a = '', b = '', c = '', ...rest] = (await freeSeats()).toReversed();
+    const adult = { passengerId: 'adult', seat: a };
+    const infant = { passengerId: 'infant', seat: c, kind: 'infant' };
+    const family = (child: pb.Passenger.$Properties) => [
+      adult,
+      { passengerId: 'child', seat: b, kind: 'child', ...child },
+      infant,
+    ];
+    const { journeys } = await shop.finish(
+      shop.orders.fares(ALICE, { journeys: [{ run: RUN, toStop: 3 }] }, shop.byMs),
+    );
+    expect(journeys?.[0]?.classes?.[0]?.reduced).toEqual([
+      { kind: 'child', amount: 27_650 },
+      { kind: 'infant', amount: 0 },
+    ]);
+    await expect(place('k0', family({ kind: 'dog' }))).rejects.toThrow('it has child, infant');
+    await expect(place('k0', family({}), 3 * 55_300)).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
+    const { order } = await place('k1', family({}), 82_950);
+    expect(order?.money?.fares).toEqual([55_300, 27_650, 0]);
+    expect(order?.tickets?.map(({ coach, seat }) => `${coach}-${seat}`)).toEqual([a, b, c]);
+    expect(await freeSeats()).toEqual(rest.toReversed());
+
+    shop.rules = rules('90%');
+    expect((await place('k1', family({}))).price).toBe(82_950);
+    for (const other of [{ kind: '' }, { seat: rest[0] ?? '' }])
+      await expect(place('k1', family(other))).rejects.toMatchObject({ reason: 'REQUEST_ID_REUSED' });
+
+    const reference = order?.reference ?? '';
+    expect((await shop.finish(shop.pay(reference))).order?.tickets?.[1]).toMatchObject({
+      state: 'sold',
+      kind: 'child',
+    });
+    await expect(place('k2', [{ passengerId: 'late', seat: a }])).rejects.toMatchObject({
+      reason: 'SEAT_TAKEN',
+      metadata: { seat: a },
+    });
+    const refunded = await shop.finish(shop.refund(reference, 0, ['infant']));
+    expect(refunded.order?.money?.debts).toEqual([]);
+    await cluster.run(2_000);
+    expect(await servedOtherwise(cluster)).toEqual([]);
+  });
+
+  it('is sold immediately if it is free, and never reaches the provider', async () => {
+    await start();
+    const checked = vi.spyOn(shop.payments, 'priceProblem');
+    const infant = [{ passengerId: 'infant', kind: 'infant' }];
+    const placed = await place('k1', infant);
+    const reference = placed.order?.reference ?? '';
+    expect(placed).toMatchObject({ price: 0, payByMs: 0, order: { state: 'sold' } });
+    expect(await place('k1', infant)).toMatchObject({ order: { reference, state: 'sold' } });
+    expect((await shop.finish(shop.orders.list(ALICE, {}, shop.byMs))).orders).toHaveLength(1);
+    await expect(shop.finish(shop.payments.begin(ALICE, { reference }))).rejects.toMatchObject({
+      reason: 'NO_PRICE',
+    });
+    expect(checked).not.toHaveBeenCalled();
+    expect((await shop.finish(shop.refund(reference, 0))).order?.state).toBe('refunded');
+  });
+
+  it('is refused by the SDK and by the leader below the cluster level', async () => {
+    await start({ ...VERSIONS, level: LEVEL_OF.lifeCycle - 1 });
+    const passengers = [{ passengerId: 'child', kind: 'child' }];
+    await expect(place('k1', passengers)).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' });
+    const purchase = {
+      run: RUN,
+      toStop: 3,
+      fromStation: 'VNP',
+      toStation: 'AOH',
+      class: 'second',
+      passengers,
+    };
+    const { failure } = await cluster.execute(group, {
+      requestId: 'r',
+      notAfterMs: cluster.time.nowMs + 60_000,
+      purchase,
+    });
+    expect(failure?.reason).toBe('VERSION_TOO_OLD');
+  });
+});
