@@ -114,7 +114,10 @@ export async function invoke(
       caller,
       call: timeout === undefined ? {} : { timeoutMs: timeout },
       client() {
-        connected ??= connect(host, options, caller, timeout);
+        connected ??= connect(host, options, caller, timeout).catch((error: unknown) => {
+          connected = undefined; // A long-running command tries again.
+          throw error;
+        });
         return connected;
       },
       note,

@@ -22,6 +22,7 @@ export interface Problem {
     | 'no-fares'
     | 'timetable-ended'
     | 'nothing-on-sale'
+    | 'window-short'
     | 'search-failed'
     | 'orders-unattended'
     | 'money-late'

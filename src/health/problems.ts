@@ -14,7 +14,7 @@ import { nextForDiverged } from './diverged.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { outboxProblems } from './outbox.js';
 import type { Problem } from './problem.js';
-import { type SalesView, salesProblems } from './sales.js';
+import { isTimetableNote, type SalesView, salesProblems } from './sales.js';
 
 /**
  * Clock skew above this is reported, because it makes seat holds expire late and timestamps confusing. Nodes stop proposing log
@@ -28,12 +28,12 @@ const CERTIFICATE_DAYS = 14;
 /** A cache is reported as too small once the node spends this fraction of its time reloading rows. Eviction alone is normal. */
 const RELOAD_SHARE_MAX = 0.2;
 
-const NOTES: readonly string[] = ['versions-differ', 'nothing-on-sale', 'fares-missing'];
+const NOTES: readonly string[] = ['versions-differ', 'nothing-on-sale', 'window-short', 'fares-missing'];
 
 /**
  * Whether a problem makes `railkv status` exit with code 5. Mixed versions do not, because they are the normal state during a
  * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade. A cluster
- * that has nothing on sale is healthy too, and so is one that sells only some of its journeys.
+ * that has nothing on sale is healthy too, and so is one that sells only some of its journeys, or only for the next days.
  */
 export const needsAttention = ({ kind }: Problem): boolean => !NOTES.includes(kind);
 
@@ -54,7 +54,7 @@ export function problemsAtStart(view: SalesView, notStarted: Problem | undefined
     ...nodeProblems(view),
     ...salesProblems(view).filter(({ kind }) => kind !== notStarted?.kind),
     ...(view.services.length === 0 ? outboxProblems(view) : []),
-  ].filter(({ kind }) => kind !== 'nothing-on-sale');
+  ].filter((problem) => !isTimetableNote(problem));
 }
 
 /** Returns the problems of nodes and groups. */

@@ -151,6 +151,15 @@ describe('railkv status', () => {
     expect(JSON.parse(doctor.stdout).findings).toContainEqual(expect.objectContaining({ kind }));
   });
 
+  it('notes that the window is short, and still exits with 0', async () => {
+    const { runs } = sampleTimetable();
+    const tickets: Partial<TicketsApi> = { runs: (line, options) => (options?.date ? each([]) : runs(line)) };
+    const { stdout, code, kinds } = await statusOf({ tickets });
+    expect([code, kinds]).toEqual([EXIT.ok, ['window-short']]);
+    expect(stdout).toContain('railkv timetable follow');
+    expect(stdout).not.toContain('nothing needs attention');
+  });
+
   it.each<[string, Partial<TicketsApi>]>([
     ['no train is published', { lines: async () => [] }],
     ['no train is published', { runs: () => each([]) }],

@@ -6,6 +6,7 @@ import { type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
 import { type Blocker, findBlocker } from './on-sale.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
 import type { Problem } from './problem.js';
+import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
 import { askServices, isMissing, isServed, serviceProblems } from './services.js';
 
 export interface SalesView extends OutboxView {
@@ -13,6 +14,8 @@ export interface SalesView extends OutboxView {
   readonly lines: readonly Line[] | undefined;
   /** Why no run can be bought, or the error that ended the search. Undefined if a run can be bought. */
   readonly blocker: Blocker | RailkvError | undefined;
+  /** Present if runs are on sale, but only for the next few days. */
+  readonly emptyDates?: EmptyDates | undefined;
 }
 
 /** Adds the service processes and the state of the timetable to a view of the nodes. */
@@ -33,13 +36,15 @@ export async function viewSales(
     // A group without a leader is reported anyway, and reading from it would only wait for the timeout.
     if (view.groups.some(({ leader }) => leader === undefined))
       return { ...known, lines, blocker: undefined };
+    const nowMs = Math.max(0, ...view.nodes.map(({ status }) => status?.wallClockMs ?? 0));
     const blocker = await findBlocker(client, {
       lines,
       needsFare: (line) => isServed(services, 'orders') && (view.cluster.sales === 'paid' || hasFares(line)),
-      nowMs: Math.max(0, ...view.nodes.map(({ status }) => status?.wallClockMs ?? 0)),
+      nowMs,
       timeoutMs,
     });
-    return { ...known, lines, blocker };
+    const emptyDates = blocker === undefined ? await findEmptyDates(client, lines, nowMs, call) : undefined;
+    return { ...known, lines, blocker, emptyDates };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return { ...known, lines, blocker: error };
@@ -48,10 +53,14 @@ export async function viewSales(
 
 const hasFares = ({ fares }: Line): boolean => fares !== undefined;
 
+/** Whether the problem only says how much is on sale, which is the railway's choice and not a fault. */
+export const isTimetableNote = ({ kind }: Problem): boolean =>
+  kind === 'nothing-on-sale' || kind === 'window-short';
+
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
   ...serviceProblems(view.services),
-  ...nothingOnSale(view),
+  ...timetableProblems(view),
 ];
 
 function missingServices({ cluster: { sales, clusterId }, services, lines = [] }: SalesView): Problem[] {
@@ -96,7 +105,7 @@ const BLOCKED: Readonly<Record<Blocker, Omit<Problem, 'subject'>>> = {
   departed: {
     kind: 'timetable-ended',
     message: 'every published train has departed, so buyers have nothing to buy',
-    next: `publish later dates: ${IMPORT}`,
+    next: 'keep later dates on sale: railkv timetable follow FEED --days N',
   },
   closed: {
     kind: 'nothing-on-sale',
@@ -115,8 +124,8 @@ const BLOCKED: Readonly<Record<Blocker, Omit<Problem, 'subject'>>> = {
   },
 };
 
-function nothingOnSale({ blocker }: SalesView): Problem[] {
-  if (blocker === undefined) return [];
+function timetableProblems({ blocker, emptyDates }: SalesView): Problem[] {
+  if (blocker === undefined) return emptyDates === undefined ? [] : [windowShort(emptyDates)];
   if (!(blocker instanceof RailkvError)) return [{ subject: 'timetable', ...BLOCKED[blocker] }];
   return [
     {

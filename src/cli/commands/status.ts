@@ -164,6 +164,7 @@ function verdictOf(problems: readonly Problem[]): string {
   if (problems.some(needsAttention)) return 'apart from the ignored problems';
   const kinds = new Set<string>(problems.map(({ kind }) => kind));
   if (kinds.has('nothing-on-sale')) return 'the cluster is healthy, but nothing is on sale';
+  if (kinds.has('window-short')) return 'passengers can buy, but only for the next few days';
   if (kinds.has('fares-missing')) return 'passengers can buy, but some journeys have no fare';
   return 'nothing needs attention';
 }

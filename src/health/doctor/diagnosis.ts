@@ -1,7 +1,7 @@
 /** Lists the checks of `railkv doctor`, most important first, and runs them. */
 import { outboxProblems } from '../outbox.js';
 import { nodeProblems } from '../problems.js';
-import { salesProblems } from '../sales.js';
+import { isTimetableNote, salesProblems } from '../sales.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
 import { checkHolds } from './holds.js';
@@ -41,7 +41,7 @@ const CHECKS: readonly Check[] = [
   {
     claim: 'the services work, and nothing blocks sales',
     title: 'the services work, and no fault keeps passengers from buying',
-    run: ({ view }) => salesProblems(view).filter(({ kind }) => kind !== 'nothing-on-sale'),
+    run: ({ view }) => salesProblems(view).filter((problem) => !isTimetableNote(problem)),
   },
 ];
 
