@@ -35,6 +35,18 @@ it('an order survives conversion to a service message and back', () => {
   expect(orderFrom(pb.Order.decode(bytes))).toEqual(order);
 });
 
+it('so do the effects of amendments and delays', () => {
+  const amended: Order = {
+    ...order,
+    planVersion: 3,
+    withdrawn: 'Typhoon',
+    boughtTimes: { departureMs: 2, arrivalMs: 3 },
+    delay: { departureS: 60, arrivalS: 120, reason: 'Wind', asOfMs: 4 },
+    changes: [{ kind: 'retimed', atMs: 1, reason: 'Works' }],
+  };
+  expect(orderFrom(pb.Order.decode(pb.Order.encode(orderMessage(amended)).finish()))).toEqual(amended);
+});
+
 it('the payment deadline is the end of the hold, and is absent once that has passed', () => {
   expect(placedOrder(order)).toMatchObject({ price: 55_300, payByMs: 4 });
   expect(placedOrder({ ...order, money: { ...order.money!, state: 'closing' } }).payByMs).toBe(0);

@@ -36,6 +36,11 @@ export function orderMessage(order: Order): pb.Order.$Properties {
     changes: changes.map(({ passengers = [], ...change }) => ({ ...change, passengerIds: [...passengers] })),
     told: order.told ?? 0,
     untold: untold.map((each) => ({ ...each })),
+    planVersion: order.planVersion ?? 0,
+    withdrawn: order.withdrawn ?? '',
+    boughtDepartureMs: order.boughtTimes?.departureMs ?? 0,
+    boughtArrivalMs: order.boughtTimes?.arrivalMs ?? 0,
+    ...(order.delay && { delay: { ...order.delay } }),
   };
 }
 
