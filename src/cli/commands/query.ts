@@ -1,4 +1,5 @@
 /** `railkv query`: which trains run between two stations on a day, and how many seats each class has left. */
+
 import type { Command } from 'commander';
 import {
   formatAmount,
@@ -19,6 +20,7 @@ import { onLocalDate, zoneOfOffers } from '../local-date.js';
 import { clusterOptions, readOption, timezoneOption } from '../options.js';
 import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';
+import { delayJson, describeDelay } from '../output/delay.js';
 import { dateAndTime, onRequest, timeOfDay } from '../output/order.js';
 import { renderTable, right } from '../output/table.js';
 
@@ -161,6 +163,7 @@ function offerJson(offer: Offer, fares: TripFares | undefined, nowMs: number) {
     open: offer.open,
     ...(offer.opensMs && { opens: isoIn(offer.from.timezone ?? offer.timezone, offer.opensMs) }),
     ...(offer.closesMs && { closes: isoIn(offer.from.timezone ?? offer.timezone, offer.closesMs) }),
+    ...(offer.delay && { delay: delayJson(offer, offer.delay, offer.timezone) }),
     departed: hasDeparted(offer, nowMs),
     classes: offer.classes.map((each) => ({
       ...each,
@@ -194,9 +197,16 @@ function sayBeside(answer: Answer, colours: Colours): string {
   const requests = [...new Set(found.offers.flatMap(onRequest))]
     .map((what) => `${colours.yellow('on request:')} ${what}\n`)
     .join('');
+  const delays = found.offers
+    .map((offer) =>
+      offer.delay
+        ? `${colours.yellow('delayed:')} ${offer.run.train} ${describeDelay(offer, offer.delay, offer.timezone)}\n`
+        : '',
+    )
+    .join('');
   const unpriced =
     typeof answer.fares === 'string' ? `${colours.yellow('without prices:')} ${answer.fares}\n` : '';
-  return `${requests}${others}${freshness(answer, read, colours)}${unpriced}${silent}`;
+  return `${delays}${requests}${others}${freshness(answer, read, colours)}${unpriced}${silent}`;
 }
 
 function renderOffers(

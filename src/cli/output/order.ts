@@ -1,10 +1,12 @@
 /** Formats an order and its tickets as text and as JSON. */
+
 import { formatAmount, type Order } from '../../client/index.js';
 import { daysBetween } from '../../proto/dates.js';
 import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
+import { delayJson, describeDelay } from './delay.js';
 import type { Json } from './json.js';
 import { historyJson } from './order-history.js';
 import { renderTable, right } from './table.js';
@@ -42,6 +44,7 @@ export function orderJson(order: Order, standard: string): Json {
         arrival: isoIn(order.to.timezone ?? timezone, order.boughtTimes.arrivalMs),
       },
     }),
+    ...(order.delay && { delay: delayJson(order, order.delay, timezone) }),
     ...historyJson(order, timezone),
   };
 }
@@ -67,11 +70,13 @@ export function timeOfDay(timezone: string, date: string, ms: number): string {
 export const dateAndTime = (timezone: string, ms: number): string =>
   `${dateIn(timezone, ms)} ${timeIn(timezone, ms)}`;
 
-/** Describes what amendments of the run have done to the order, as pairs of a label and a text. */
+/** Describes what amendments and delays of the run have done to the order, as pairs of a label and a text. */
 function amendments(order: Order, standard: string): readonly (readonly [string, string])[] {
   const { withdrawn, boughtTimes, changes, state, money } = order;
   if (withdrawn !== undefined) return [['withdrawn by the railway', withdrawn]];
   const lines: [string, string][] = [];
+  if (order.delay && (state === 'sold' || state === 'held'))
+    lines.push(['delayed', describeDelay(order, order.delay, standard)]);
   if (boughtTimes !== undefined) {
     const [fromZone, toZone] = [order.from.timezone ?? standard, order.to.timezone ?? standard];
     const { departureMs, arrivalMs } = boughtTimes;

@@ -1,6 +1,6 @@
 /** The machine-readable form of a message: a CloudEvent 1.0 in JSON. docs/order-event.schema.json mirrors the schema in this file. */
 import { z } from 'zod';
-import type { OfferStop } from '../../client/index.js';
+import type { JourneyDelay, OfferStop } from '../../client/index.js';
 import { isoIn } from '../../text/time-zones.js';
 import { currencyOf, MESSAGE_KINDS, type Message } from './message.js';
 
@@ -63,6 +63,10 @@ export const eventSchema = z
         ),
       currency: z.string().optional().describe('the ISO 4217 currency of the amount, such as CNY'),
       reason: z.string().optional().describe('why the railway changed or cancelled the train'),
+      delay: z
+        .object({ departureS: z.number(), arrivalS: z.number(), reason: z.string().optional() })
+        .optional()
+        .describe('how many seconds the departure and the arrival are late now; absent if both are on time'),
     }),
   })
   .meta({ title: 'A railkv order event (CloudEvents 1.0)' });
@@ -99,6 +103,7 @@ export function eventOf(message: Message, cluster: string): OrderEvent {
       })),
       ...(change.amount && { amount: change.amount, currency: currencyOf(message) }),
       ...(change.reason && { reason: change.reason }),
+      ...(order.delay && { delay: delayOf(order.delay) }),
     },
   };
 }
@@ -126,4 +131,10 @@ const stopOf = ({ station, name, timezone }: OfferStop, ms: number) => ({
   station,
   name,
   time: isoIn(timezone ?? 'UTC', ms),
+});
+
+const delayOf = ({ departureS, arrivalS, reason }: JourneyDelay) => ({
+  departureS,
+  arrivalS,
+  ...(reason && { reason }),
 });

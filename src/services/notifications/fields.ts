@@ -40,12 +40,16 @@ export const FIELDS = {
   class: ({ order }, language) =>
     Object.hasOwn(CLASSES[language], order.class) ? (CLASSES[language][order.class] ?? '') : order.class,
   departure: ({ order: { from, departureMs } }) => timeAt(from, departureMs),
+  expected_arrival: ({ order: { to, arrivalMs, delay } }) =>
+    timeAt(to, arrivalMs + 1000 * (delay?.arrivalS ?? 0)),
+  expected_departure: ({ order: { from, departureMs, delay } }) =>
+    timeAt(from, departureMs + 1000 * (delay?.departureS ?? 0)),
   from: ({ order }) => order.from.name,
   passengers: (message, language) =>
     currentTickets(message)
       .map(({ passengerId }) => passengerId)
       .join(BETWEEN[language]),
-  reason: ({ change }) => change.reason ?? '',
+  reason: ({ kind, change, order }) => (kind === 'delayed' ? order.delay?.reason : change.reason) ?? '',
   reference: ({ order }) => order.reference,
   returned: (message, language) =>
     ticketsOf(message)

@@ -109,6 +109,18 @@ describe('message templates', () => {
     expect(withdrawal?.text).toContain('Refund: CNY 1106.00, without a fee');
   });
 
+  it('give the latest expected times of a delayed train, also if the delay is over', () => {
+    const message = messageOf({ kind: 'delayed' });
+    const delay = { departureS: 1500, arrivalS: 600, reason: 'Snow' };
+    const late = { ...message, order: { ...message.order, delay: { ...delay, asOfMs: 1 } } };
+    expect(templates.render(late, 'en').text).toContain(
+      'Expected departure: 2026-12-22 09:25\nExpected arrival: 2026-12-22 13:40\nReason: Snow\n',
+    );
+    expect(templates.render(late, 'zh').text).toContain('预计开车：2026-12-22 09:25\n');
+    expect(eventOf(late, 'c')).toMatchObject({ type: 'railkv.order.delayed', data: { delay } });
+    expect(templates.render(message, 'en').text).toContain('Expected departure: 2026-12-22 09:00\n');
+  });
+
   it('do not report a failed refund that has been sent since', () => {
     const subjectIf = (state: 'failed' | 'back', ...kinds: string[]) => {
       const debts = [{ number: 1, payment: 'p1', amount: 500, state }];

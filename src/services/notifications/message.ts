@@ -15,6 +15,7 @@ export const MESSAGE_KINDS = [
   'withdrawn',
   'retimed',
   'reseated',
+  'delayed',
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 

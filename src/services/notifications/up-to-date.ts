@@ -6,9 +6,9 @@ import type { Ticket } from '../../client/index.js';
 import { ticketsOf } from './event.js';
 import type { Message } from './message.js';
 
-/** Whether the message tells passengers which seats they have. */
+/** Whether the message tells passengers that their tickets are valid. */
 export const confirmsSeats = ({ kind }: Message): boolean =>
-  kind === 'sold' || kind === 'retimed' || kind === 'reseated';
+  kind === 'sold' || kind === 'retimed' || kind === 'reseated' || kind === 'delayed';
 
 export const isLive = ({ state }: Ticket): boolean => state === 'sold' || state === 'held';
 

@@ -1,8 +1,10 @@
 /** `railkv run`: groups the subcommands that change one run (one train on one date) after it was published. */
+
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
 import { addAmend } from './amend.js';
 import { addCancel } from './cancel.js';
+import { addDelay } from './delay.js';
 
 export function addRun(parent: Command, cli: Cli): void {
   const run = parent
@@ -11,4 +13,5 @@ export function addRun(parent: Command, cli: Cli): void {
     .description('Change or cancel one train on one date, even if seats are sold.');
   addAmend(run, cli);
   addCancel(run, cli);
+  addDelay(run, cli);
 }

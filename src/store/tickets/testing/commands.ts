@@ -132,6 +132,19 @@ export const amend = (change: pb.Amend.$Properties, more: Envelope = {}): pb.Com
   amend: { run: RUN, baseVersion: 1, reason: 'storm', ...change },
 });
 
+/** A report that the train is late by some minutes at each stop. */
+export function setRunning(
+  minutes: readonly number[],
+  report: pb.Delays.$Properties = {},
+  more: Envelope = {},
+): pb.Command.$Properties {
+  const delaysS = minutes.map((each) => 60 * each);
+  return {
+    ...envelope(more),
+    setRunning: { run: RUN, delays: { arrivalS: delaysS, departureS: delaysS, ...report } },
+  };
+}
+
 /** The stops, later by some minutes from the stop `from` on. */
 export const delayed = (minutes: number, from = 0): pb.StopTime.$Properties[] =>
   STOPS.map((stop, at) => {

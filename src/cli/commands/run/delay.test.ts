@@ -1,0 +1,51 @@
+import { describe, expect, it } from 'vitest';
+import type { DelayReport, RunDetail } from '../../../client/index.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { each, runWith } from '../../testing/fakes.js';
+
+const RUN = { line: 'west', train: 'ICE1', date: '2026-12-01' };
+const stops = ['Köln', 'Essen', 'Berlin'].map((name, at) => ({
+  station: name.slice(0, 1),
+  name,
+  arrivalS: 3600 * (8 + at),
+  departureS: 3600 * (8 + at),
+}));
+
+/** Runs the command on a train that is 5 minutes late because of snow. */
+async function delay(...flags: string[]) {
+  const reports: DelayReport[] = [];
+  const delays = { stops: stops.map(() => ({ arrivalS: 300, departureS: 300 })), reason: 'snow', asOfMs: 1 };
+  const tickets = {
+    runs: () => each([{ run: RUN, fromName: '', toName: '', departureMs: 0, arrivalMs: 0, stops: 3 }]),
+    run: () =>
+      Promise.resolve({
+        run: RUN,
+        stops,
+        dayStartMs: Date.parse(RUN.date),
+        timezone: 'UTC',
+        delays,
+      } as unknown as RunDetail),
+    setDelays: (_: unknown, report: DelayReport) => Promise.resolve(void reports.push(report)),
+  };
+  const named = ['--train', RUN.train, '--date', RUN.date, '--line', RUN.line];
+  const ran = await runWith(['run', 'delay', ...named, ...flags], { tickets });
+  return { ...ran, reports, minutes: reports[0]?.stops.map(({ departureS }) => departureS / 60) };
+}
+
+describe('run delay', () => {
+  it('delays the whole train, and prints the expected times', async () => {
+    const { minutes, reports, stdout } = await delay('--by', '25m', '--reason', 'ice');
+    expect([minutes, reports[0]?.reason]).toEqual([[25, 25, 25], 'ice']);
+    expect(stdout).toMatch(/Essen +09:00 +09:25 +\+25 min/);
+  });
+
+  it('keeps the reason and the delay of earlier stops, in whatever order the stations are given', async () => {
+    const { minutes, reports } = await delay('--by', 'Berlin=0', '--by', 'E=1h');
+    expect([minutes, reports[0]?.reason]).toEqual([[5, 60, 0], 'snow']);
+  });
+
+  it.each([['25'], ['-5m'], ['25h'], ['Bonn=5m'], ['5m', 'K=6m']])('rejects --by %s', async (...values) => {
+    const { code, reports } = await delay(...values.map((value) => `--by=${value}`));
+    expect([code, reports]).toEqual([EXIT.usage, []]);
+  });
+});

@@ -1,0 +1,112 @@
+/** `railkv run delay`: reports how late a train is. */
+import type { Command } from 'commander';
+import type { RunDetail, StopDelay } from '../../../client/index.js';
+import { DELAY_S_MAX } from '../../../proto/run-limits.js';
+import { parseDuration } from '../../../text/quantities.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import { checkDate } from '../../dates.js';
+import { findRun } from '../../find-run.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, timezoneOption } from '../../options.js';
+import { minutesLate } from '../../output/delay.js';
+import { renderTable, right } from '../../output/table.js';
+import { settled } from '../../purchase.js';
+import { clockAt, splitStop } from './named-stops.js';
+import { type RunValues, repeated, runOptions } from './run-options.js';
+
+interface DelayValues extends RunValues {
+  readonly by: readonly string[];
+  readonly reason?: string;
+}
+
+export function addDelay(parent: Command, cli: Cli): void {
+  const command = runOptions(
+    parent
+      .command('delay')
+      .description('Report how late a train is. Passengers are notified from 15 minutes on.'),
+  )
+    .requiredOption(
+      '--by <[station=]duration>',
+      'the delay from a station on, or of the whole train; repeatable',
+      repeated,
+    )
+    .option('--reason <text>', 'the reason that passengers are given');
+  clusterOptions(timezoneOption(command))
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv run delay --train G1 --date today --by 25m --reason "Signal failure"',
+          'railkv run delay --train G1 --date today --by NKH=40m --by AOH=30m',
+          'railkv run delay --train G1 --date today --by 0',
+        ],
+        'Stops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
+      ),
+    )
+    .action((values: DelayValues) => cli.run(command, 'changes', (invocation) => delay(values, invocation)));
+}
+
+async function delay(values: DelayValues, invocation: Invocation): Promise<Result> {
+  checkDate(values.date);
+  const client = await invocation.client();
+  const key = await findRun(client, values, invocation);
+  const run = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
+  const stops = delaysAfter(run, values.by);
+  const reason = values.reason ?? run.delays?.reason ?? '';
+  await settled(client.tickets.setDelays(key, { stops, reason }, invocation.call));
+  const rows = run.stops.map(({ station, name, arrivalS, departureS }, at) => {
+    const late = stops[at] ?? ON_TIME;
+    const isLast = at === stops.length - 1;
+    const [plannedS, delayS] = isLast ? [arrivalS, late.arrivalS] : [departureS, late.departureS];
+    return {
+      cells: [name, clockAt(run, at, plannedS), clockAt(run, at, plannedS + delayS), minutesLate(delayS)],
+      json: { station, name, ...late },
+    };
+  });
+  const table = renderTable(
+    ['STATION', 'TIMETABLE', 'EXPECTED', right('DELAY')],
+    rows.map(({ cells }) => cells),
+    invocation.colours,
+  );
+  return {
+    human: `${key.train} on ${key.date} (${key.line})\n${table}`,
+    json: { ...key, reason, stops: rows.map(({ json }) => json) },
+  };
+}
+
+const ON_TIME: StopDelay = { arrivalS: 0, departureS: 0 };
+
+/** Applies the values of --by to the run's present delays, in the order of the stops. */
+function delaysAfter(run: RunDetail, texts: readonly string[]): StopDelay[] {
+  const given = new Map<number, number>();
+  for (const text of texts) {
+    const { stop = 0, value } = splitStop(run, text);
+    if (given.has(stop))
+      throw new UsageError(`--by gives two delays for ${run.stops[stop]?.name}`, 'give one for each station');
+    given.set(stop, secondsOf(value));
+  }
+  let delayS: number | undefined;
+  return run.stops.map((_, at) => {
+    delayS = given.get(at) ?? delayS;
+    return delayS === undefined
+      ? (run.delays?.stops[at] ?? ON_TIME)
+      : { arrivalS: delayS, departureS: delayS };
+  });
+}
+
+/** A number needs a unit, because `--by 25` could mean minutes or seconds. */
+function secondsOf(text: string): number {
+  const ms = text === '0' ? 0 : parseDuration(text.replace(/^\+/, ''));
+  if (ms === undefined)
+    throw new UsageError(
+      `'${text}' is not a valid delay`,
+      'write a whole number and a unit, such as 25m or 2h, or 0',
+    );
+  if (ms > 1000 * DELAY_S_MAX)
+    throw new UsageError(
+      `a delay of ${text} is more than 24h, the maximum`,
+      'retime or cancel the run instead',
+    );
+  return Math.round(ms / 1000);
+}

@@ -1,0 +1,33 @@
+/** Formats the delay of a journey as text and as JSON. */
+import type { JourneyDelay, Offer } from '../../client/index.js';
+import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
+import type { Json } from './json.js';
+
+type Journey = Pick<Offer, 'from' | 'to' | 'departureMs' | 'arrivalMs'>;
+
+export const minutesLate = (delayS: number): string =>
+  delayS === 0 ? 'on time' : `+${Math.ceil(delayS / 60)} min`;
+
+/** For example: `departs 09:25 (+25 min), arrives 13:58 (+10 min): signal failure (as of 08:40)`. */
+export function describeDelay(journey: Journey, delay: JourneyDelay, standard: string): string {
+  const [fromZone, toZone] = [journey.from.timezone ?? standard, journey.to.timezone ?? standard];
+  const expected = (zone: string, plannedMs: number, delayS: number): string =>
+    `${timeIn(zone, plannedMs + 1000 * delayS)} (${minutesLate(delayS)})`;
+  const day = dateIn(fromZone, delay.asOfMs);
+  const asOf = `${day === dateIn(fromZone, journey.departureMs) ? '' : `${day} `}${timeIn(fromZone, delay.asOfMs)}`;
+  const departs = expected(fromZone, journey.departureMs, delay.departureS);
+  const arrives = expected(toZone, journey.arrivalMs, delay.arrivalS);
+  return `departs ${departs}, arrives ${arrives}${delay.reason ? `: ${delay.reason}` : ''} (as of ${asOf})`;
+}
+
+export function delayJson(journey: Journey, delay: JourneyDelay, standard: string): Json {
+  const [fromZone, toZone] = [journey.from.timezone ?? standard, journey.to.timezone ?? standard];
+  return {
+    departureS: delay.departureS,
+    arrivalS: delay.arrivalS,
+    departure: isoIn(fromZone, journey.departureMs + 1000 * delay.departureS),
+    arrival: isoIn(toZone, journey.arrivalMs + 1000 * delay.arrivalS),
+    reason: delay.reason ?? null,
+    asOf: isoIn(fromZone, delay.asOfMs),
+  };
+}
