@@ -8,10 +8,11 @@ import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
+import { cancelledTrains } from './cancelled-trains.js';
 import { checkDate, parseTime } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
-import { nextOfOrder, orderJson, renderOrder } from './output/order.js';
+import { dateAndTime, nextOfOrder, orderJson, renderOrder } from './output/order.js';
 
 export interface TrainChoice {
   readonly train: string;
@@ -70,6 +71,16 @@ export async function findOffer(
     if (silent !== undefined) {
       throw new CommandFailed('NO_LEADER', `line ${silent.line} did not answer: ${silent.message}`);
     }
+    const listTrains = `list the trains: railkv query --from ${shellWord(from)} --to ${shellWord(to)} --date ${date}`;
+    const [cancelled] = await cancelledTrains(client, { ...choice, date }, invocation.call);
+    if (cancelled !== undefined)
+      throw new CommandFailed(
+        'RUN_CANCELLED',
+        `train ${train} on ${date} is cancelled: ${cancelled.reason}`,
+        {
+          next: listTrains,
+        },
+      );
     const nearby =
       found.offers.length > 0
         ? undefined
@@ -80,7 +91,7 @@ export async function findOffer(
       {
         next:
           nearby === undefined
-            ? `list the trains: railkv query --from ${shellWord(from)} --to ${shellWord(to)} --date ${date}`
+            ? listTrains
             : `it runs from ${nearby.from.name} to ${nearby.to.name}: --from ${shellWord(nearby.from.station)} --to ${shellWord(nearby.to.station)}`,
       },
     );
@@ -102,7 +113,13 @@ export async function findOffer(
     );
   }
   const nowMs = invocation.terminal.now();
-  return offers.find(({ departureMs }) => departureMs > nowMs) ?? first;
+  const offer = offers.find(({ departureMs }) => departureMs > nowMs) ?? first;
+  // This is only a remark, because the cluster's clock decides whether the sale is open.
+  if (offer.opensMs !== undefined && nowMs < offer.opensMs) {
+    const opens = dateAndTime(offer.from.timezone ?? offer.timezone, offer.opensMs);
+    invocation.note(`the sale opens on ${opens}, local time at ${offer.from.name}\n`);
+  }
+  return offer;
 }
 
 const departureTime = ({ from, timezone, departureMs }: Offer): string =>

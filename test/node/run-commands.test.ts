@@ -21,6 +21,7 @@ const TRAIN = '--train G1 --date 2026-12-02';
 const AMEND = `run amend ${TRAIN} --reason Works`;
 const CANCEL = `run cancel ${TRAIN} --reason Typhoon`;
 const JOURNEY = '--from VNP --to AOH --date 2026-12-02';
+const BUY = `buy --train G1 ${JOURNEY} --class second --passenger p`;
 const FARE = 55_300;
 
 let cluster: Cluster;
@@ -111,6 +112,7 @@ describe('run cancel', () => {
     );
     expect((await railkv(`query ${JOURNEY}`)).err).toMatch(/cancelled: G1, \d\d:\d\d from .*: Typhoon/);
     expect((await railkv('query --from AOH --to VNP --date 2026-12-02')).err).not.toContain('cancelled');
+    expect((await railkv(BUY)).err).toContain('train G1 on 2026-12-02 is cancelled: Typhoon');
     const again = await railkv(`${CANCEL} --yes`);
     expect([again.code, again.err]).toEqual([EXIT.refused, expect.stringContaining('already cancelled')]);
   });
@@ -242,6 +244,7 @@ describe('sale times', () => {
     ]);
     expect(await read()).toMatchObject({ sale: { closesBeforeS: 300 } });
     expect((await railkv(`query ${JOURNEY}`)).out).toContain('opens 2026-12-01 23:30');
+    expect((await railkv(BUY)).err).toMatch(/opens on 2026-12-01 23:30, local time.*NOT_YET_ON_SALE/s);
     expect((await railkv(`sale times ${TRAIN} --opens 2027-01-01_08:00`)).err).toContain(
       'closes before it opens',
     );
