@@ -60,14 +60,16 @@ function present(detail: RunDetail, { colours, asideColours }: Invocation): Resu
         ? ''
         : timeOfDay(stop.timezone ?? timezone, run.date, dayStartMs + stop.departureS * 1_000),
       ...(hasRules ? [describeRules(stop)] : []),
-      ...inventory.map((each) => seatsAfter(each.free[at], each.held[at], each.sold[at])),
+      ...inventory.map((each) => seatsAfter(each.free[at], each.held[at], each.sold[at], each.blocked?.[at])),
     ]),
     colours,
   );
   const title = `${colours.bold(run.train)}  ${run.date}  line ${run.line}  plan ${detail.planVersion}  ${detail.open ? colours.green('on sale') : colours.yellow('closed')}\n`;
   return {
     human: `${title}${table}`,
-    aside: asideColours.dim('seats to the next stop: free/held/sold\n'),
+    aside: asideColours.dim(
+      `seats to the next stop: free/held/sold${inventory.some(({ blocked }) => blocked) ? '/blocked' : ''}\n`,
+    ),
     json: {
       ...run,
       planVersion: detail.planVersion,
@@ -101,6 +103,13 @@ function describeRules({ boarding, alighting }: StopTime): string {
   ].join(', ');
 }
 
-function seatsAfter(free: number | undefined, held: number | undefined, sold: number | undefined): string {
-  return free === undefined ? '' : `${free}/${held ?? 0}/${sold ?? 0}`;
+function seatsAfter(
+  free: number | undefined,
+  held: number | undefined,
+  sold: number | undefined,
+  blocked: number | undefined,
+): string {
+  return free === undefined
+    ? ''
+    : `${free}/${held ?? 0}/${sold ?? 0}${blocked === undefined ? '' : `/${blocked}`}`;
 }
