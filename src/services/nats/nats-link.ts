@@ -27,7 +27,7 @@ import {
   type NatsConnection,
   nanos,
 } from '@nats-io/transport-node';
-import { DAY_MS } from '../../proto/dates.js';
+import { EVENT_KEPT_MS } from '../../proto/retention.js';
 import { DELIVERIES_MAX, DUPLICATE_WINDOW_MS } from '../notifications/event-queue.js';
 import { QueueRefused, refusalOf, watchPermissions } from './nats-refusals.js';
 
@@ -38,7 +38,6 @@ export const ACK_WAIT_MS = 30_000;
 /** Unacknowledged events are unlimited, so that events for unreachable buyers cannot block the others. */
 const NO_LIMIT = -1;
 
-const KEPT_MS = 7 * DAY_MS;
 const KEPT_BYTES = 2 ** 30;
 /** A smaller stream would drop events before the buyers of a busy sale are notified. */
 const KEPT_BYTES_MIN = 2 ** 24;
@@ -167,7 +166,7 @@ const streamConfig = (name: string, subject: string) =>
     retention: RetentionPolicy.Limits,
     storage: StorageType.File,
     discard: DiscardPolicy.Old,
-    max_age: nanos(KEPT_MS),
+    max_age: nanos(EVENT_KEPT_MS),
     max_bytes: KEPT_BYTES,
     duplicate_window: nanos(DUPLICATE_WINDOW_MS),
   }) satisfies Partial<StreamConfig>;

@@ -3,12 +3,14 @@
  * which checks the rows on disk for corruption.
  *
  * A checkpoint is due when the log has grown enough, when enough rows have changed, or when a change is old enough. Only a few
- * run concurrently on a node. Truncation keeps the entries that slightly lagging followers may still need. No response to a
- * client waits for a checkpoint, because the log already makes commands durable.
+ * run concurrently on a node. Truncation keeps the entries that slightly lagging followers may still need, but only for some
+ * hours, because entries contain personal data that may have been erased since. No response to a client waits for a checkpoint,
+ * because the log already makes commands durable.
  */
 
 import { describe } from '../../../env/describe.js';
 import { endProcess } from '../../../env/end-process.js';
+import { LOG_KEPT_MS_MAX } from '../../../proto/retention.js';
 import type { GroupId, LogIndex } from '../../../raft/ids.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
@@ -16,6 +18,14 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 
 /** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
 const TRUNCATE_ENTRIES_MIN = 128;
+/**
+ * The entries that are applied at one moment are truncated this much later. An entry waits for at most two such periods, and the
+ * rest of `LOG_KEPT_MS_MAX` is a margin for slow checkpoints and snapshot transfers.
+ */
+const LOG_AGE_MS = LOG_KEPT_MS_MAX / 4;
+/** How many logs one sweep truncates for their age. Without a limit, all groups of a node would do so in the same second. */
+const AGED_LOGS_MAX = 64;
+
 export class Checkpoints {
   readonly #running = new Map<HostedReplica, Promise<LogIndex>>();
   /** The replicas that are due for a checkpoint. The last element is the next to start. */
@@ -27,18 +37,23 @@ export class Checkpoints {
   /** For each snapshot that is being served, the index after which the group's log must be kept. */
   readonly #kept = new Set<{ readonly group: GroupId; readonly index: LogIndex }>();
 
+  /** For each replica whose log has applied entries, the applied index at a recent monotonic time. */
+  readonly #marks = new WeakMap<HostedReplica, { readonly index: LogIndex; readonly atMs: number }>();
+
   constructor(private readonly node: Pick<NodeView, 'env' | 'config' | 'host'>) {}
 
   /** The number of checkpoints since the process started. */
   made = 0;
 
-  /** Starts the checkpoints that are due, largest log first. Called about once a second. */
+  /** Starts the checkpoints that are due, largest log first, and truncates old log entries. Called about once a second. */
   sweep(): void {
     const nowMs = this.node.env.clock.monotonicMs();
     const due: HostedReplica[] = [];
+    let agedLogs = 0;
     for (const replica of this.node.host.replicas()) {
       if (replica.closed) continue;
       if (this.#isDue(replica, nowMs)) due.push(replica);
+      if (agedLogs < AGED_LOGS_MAX && this.#truncateAged(replica, nowMs)) agedLogs += 1;
     }
     due.sort((a, b) => b.logBytesSinceCheckpoint - a.logBytesSinceCheckpoint || a.group - b.group);
     this.#due = due.reverse();
@@ -87,7 +102,7 @@ export class Checkpoints {
   #isDue(replica: HostedReplica, nowMs: number): boolean {
     if (replica.dirtySinceMs === undefined || this.#running.has(replica)) return false;
     return (
-      nowMs - replica.dirtySinceMs >= this.node.config.limits.checkpointAgeMs ||
+      nowMs - replica.dirtySinceMs >= Math.min(this.node.config.limits.checkpointAgeMs, LOG_AGE_MS) ||
       replica.logBytesSinceCheckpoint >= this.node.config.limits.checkpointLogBytes ||
       replica.state.dirtyBytes >= this.node.config.limits.checkpointLogBytes
     );
@@ -157,9 +172,39 @@ export class Checkpoints {
       // group.
       to = Math.max(kept, Math.min(checkpoint, ...replica.raft.progress.map(({ match }) => match)));
     }
-    for (const { group, index } of this.#kept) if (group === replica.group) to = Math.min(to, index);
+    to = Math.min(to, this.#neededAfter(replica));
     const worth = Math.min(TRUNCATE_ENTRIES_MIN, this.node.config.limits.logKeepEntries);
     if (to - (replica.log.firstIndex() - 1) >= Math.max(1, worth)) replica.compactTo(to);
+  }
+
+  /**
+   * Truncates the entries that were applied over `LOG_AGE_MS` ago, however few they are. It does not wake a quiesced group. A follower
+   * that still lacks them gets a snapshot. A diverged group keeps its log, because only a replica that catches up from the log can
+   * decide which side is right.
+   * @returns whether the log was truncated
+   */
+  #truncateAged(replica: HostedReplica, nowMs: number): boolean {
+    const mark = this.#marks.get(replica);
+    const { log, applied } = replica;
+    if (mark === undefined) {
+      if (applied.index >= log.firstIndex()) this.#marks.set(replica, { index: applied.index, atMs: nowMs });
+      return false;
+    }
+    if (nowMs - mark.atMs < LOG_AGE_MS || replica.divergence !== undefined) return false;
+    const checkpoint = log.snapshot();
+    if (checkpoint === 'unavailable' || Math.min(checkpoint.index, this.#neededAfter(replica)) < mark.index)
+      return false;
+    this.#marks.delete(replica);
+    if (mark.index < log.firstIndex()) return false;
+    replica.compactTo(mark.index);
+    return true;
+  }
+
+  /** The index after which the receivers of snapshots need the replica's log. It is infinite if no snapshot is being served. */
+  #neededAfter(replica: HostedReplica): number {
+    let after = Number.POSITIVE_INFINITY;
+    for (const { group, index } of this.#kept) if (group === replica.group) after = Math.min(after, index);
+    return after;
   }
 
   /** Verifies the next few rows on disk, so that corruption halts a replica before a request needs the corrupt row. */
