@@ -141,6 +141,7 @@ export const ERRORS = {
   NO_FARE: { grpc: FAILED_PRECONDITION, retry: 'never' },
   PRICE_CHANGED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   ORDER_LIMIT: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  BUYER_UNSETTLED: { grpc: FAILED_PRECONDITION, retry: 'never' },
 } as const satisfies Record<string, ErrorRow>;
 
 /** The stable, machine-readable cause of an error. docs/errors.md explains each reason. */

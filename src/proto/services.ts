@@ -182,6 +182,7 @@ export const ORDERS = {
   refundInFull: method('/railkv.v1.Orders/RefundInFull', pb.RefundInFullRequest, pb.PlacedOrder),
   setContact: method('/railkv.v1.Orders/SetContact', pb.Contact, pb.Contact),
   getContact: method('/railkv.v1.Orders/GetContact', pb.GetContactRequest, pb.Contact),
+  eraseBuyer: method('/railkv.v1.Orders/EraseBuyer', pb.EraseBuyerRequest, pb.BuyerErasure),
 } as const;
 
 export const PAYMENTS = {

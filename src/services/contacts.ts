@@ -100,7 +100,7 @@ export class Contacts {
    * @throws UnreadableContact
    */
   async get(buyer: string): Promise<Contact | undefined> {
-    const kept = await this.kv.get(keyOf(buyer), { read: 'linearizable' });
+    const kept = await this.kv.get(contactKey(buyer), { read: 'linearizable' });
     const contact = kept && read(kept.value);
     if (kept === undefined || contact !== undefined) return contact;
     throw new UnreadableContact(buyer);
@@ -120,7 +120,7 @@ export class Contacts {
     const named = parsed.data;
     if (named.webhook !== undefined) this.webhooks.check(named.webhook);
     if (update.email === '' && update.webhook === '' && named.language === undefined) {
-      await this.kv.delete(keyOf(buyer));
+      await this.kv.delete(contactKey(buyer));
       return { language: DEFAULT_LANGUAGE };
     }
     const { before, after } = await this.#change(buyer, (known): Contact => {
@@ -163,13 +163,13 @@ export class Contacts {
     buyer: string,
     change: (known: Contact | undefined) => T,
   ): Promise<{ readonly before: Contact | undefined; readonly after: T }> {
-    let stored = (await this.kv.get(keyOf(buyer), { read: 'linearizable' }))?.value;
+    let stored = (await this.kv.get(contactKey(buyer), { read: 'linearizable' }))?.value;
     for (let tries = 0; tries < TRIES_MAX; tries += 1) {
       const before = stored && read(stored);
       const after = change(before);
       if (after === undefined) return { before, after };
       const swap = { expected: stored ?? null, value: JSON.stringify(after) };
-      const { swapped, value } = await this.kv.compareAndSet(keyOf(buyer), swap);
+      const { swapped, value } = await this.kv.compareAndSet(contactKey(buyer), swap);
       if (swapped) return { before, after };
       stored = value;
     }
@@ -189,13 +189,13 @@ export function signingSecrets({ secret: current, oldSecret }: Contact, atMs: nu
 /** The buyer's contact key holds a value that is not a valid contact. */
 export class UnreadableContact extends RailkvError {
   constructor(buyer: string) {
-    super('INTERNAL', `the key ${keyOf(buyer)} holds no contact: set it again, or delete it`, {
+    super('INTERNAL', `the key ${contactKey(buyer)} holds no contact: set it again, or delete it`, {
       metadata: { field: 'contact' },
     });
   }
 }
 
-const keyOf = (buyer: string): string => `${SERVICE_KEYS.from}contact/${buyer}`;
+export const contactKey = (buyer: string): string => `${SERVICE_KEYS.from}contact/${buyer}`;
 
 /** Parses a stored contact, or returns undefined if the value is invalid. */
 function read(value: Uint8Array): Contact | undefined {

@@ -120,6 +120,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
     'start the services: railkv services; if they are running, check their log for connection errors',
   NO_FARE: 'list the trains and classes that have a fare: railkv query --from A --to B --date DATE',
   PRICE_CHANGED: 'check the new price, and try again',
+  BUYER_UNSETTLED: 'erase the buyer when the orders are settled, or add --force',
   ORDER_LIMIT: 'list your orders: railkv orders; pay or cancel the unpaid ones',
 };
 

@@ -81,6 +81,43 @@ export interface OrdersApi {
     changes: Pick<OrderContact, 'email' | 'webhook' | 'secret' | 'language'>,
     options?: CallOptions & BuyerOption,
   ): Promise<OrderContact>;
+
+  /**
+   * Deletes a buyer's contact details and order list. The orders stay until their runs are retired. The call is idempotent and
+   * audited, and needs the role `operator` or `service`. docs/operations.md lists the data that remains.
+   * @throws RailkvError BUYER_UNSETTLED or INVALID_REQUEST.
+   */
+  eraseBuyer(buyer: string, options?: EraseBuyerOptions): Promise<BuyerErasure>;
+}
+
+/** Options of `orders.eraseBuyer`. */
+export interface EraseBuyerOptions extends CallOptions {
+  /** Only reports what would be erased. */
+  readonly dryRun?: boolean;
+  /** Erases the buyer although an order is unsettled. Refunds are still paid, but the buyer is not notified. */
+  readonly force?: boolean;
+}
+
+/** What `orders.eraseBuyer` erased, or would erase. */
+export interface BuyerErasure {
+  /** True if the buyer had contact details. */
+  readonly hadContact: boolean;
+  /** The number of orders in the buyer's list. */
+  readonly listedOrders: number;
+  /** The latest date of a listed order's run, as `YYYY-MM-DD`. Absent if no order is listed. */
+  readonly lastRunDate?: string;
+  /** The number of unsettled orders. */
+  readonly unsettledOrders: number;
+  /** The first 100 unsettled orders. */
+  readonly unsettled: readonly UnsettledOrder[];
+}
+
+/** An order for which its buyer may still have to be reached. */
+export interface UnsettledOrder {
+  /** The order's reference. */
+  readonly reference: string;
+  /** What the order awaits, or `unreadable` if its line is unavailable. */
+  readonly cause: 'refund' | 'payment' | 'notification' | 'journey' | 'unreadable';
 }
 
 /** The fares of one trip. */

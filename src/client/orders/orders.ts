@@ -13,6 +13,8 @@ import { orderFrom } from '../tickets/ticket-results.js';
 import type { BuyRequest, Trip } from '../types/ticket-types.js';
 import { OrderKeys } from './order-keys.js';
 import type {
+  BuyerErasure,
+  EraseBuyerOptions,
   ListOrdersOptions,
   OrderContact,
   OrderPage,
@@ -23,6 +25,7 @@ import type {
   RefundOptions,
   RefundQuote,
   TripFares,
+  UnsettledOrder,
 } from './orders-api.js';
 import type { ServiceCalls } from './service-calls.js';
 
@@ -213,6 +216,16 @@ export class Orders implements OrdersApi {
       language,
     };
     return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
+  }
+
+  async eraseBuyer(buyer: string, options: EraseBuyerOptions = {}): Promise<BuyerErasure> {
+    const { dryRun = false, force = false } = options;
+    const erasure = await this.services.ask(ORDERS.eraseBuyer, { buyer, dryRun, force }, options);
+    const { hadContact, listedOrders, lastRunDate, unsettledOrders } = erasure;
+    const unsettled = erasure.unsettled.map(
+      ({ reference, cause }) => ({ reference, cause }) as UnsettledOrder,
+    );
+    return { hadContact, listedOrders, ...(lastRunDate && { lastRunDate }), unsettledOrders, unsettled };
   }
 
   /**

@@ -121,6 +121,7 @@ const RPC_ROLES = {
     refundInFull: { roles: SERVICES, audited: true },
     setContact: { roles: SALES },
     getContact: { roles: SALES },
+    eraseBuyer: { roles: SERVICES, audited: true },
   },
   payments: {
     begin: { roles: SALES },

@@ -22085,6 +22085,243 @@ export namespace railkv {
         }
 
         /**
+         * Properties of an EraseBuyerRequest.
+         * @deprecated Use railkv.v1.EraseBuyerRequest.$Properties instead.
+         */
+        interface IEraseBuyerRequest extends railkv.v1.EraseBuyerRequest.$Properties {
+        }
+
+        /** Represents an EraseBuyerRequest. */
+        class EraseBuyerRequest {
+
+            /**
+             * Constructs a new EraseBuyerRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.EraseBuyerRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EraseBuyerRequest buyer. */
+            buyer: string;
+
+            /** EraseBuyerRequest dryRun. */
+            dryRun: boolean;
+
+            /** EraseBuyerRequest force. */
+            force: boolean;
+
+            /**
+             * Creates a new EraseBuyerRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns EraseBuyerRequest instance
+             */
+            static create(properties: railkv.v1.EraseBuyerRequest.$Shape): railkv.v1.EraseBuyerRequest & railkv.v1.EraseBuyerRequest.$Shape;
+            static create(properties?: railkv.v1.EraseBuyerRequest.$Properties): railkv.v1.EraseBuyerRequest;
+
+            /**
+             * Encodes the specified EraseBuyerRequest message. Does not implicitly {@link railkv.v1.EraseBuyerRequest.verify|verify} messages.
+             * @param message EraseBuyerRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.EraseBuyerRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EraseBuyerRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.EraseBuyerRequest & railkv.v1.EraseBuyerRequest.$Shape} EraseBuyerRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EraseBuyerRequest & railkv.v1.EraseBuyerRequest.$Shape;
+        }
+
+        namespace EraseBuyerRequest {
+
+            /** Properties of an EraseBuyerRequest. */
+            interface $Properties {
+
+                /** EraseBuyerRequest buyer */
+                buyer?: (string|null);
+
+                /** EraseBuyerRequest dryRun */
+                dryRun?: (boolean|null);
+
+                /** EraseBuyerRequest force */
+                force?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EraseBuyerRequest. */
+            type $Shape = railkv.v1.EraseBuyerRequest.$Properties;
+        }
+
+        /**
+         * Properties of a BuyerErasure.
+         * @deprecated Use railkv.v1.BuyerErasure.$Properties instead.
+         */
+        interface IBuyerErasure extends railkv.v1.BuyerErasure.$Properties {
+        }
+
+        /** Represents a BuyerErasure. */
+        class BuyerErasure {
+
+            /**
+             * Constructs a new BuyerErasure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BuyerErasure.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BuyerErasure hadContact. */
+            hadContact: boolean;
+
+            /** BuyerErasure listedOrders. */
+            listedOrders: number;
+
+            /** BuyerErasure lastRunDate. */
+            lastRunDate: string;
+
+            /** BuyerErasure unsettledOrders. */
+            unsettledOrders: number;
+
+            /** BuyerErasure unsettled. */
+            unsettled: railkv.v1.UnsettledOrder.$Properties[];
+
+            /**
+             * Creates a new BuyerErasure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BuyerErasure instance
+             */
+            static create(properties: railkv.v1.BuyerErasure.$Shape): railkv.v1.BuyerErasure & railkv.v1.BuyerErasure.$Shape;
+            static create(properties?: railkv.v1.BuyerErasure.$Properties): railkv.v1.BuyerErasure;
+
+            /**
+             * Encodes the specified BuyerErasure message. Does not implicitly {@link railkv.v1.BuyerErasure.verify|verify} messages.
+             * @param message BuyerErasure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BuyerErasure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BuyerErasure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BuyerErasure & railkv.v1.BuyerErasure.$Shape} BuyerErasure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BuyerErasure & railkv.v1.BuyerErasure.$Shape;
+        }
+
+        namespace BuyerErasure {
+
+            /** Properties of a BuyerErasure. */
+            interface $Properties {
+
+                /** BuyerErasure hadContact */
+                hadContact?: (boolean|null);
+
+                /** BuyerErasure listedOrders */
+                listedOrders?: (number|null);
+
+                /** BuyerErasure lastRunDate */
+                lastRunDate?: (string|null);
+
+                /** BuyerErasure unsettledOrders */
+                unsettledOrders?: (number|null);
+
+                /** BuyerErasure unsettled */
+                unsettled?: (railkv.v1.UnsettledOrder.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BuyerErasure. */
+            type $Shape = railkv.v1.BuyerErasure.$Properties;
+        }
+
+        /**
+         * Properties of an UnsettledOrder.
+         * @deprecated Use railkv.v1.UnsettledOrder.$Properties instead.
+         */
+        interface IUnsettledOrder extends railkv.v1.UnsettledOrder.$Properties {
+        }
+
+        /** Represents an UnsettledOrder. */
+        class UnsettledOrder {
+
+            /**
+             * Constructs a new UnsettledOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.UnsettledOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UnsettledOrder reference. */
+            reference: string;
+
+            /** UnsettledOrder cause. */
+            cause: string;
+
+            /**
+             * Creates a new UnsettledOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UnsettledOrder instance
+             */
+            static create(properties: railkv.v1.UnsettledOrder.$Shape): railkv.v1.UnsettledOrder & railkv.v1.UnsettledOrder.$Shape;
+            static create(properties?: railkv.v1.UnsettledOrder.$Properties): railkv.v1.UnsettledOrder;
+
+            /**
+             * Encodes the specified UnsettledOrder message. Does not implicitly {@link railkv.v1.UnsettledOrder.verify|verify} messages.
+             * @param message UnsettledOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.UnsettledOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UnsettledOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.UnsettledOrder & railkv.v1.UnsettledOrder.$Shape} UnsettledOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.UnsettledOrder & railkv.v1.UnsettledOrder.$Shape;
+        }
+
+        namespace UnsettledOrder {
+
+            /** Properties of an UnsettledOrder. */
+            interface $Properties {
+
+                /** UnsettledOrder reference */
+                reference?: (string|null);
+
+                /** UnsettledOrder cause */
+                cause?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UnsettledOrder. */
+            type $Shape = railkv.v1.UnsettledOrder.$Properties;
+        }
+
+        /**
          * Properties of a ListMessagesRequest.
          * @deprecated Use railkv.v1.ListMessagesRequest.$Properties instead.
          */

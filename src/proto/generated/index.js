@@ -56246,6 +56246,603 @@ export const railkv = $root.railkv = (() => {
             return Difference;
         })();
 
+        v1.EraseBuyerRequest = (function() {
+
+            /**
+             * Properties of an EraseBuyerRequest.
+             * @typedef {Object} railkv.v1.EraseBuyerRequest.$Properties
+             * @property {string|null} [buyer] EraseBuyerRequest buyer
+             * @property {boolean|null} [dryRun] EraseBuyerRequest dryRun
+             * @property {boolean|null} [force] EraseBuyerRequest force
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an EraseBuyerRequest.
+             * @memberof railkv.v1
+             * @interface IEraseBuyerRequest
+             * @augments railkv.v1.EraseBuyerRequest.$Properties
+             * @deprecated Use railkv.v1.EraseBuyerRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of an EraseBuyerRequest.
+             * @typedef {railkv.v1.EraseBuyerRequest.$Properties} railkv.v1.EraseBuyerRequest.$Shape
+             */
+
+            /**
+             * Constructs a new EraseBuyerRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents an EraseBuyerRequest.
+             * @constructor
+             * @param {railkv.v1.EraseBuyerRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const EraseBuyerRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * EraseBuyerRequest buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.EraseBuyerRequest
+             * @instance
+             */
+            EraseBuyerRequest.prototype.buyer = "";
+
+            /**
+             * EraseBuyerRequest dryRun.
+             * @member {boolean} dryRun
+             * @memberof railkv.v1.EraseBuyerRequest
+             * @instance
+             */
+            EraseBuyerRequest.prototype.dryRun = false;
+
+            /**
+             * EraseBuyerRequest force.
+             * @member {boolean} force
+             * @memberof railkv.v1.EraseBuyerRequest
+             * @instance
+             */
+            EraseBuyerRequest.prototype.force = false;
+
+            /**
+             * Creates a new EraseBuyerRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.EraseBuyerRequest
+             * @static
+             * @param {railkv.v1.EraseBuyerRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.EraseBuyerRequest} EraseBuyerRequest instance
+             * @type {{
+             *   (properties: railkv.v1.EraseBuyerRequest.$Shape): railkv.v1.EraseBuyerRequest & railkv.v1.EraseBuyerRequest.$Shape;
+             *   (properties?: railkv.v1.EraseBuyerRequest.$Properties): railkv.v1.EraseBuyerRequest;
+             * }}
+             */
+            EraseBuyerRequest.create = function(properties) {
+                return new EraseBuyerRequest(properties);
+            };
+
+            /**
+             * Encodes the specified EraseBuyerRequest message. Does not implicitly {@link railkv.v1.EraseBuyerRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.EraseBuyerRequest
+             * @static
+             * @param {railkv.v1.EraseBuyerRequest.$Properties} message EraseBuyerRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            EraseBuyerRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.buyer);
+                if (message.dryRun != null && message.dryRun !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.dryRun);
+                if (message.force != null && message.force !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.force);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an EraseBuyerRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.EraseBuyerRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.EraseBuyerRequest & railkv.v1.EraseBuyerRequest.$Shape} EraseBuyerRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            EraseBuyerRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.EraseBuyerRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.dryRun = value;
+                            else
+                                delete message.dryRun;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.force = value;
+                            else
+                                delete message.force;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return EraseBuyerRequest;
+        })();
+
+        v1.BuyerErasure = (function() {
+
+            /**
+             * Properties of a BuyerErasure.
+             * @typedef {Object} railkv.v1.BuyerErasure.$Properties
+             * @property {boolean|null} [hadContact] BuyerErasure hadContact
+             * @property {number|null} [listedOrders] BuyerErasure listedOrders
+             * @property {string|null} [lastRunDate] BuyerErasure lastRunDate
+             * @property {number|null} [unsettledOrders] BuyerErasure unsettledOrders
+             * @property {Array.<railkv.v1.UnsettledOrder.$Properties>|null} [unsettled] BuyerErasure unsettled
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a BuyerErasure.
+             * @memberof railkv.v1
+             * @interface IBuyerErasure
+             * @augments railkv.v1.BuyerErasure.$Properties
+             * @deprecated Use railkv.v1.BuyerErasure.$Properties instead.
+             */
+
+            /**
+             * Shape of a BuyerErasure.
+             * @typedef {railkv.v1.BuyerErasure.$Properties} railkv.v1.BuyerErasure.$Shape
+             */
+
+            /**
+             * Constructs a new BuyerErasure.
+             * @memberof railkv.v1
+             * @classdesc Represents a BuyerErasure.
+             * @constructor
+             * @param {railkv.v1.BuyerErasure.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const BuyerErasure = function (properties) {
+                this.unsettled = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * BuyerErasure hadContact.
+             * @member {boolean} hadContact
+             * @memberof railkv.v1.BuyerErasure
+             * @instance
+             */
+            BuyerErasure.prototype.hadContact = false;
+
+            /**
+             * BuyerErasure listedOrders.
+             * @member {number} listedOrders
+             * @memberof railkv.v1.BuyerErasure
+             * @instance
+             */
+            BuyerErasure.prototype.listedOrders = 0;
+
+            /**
+             * BuyerErasure lastRunDate.
+             * @member {string} lastRunDate
+             * @memberof railkv.v1.BuyerErasure
+             * @instance
+             */
+            BuyerErasure.prototype.lastRunDate = "";
+
+            /**
+             * BuyerErasure unsettledOrders.
+             * @member {number} unsettledOrders
+             * @memberof railkv.v1.BuyerErasure
+             * @instance
+             */
+            BuyerErasure.prototype.unsettledOrders = 0;
+
+            /**
+             * BuyerErasure unsettled.
+             * @member {Array.<railkv.v1.UnsettledOrder.$Properties>} unsettled
+             * @memberof railkv.v1.BuyerErasure
+             * @instance
+             */
+            BuyerErasure.prototype.unsettled = $util.emptyArray;
+
+            /**
+             * Creates a new BuyerErasure instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.BuyerErasure
+             * @static
+             * @param {railkv.v1.BuyerErasure.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.BuyerErasure} BuyerErasure instance
+             * @type {{
+             *   (properties: railkv.v1.BuyerErasure.$Shape): railkv.v1.BuyerErasure & railkv.v1.BuyerErasure.$Shape;
+             *   (properties?: railkv.v1.BuyerErasure.$Properties): railkv.v1.BuyerErasure;
+             * }}
+             */
+            BuyerErasure.create = function(properties) {
+                return new BuyerErasure(properties);
+            };
+
+            /**
+             * Encodes the specified BuyerErasure message. Does not implicitly {@link railkv.v1.BuyerErasure.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.BuyerErasure
+             * @static
+             * @param {railkv.v1.BuyerErasure.$Properties} message BuyerErasure message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BuyerErasure.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.hadContact != null && message.hadContact !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.hadContact);
+                if (message.listedOrders != null && message.listedOrders !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.listedOrders);
+                if (message.lastRunDate != null && message.lastRunDate !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.lastRunDate);
+                if (message.unsettledOrders != null && message.unsettledOrders !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.unsettledOrders);
+                if (message.unsettled != null && message.unsettled.length)
+                    for (let i = 0; i < message.unsettled.length; ++i)
+                        $root.railkv.v1.UnsettledOrder.encode(message.unsettled[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a BuyerErasure message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.BuyerErasure
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.BuyerErasure & railkv.v1.BuyerErasure.$Shape} BuyerErasure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BuyerErasure.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.BuyerErasure();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hadContact = value;
+                            else
+                                delete message.hadContact;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.listedOrders = value;
+                            else
+                                delete message.listedOrders;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.lastRunDate = value;
+                            else
+                                delete message.lastRunDate;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.unsettledOrders = value;
+                            else
+                                delete message.unsettledOrders;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.unsettled && message.unsettled.length))
+                                message.unsettled = [];
+                            message.unsettled.push($root.railkv.v1.UnsettledOrder.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BuyerErasure;
+        })();
+
+        v1.UnsettledOrder = (function() {
+
+            /**
+             * Properties of an UnsettledOrder.
+             * @typedef {Object} railkv.v1.UnsettledOrder.$Properties
+             * @property {string|null} [reference] UnsettledOrder reference
+             * @property {string|null} [cause] UnsettledOrder cause
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an UnsettledOrder.
+             * @memberof railkv.v1
+             * @interface IUnsettledOrder
+             * @augments railkv.v1.UnsettledOrder.$Properties
+             * @deprecated Use railkv.v1.UnsettledOrder.$Properties instead.
+             */
+
+            /**
+             * Shape of an UnsettledOrder.
+             * @typedef {railkv.v1.UnsettledOrder.$Properties} railkv.v1.UnsettledOrder.$Shape
+             */
+
+            /**
+             * Constructs a new UnsettledOrder.
+             * @memberof railkv.v1
+             * @classdesc Represents an UnsettledOrder.
+             * @constructor
+             * @param {railkv.v1.UnsettledOrder.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const UnsettledOrder = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * UnsettledOrder reference.
+             * @member {string} reference
+             * @memberof railkv.v1.UnsettledOrder
+             * @instance
+             */
+            UnsettledOrder.prototype.reference = "";
+
+            /**
+             * UnsettledOrder cause.
+             * @member {string} cause
+             * @memberof railkv.v1.UnsettledOrder
+             * @instance
+             */
+            UnsettledOrder.prototype.cause = "";
+
+            /**
+             * Creates a new UnsettledOrder instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.UnsettledOrder
+             * @static
+             * @param {railkv.v1.UnsettledOrder.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.UnsettledOrder} UnsettledOrder instance
+             * @type {{
+             *   (properties: railkv.v1.UnsettledOrder.$Shape): railkv.v1.UnsettledOrder & railkv.v1.UnsettledOrder.$Shape;
+             *   (properties?: railkv.v1.UnsettledOrder.$Properties): railkv.v1.UnsettledOrder;
+             * }}
+             */
+            UnsettledOrder.create = function(properties) {
+                return new UnsettledOrder(properties);
+            };
+
+            /**
+             * Encodes the specified UnsettledOrder message. Does not implicitly {@link railkv.v1.UnsettledOrder.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.UnsettledOrder
+             * @static
+             * @param {railkv.v1.UnsettledOrder.$Properties} message UnsettledOrder message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            UnsettledOrder.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reference != null && message.reference !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
+                if (message.cause != null && message.cause !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.cause);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an UnsettledOrder message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.UnsettledOrder
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.UnsettledOrder & railkv.v1.UnsettledOrder.$Shape} UnsettledOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            UnsettledOrder.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.UnsettledOrder();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reference = value;
+                            else
+                                delete message.reference;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UnsettledOrder;
+        })();
+
         v1.ListMessagesRequest = (function() {
 
             /**

@@ -110,6 +110,7 @@ export class ServicesServer {
       refundInFull: this.#serve(ORDERS.refundInFull, 'settle', (...call) => orders.refundInFull(...call)),
       setContact: this.#serve(ORDERS.setContact, 'sale', (...call) => orders.setContact(...call)),
       getContact: this.#serve(ORDERS.getContact, 'query', (...call) => orders.getContact(...call)),
+      eraseBuyer: this.#serve(ORDERS.eraseBuyer, 'settle', (...call) => orders.eraseBuyer(...call)),
     };
   }
 

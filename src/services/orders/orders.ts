@@ -13,6 +13,7 @@ import type { Contact, Contacts } from '../contacts.js';
 import { placedOrder } from '../order-message.js';
 import type { ChecksPrices, Fault, HasFaults, OrdersService, PaymentsService, Worker } from '../services.js';
 import { BuyerOrders } from './buyer-orders.js';
+import { eraseBuyer } from './erasure.js';
 import { FareWatch } from './fare-watch.js';
 import { Placing } from './placing.js';
 import { Pricing } from './pricing.js';
@@ -225,6 +226,19 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const buyer = buyerOf(caller, request);
     const contact = await this.options.contacts.get(buyer);
     return this.#shown(buyer, contact && { ...contact, secret: undefined });
+  }
+
+  eraseBuyer(
+    _caller: Caller,
+    request: pb.EraseBuyerRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.BuyerErasure.$Properties> {
+    const { railkv, clock } = this.options;
+    return eraseBuyer(
+      { railkv, clock, find: (...order) => this.#placing.find(...order) },
+      request,
+      this.#call(deadlineMs),
+    );
   }
 
   #shown(buyer: string, contact: Contact | undefined): pb.Contact.$Properties {

@@ -1,0 +1,161 @@
+/** `railkv buyer erase`: deletes a buyer's contact details and order list, and reports which data remains and for how long. */
+import type { Command } from 'commander';
+import type { BuyerErasure, UnsettledOrder } from '../../client/index.js';
+import { DAY_MS } from '../../proto/dates.js';
+import { EVENT_KEPT_MS, LOG_KEPT_MS_MAX } from '../../proto/retention.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { plural } from '../../text/format.js';
+import { type Cli, examples } from '../cli.js';
+import { confirm } from '../confirm.js';
+import type { Invocation, Result } from '../invocation.js';
+import { clusterOptions } from '../options.js';
+import { renderFacts } from '../output/table.js';
+
+interface EraseValues {
+  readonly dryRun?: true;
+  readonly force?: true;
+  readonly yes?: true;
+}
+
+const CAUSES: Readonly<Record<UnsettledOrder['cause'], string>> = {
+  refund: 'a refund is pending or has failed',
+  payment: 'it awaits payment, or its payment is being closed',
+  notification: 'a notification has not been delivered',
+  journey: 'the journey is ahead, and a change to the train could not be notified',
+  unreadable: 'it cannot be read now',
+};
+
+export function addBuyer(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('buyer')
+    .helpGroup('Tickets:')
+    .description("Erase a buyer's personal data.")
+    .command('erase')
+    .description(
+      "Delete a buyer's contact details and order list, and show which data remains and until when.",
+    )
+    .argument('<buyer>', 'the name under which the orders were placed')
+    .option('--dry-run', 'show what would be erased, and change nothing')
+    .option(
+      '--force',
+      'erase although an order is unsettled; refunds are still paid, but nothing is notified',
+    )
+    .option('-y, --yes', 'do not ask for confirmation');
+  clusterOptions(command)
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv buyer erase alice --dry-run', 'railkv buyer erase alice --yes'],
+        'It needs the role operator or service, and a running order service. Tickets stay valid. If it is interrupted, run it again.',
+      ),
+    )
+    .action((buyer: string, values: EraseValues) =>
+      cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) => erase(invocation, buyer, values)),
+    );
+}
+
+async function erase(
+  invocation: Invocation,
+  buyer: string,
+  { dryRun, force, yes }: EraseValues,
+): Promise<Result> {
+  const { orders } = await invocation.client();
+  const preview = await orders.eraseBuyer(buyer, { ...invocation.call, dryRun: true });
+  if (dryRun) return present(invocation, buyer, preview, false);
+  if (preview.unsettledOrders > 0 && !force)
+    throw new CommandFailed('BUYER_UNSETTLED', `nothing was erased, because ${unsettledOf(buyer, preview)}`, {
+      next: 'erase the buyer when these orders are settled, or add --force',
+    });
+  if (!yes) await confirm(invocation, `this permanently deletes ${erasedOf(buyer, preview)}`);
+  const erasure = await orders.eraseBuyer(buyer, { ...invocation.call, force: force === true });
+  return present(invocation, buyer, erasure, true);
+}
+
+function erasedOf(buyer: string, { hadContact, listedOrders }: BuyerErasure): string {
+  const parts = [
+    hadContact && 'the contact details',
+    listedOrders > 0 && `the list of ${plural(listedOrders, 'order')}`,
+  ];
+  return `${parts.filter(Boolean).join(' and ') || 'no contact details and no orders'} of ${buyer}`;
+}
+
+function unsettledOf(buyer: string, { unsettled, unsettledOrders }: BuyerErasure): string {
+  const more = unsettledOrders - unsettled.length;
+  return [
+    `${buyer} has ${plural(unsettledOrders, 'unsettled order')}:`,
+    ...unsettled.map(({ reference, cause }) => `${reference}: ${CAUSES[cause]}`),
+    ...(more > 0 ? [`and ${more} more`] : []),
+  ].join('\n       ');
+}
+
+/** The places that keep data of the buyer. `untilMs` is given only where railkv enforces a time. */
+function remainsOf({ lastRunDate }: BuyerErasure, nowMs: number) {
+  const last = lastRunDate === undefined ? '' : ` (the last listed run is on ${lastRunDate})`;
+  return [
+    {
+      place: 'Raft logs',
+      text: `the erased values, for up to ${LOG_KEPT_MS_MAX / 3_600_000} hours; a node that is down or restarts needs that long from its start`,
+      untilMs: nowMs + LOG_KEPT_MS_MAX,
+    },
+    {
+      place: 'orders',
+      text: `the buyer's name and passenger ids, until railkv archive retires their runs${last}`,
+    },
+    {
+      place: 'request records',
+      text: "the buyer's name, and an erased value if two writes to it collided, until a neighbouring key is written after they have expired",
+    },
+    {
+      place: 'database files',
+      text: 'deleted bytes, which no call returns, until LevelDB compacts them; there is no fixed time',
+    },
+    {
+      place: 'event queue',
+      text: `if NATS is used, events with the buyer's name and passenger ids, for ${EVENT_KEPT_MS / DAY_MS} days after each was published`,
+    },
+    {
+      place: 'snapshots',
+      text: 'everything, until those saved before now are deleted; erase the buyer again after a restore',
+    },
+    { place: 'archives', text: "the buyer's name and orders, until you delete those files" },
+    {
+      place: 'audit logs',
+      text: "the buyer's name, also in the record of this erasure, until the logs are rotated",
+    },
+  ];
+}
+
+function present(
+  { colours, terminal }: Invocation,
+  buyer: string,
+  erasure: BuyerErasure,
+  erased: boolean,
+): Result {
+  const remains = remainsOf(erasure, terminal.now());
+  const { hadContact, listedOrders, unsettledOrders, unsettled, lastRunDate = null } = erasure;
+  return {
+    human: [
+      `${erased ? colours.green('erased') : 'would erase'} ${erasedOf(buyer, erasure)}\nThis remains:\n`,
+      renderFacts(
+        remains.map(({ place, text }) => [place, text] as const),
+        colours,
+        terminal.columns,
+      ),
+    ].join(''),
+    ...(unsettledOrders > 0 && { aside: `warning: ${unsettledOf(buyer, erasure)}\n` }),
+    json: {
+      buyer,
+      erased,
+      hadContact,
+      listedOrders,
+      lastRunDate,
+      unsettledOrders,
+      unsettled: unsettled.map((order) => ({ ...order })),
+      remains: remains.map(({ place, text, untilMs }) => ({
+        place,
+        text,
+        until: untilMs === undefined ? null : new Date(untilMs).toISOString(),
+      })),
+    },
+  };
+}

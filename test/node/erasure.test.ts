@@ -1,0 +1,163 @@
+/** Tests the erasure of a buyer on three whole nodes: the keys, the check for unsettled orders, and the Raft logs. */
+import { afterEach, describe, expect, it } from 'vitest';
+import type { pb } from '../../src/proto/index.js';
+import { salesToWire } from '../../src/proto/placement-names.js';
+import { LOG_KEPT_MS_MAX } from '../../src/proto/retention.js';
+import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
+import type { Cluster } from '../sim/cluster.js';
+import { ALICE, OrderServices } from '../sim/order-services.js';
+import { notAfter } from '../sim/sample-commands.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const OPERATOR = { id: 'dora', role: 'operator' } as const;
+const RUN = { train: 'G1', date: '2026-12-02' };
+const JOURNEY = { from: 'VNP', to: 'AOH', date: RUN.date };
+const KEYS_GROUP = 1;
+const HOUR = 3_600_000;
+
+let cluster: Cluster;
+let group: number;
+let shop: OrderServices;
+afterEach(() => cluster.shutDown());
+
+async function start(versions: Versions = VERSIONS): Promise<void> {
+  ({ cluster, group } = await trainOnSale({ versions }));
+  shop = await OrderServices.start(cluster);
+}
+
+const setContact = (id = 'alice') =>
+  shop.finish(shop.orders.setContact({ ...ALICE, id }, { email: 'a@example.com' }));
+const place = async (key: string, id = 'alice') =>
+  (await shop.finish(shop.place(key, { caller: { ...ALICE, id } }))).order?.reference ?? '';
+const erase = (request: pb.EraseBuyerRequest.$Properties = {}) =>
+  shop.finish(shop.orders.eraseBuyer(OPERATOR, { buyer: 'alice', ...request }, shop.byMs));
+const causes = async () => (await erase({ dryRun: true })).unsettled?.map(({ cause }) => cause);
+
+async function keys(): Promise<string[]> {
+  const all = async (): Promise<string[]> => {
+    const found: string[] = [];
+    for await (const { key } of shop.railkv.kv.scan({ from: 'railkv/', read: 'linearizable' }))
+      found.push(key);
+    return found;
+  };
+  return await shop.finish(all());
+}
+
+/** Lets time pass quickly, by pausing every node for all but a few seconds of each hour. */
+async function passHours(hours: number): Promise<void> {
+  for (let hour = 0; hour < hours; hour += 1) {
+    for (const node of cluster.live()) node.clock.gate.pause();
+    await cluster.run(HOUR - 2_000);
+    for (const node of cluster.live()) node.clock.gate.resume();
+    await cluster.run(2_000);
+  }
+}
+
+describe('erasing a buyer', () => {
+  it('is refused until the orders are settled, and deletes the keys of this buyer only', async () => {
+    await start();
+    await setContact();
+    await setContact('alice/1');
+    await place('other', 'alice/1');
+    const reference = await place('k1');
+    expect(await causes()).toEqual(['payment']);
+    await shop.finish(shop.pay(reference));
+    expect(await causes()).toEqual(['journey']);
+    await shop.finish(shop.refund(reference, (await shop.finish(shop.quote(reference))).back ?? 0));
+    await expect(erase()).rejects.toMatchObject({
+      reason: 'BUYER_UNSETTLED',
+      metadata: { reference, cause: 'refund' },
+    });
+    expect(await keys()).toHaveLength(4);
+
+    await shop.finish(
+      shop.railkv.ledger.recordRefund(reference, { debt: 1, refund: 'r1' }, { buyer: 'alice' }),
+    );
+    expect(await erase()).toMatchObject({
+      hadContact: true,
+      listedOrders: 1,
+      lastRunDate: '2026-12-02',
+      unsettled: [],
+    });
+    expect(await keys()).toEqual(['railkv/contact/alice/1', 'railkv/orders/alice/1/0']);
+    expect(await erase()).toMatchObject({ hadContact: false, listedOrders: 0 });
+    await expect(erase({ buyer: '' })).rejects.toMatchObject({ reason: 'INVALID_REQUEST' });
+  });
+
+  it('finds an undelivered notification of an order that is in no list, and can be forced', async () => {
+    await start();
+    await shop.finish(shop.railkv.operations.setSettings({ sales: salesToWire('told') }));
+    await cluster.run(2_000);
+    await setContact();
+    await shop.finish(
+      shop.railkv.tickets.buy({
+        ...JOURNEY,
+        train: RUN.train,
+        class: 'second',
+        passengers: ['p'],
+        buyer: 'alice',
+      }),
+    );
+    await cluster.run(1_000);
+    expect(await causes()).toEqual(['notification']);
+    expect(await erase({ force: true })).toMatchObject({ hadContact: true, unsettledOrders: 1 });
+    expect(await keys()).toEqual([]);
+  });
+
+  it('empties the logs of leaders and followers within the promised time, and a node that was down catches up', async () => {
+    await start();
+    const down = cluster.live().find((node) => node !== cluster.leaderOf(KEYS_GROUP))!;
+    await cluster.finish(down.stop());
+    await cluster.run(3_000);
+    await setContact();
+    await place('k1');
+    await erase({ force: true });
+    await cluster.run(1_000);
+    const written = [KEYS_GROUP, group].map(
+      (id) => [id, cluster.leaderOf(id)!.replica(id)!.applied.index] as const,
+    );
+    const kept = () =>
+      cluster
+        .live()
+        .flatMap((node) => written.map(([id, index]) => node.replica(id)!.log.firstIndex() <= index));
+    await passHours(2);
+    expect(kept()).toEqual([true, true, true, true]);
+    await passHours(LOG_KEPT_MS_MAX / HOUR - 2);
+    expect(kept()).toEqual([false, false, false, false]);
+    await cluster.finish(down.start());
+    await cluster.until(
+      () => written.every(([id, index]) => (down.replica(id)?.applied.index ?? 0) >= index),
+      'catching up',
+    );
+    expect(await keys()).toEqual([]);
+  });
+});
+
+describe('a conditional delete', () => {
+  it('deletes a key only if it has the expected value', async () => {
+    await start();
+    const { kv } = shop.railkv;
+    await shop.finish(kv.put('railkv/k', 'new'));
+    const stale = await shop.finish(kv.compareAndDelete('railkv/k', 'old'));
+    expect([stale.swapped, Buffer.from(stale.value ?? '').toString()]).toEqual([false, 'new']);
+    expect(await shop.finish(kv.compareAndDelete('railkv/k', 'new'))).toEqual({
+      swapped: true,
+      position: expect.anything(),
+    });
+    expect(await keys()).toEqual([]);
+    expect(await shop.finish(kv.compareAndDelete('railkv/k', ''))).toMatchObject({ swapped: false });
+  });
+
+  it('is refused below its cluster level, by the SDK and by the leader', async () => {
+    await start({ ...VERSIONS, level: LEVEL_OF.lifeCycle - 1 });
+    await expect(shop.finish(shop.railkv.kv.compareAndDelete('k', 'v'))).rejects.toMatchObject({
+      reason: 'VERSION_TOO_OLD',
+    });
+    const command = {
+      requestId: 'r',
+      notAfterMs: notAfter(cluster.time.nowMs),
+      kvCompareAndSet: { key: 'k', remove: true },
+    };
+    expect((await cluster.execute(KEYS_GROUP, command)).failure?.reason).toBe('VERSION_TOO_OLD');
+  });
+});
