@@ -16,6 +16,9 @@ refundFee: # the share of the price that the railway keeps, by time before depar
 
 freeRefund: { afterPaying: 30m, before: 4h, aDay: 1 }
 
+# A refund is free while the journey is at least this late, until the expected departure.
+freeRefundFromDelay: 1h
+
 # The percentage of the fare that each kind of passenger pays. There are no reduced fares by default.
 # reducedFares: { child: 50%, student: 75%, infant: free }
 

@@ -6,7 +6,7 @@ import type { RefundTerms } from '../types/money-types.js';
 const PPM_PER_PERCENT = 10_000;
 
 /** @throws RailkvError INVALID_REQUEST. */
-export function encodeRefundTerms({ fees, free }: RefundTerms): Uint8Array {
+export function encodeRefundTerms({ fees, free, freeFromDelayMs = 0 }: RefundTerms): Uint8Array {
   const isSorted = fees.every(({ beforeMs }, at) => beforeMs <= (fees[at - 1]?.beforeMs ?? beforeMs));
   if (!isSorted || fees.at(-1)?.beforeMs !== 0)
     throw invalid('refundTerms.fees must be sorted by beforeMs, longest first, and end with beforeMs: 0');
@@ -16,17 +16,20 @@ export function encodeRefundTerms({ fees, free }: RefundTerms): Uint8Array {
     freeAfterPayingS: seconds(free.afterPayingMs, 'free.afterPayingMs'),
     freeBeforeS: seconds(free.beforeMs, 'free.beforeMs'),
     freePerDay: upTo(2 ** 32 - 1, free.perDay, 'free.perDay'),
+    freeFromDelayS: seconds(freeFromDelayMs, 'freeFromDelayMs'),
   }).finish();
 }
 
 export function decodeRefundTerms(bytes: Uint8Array): RefundTerms {
-  const { beforeS, feePpm, freeAfterPayingS, freeBeforeS, freePerDay } = pb.RefundTerms.decode(bytes);
+  const { beforeS, feePpm, freeAfterPayingS, freeBeforeS, freePerDay, freeFromDelayS } =
+    pb.RefundTerms.decode(bytes);
   return {
     fees: beforeS.map((each, at) => ({
       beforeMs: 1_000 * each,
       percent: (feePpm[at] ?? 0) / PPM_PER_PERCENT,
     })),
     free: { afterPayingMs: 1_000 * freeAfterPayingS, beforeMs: 1_000 * freeBeforeS, perDay: freePerDay },
+    ...(freeFromDelayS > 0 && { freeFromDelayMs: 1_000 * freeFromDelayS }),
   };
 }
 

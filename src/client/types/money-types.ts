@@ -33,6 +33,8 @@ export interface RefundTerms {
   readonly fees: readonly { readonly beforeMs: number; readonly percent: number }[];
   /** A refund is free within `afterPayingMs` of the payment and at least `beforeMs` before departure, up to `perDay` times a day. */
   readonly free: { readonly afterPayingMs: number; readonly beforeMs: number; readonly perDay: number };
+  /** A refund is free while the journey is at least this late, until the expected departure. Absent if a delay gives no such right. */
+  readonly freeFromDelayMs?: number;
 }
 
 /** An amount that must be refunded, or has been. */

@@ -68,18 +68,23 @@ export function quoteRefund(
       free: false,
       passengers,
     };
+  const { currency } = money;
+  const paid = sum(fares);
+  const quoted = { paid, currency, passengers };
+  const delayedUntilMs = freeForDelayUntil(order, terms);
+  if (nowMs < delayedUntilMs) {
+    const rule = `without a fee while the train is at least ${formatDuration(terms.freeFromDelayMs ?? 0)} late`;
+    return { ...quoted, fee: 0, back: paid, rule, goodUntilMs: delayedUntilMs, free: false };
+  }
   const leftMs = departureMs - nowMs;
   if (leftMs <= 0)
     throw new RailkvError(
       'DEPARTED',
       "the train has departed, so only the railway's staff can refund its tickets",
     );
-  const { currency } = money;
-  const paid = sum(fares);
   const feeOf = (percent: number): number => sum(fares.map((fare) => Math.round((fare * percent) / 100)));
   const row = terms.fees.find(({ beforeMs }) => leftMs >= beforeMs);
   const fee = feeOf(row?.percent ?? 0);
-  const quoted = { paid, currency, passengers };
   if (order.boughtTimes !== undefined) {
     const rule = 'without a fee, because the railway changed the times';
     return { ...quoted, fee: 0, back: paid, rule, goodUntilMs: departureMs, free: false };
@@ -102,6 +107,16 @@ export function quoteRefund(
       : `; less than ${formatDuration(row?.beforeMs ?? 0)} before departure ${formatAmount(paid - feeOf(next.percent), currency)}`;
   const kept = fee === 0 ? 'without a fee' : `less ${row?.percent} %`;
   return { ...quoted, fee, back: paid - fee, rule: `${kept}${later}`, goodUntilMs: untilMs, free: false };
+}
+
+/**
+ * The time until which a delay makes the refund free, or 0. It is the expected departure, because a passenger who waits on the platform
+ * has not travelled yet.
+ */
+function freeForDelayUntil({ delay, departureMs }: Order, { freeFromDelayMs }: RefundTerms): number {
+  if (delay === undefined || freeFromDelayMs === undefined) return 0;
+  const isLate = 1000 * Math.max(delay.departureS, delay.arrivalS) >= freeFromDelayMs;
+  return isLate ? departureMs + 1000 * delay.departureS : 0;
 }
 
 /** The time until which the order qualifies for a free refund: shortly after payment, and not too close to departure. */

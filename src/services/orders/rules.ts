@@ -63,6 +63,11 @@ const rulesSchema = z
       { before: 24 * 3_600_000, percent: 10 },
       { before: 0, percent: 20 },
     ]),
+    /** A refund is free while the journey is at least this late, until the expected departure. 0 switches the rule off. */
+    freeRefundFromDelay: z
+      .preprocess((value) => (isOff(value) ? 0 : value), duration)
+      .refine((ms) => ms === 0 || ms >= 60_000, 'must be at least 1m, or off')
+      .default(3_600_000),
     /** A refund is free within `afterPaying` of the payment and at least `before` ahead of departure, up to `aDay` times a day. */
     freeRefund: z
       .preprocess(
@@ -103,7 +108,8 @@ export function timeToPayMs(rules: Rules, leftMs: number): number {
 }
 
 /** The part of the rules that an order keeps from its sale on. */
-export const refundTermsOf = ({ refundFee, freeRefund }: Rules): RefundTerms => ({
+export const refundTermsOf = ({ refundFee, freeRefund, freeRefundFromDelay }: Rules): RefundTerms => ({
   fees: refundFee.map(({ before, percent }) => ({ beforeMs: before, percent })),
   free: { afterPayingMs: freeRefund.afterPaying, beforeMs: freeRefund.before, perDay: freeRefund.aDay },
+  ...(freeRefundFromDelay > 0 && { freeFromDelayMs: freeRefundFromDelay }),
 });
