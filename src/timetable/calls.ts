@@ -18,6 +18,7 @@ export interface TripProblem {
 }
 
 export interface Call {
+  /** The stop_sequence, or -1 for a call that merges several rows. */
   readonly sequence: number;
   readonly station: FeedStation;
   /** Seconds since the start of the service day, or -1 if the feed gives no time. */
@@ -76,6 +77,7 @@ function joinPlatforms(sorted: readonly Call[]): Call[] {
     else
       calls[calls.length - 1] = {
         ...before,
+        sequence: -1,
         arrival: before.arrival === -1 ? call.arrival : before.arrival,
         departure: call.departure === -1 ? before.departure : call.departure,
         uses: usesOfEither(before.uses, call.uses),

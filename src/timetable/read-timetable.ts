@@ -25,6 +25,7 @@ import type {
   PlannedDate,
   PlannedLine,
   PlannedRun,
+  PlannedTrip,
   TimetableOptions,
   TimetablePlan,
 } from './timetable-plan.js';
@@ -74,7 +75,18 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const lines = new Set(
       trainLines?.all() ?? [...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line),
     );
-    return new Planner({ options, findings, calendar, trips, lines, from, as, timezone, today }).plan();
+    return new Planner({
+      options,
+      findings,
+      calendar,
+      stations,
+      trips,
+      lines,
+      from,
+      as,
+      timezone,
+      today,
+    }).plan();
   } finally {
     feed.close();
   }
@@ -93,6 +105,8 @@ interface PlannerInput {
   readonly options: TimetableOptions;
   readonly findings: Findings;
   readonly calendar: Calendar;
+  /** By stop_id. */
+  readonly stations: ReadonlyMap<string, FeedStation>;
   readonly trips: readonly FeedTrip[];
   /** The lines that have a route of one of the selected transport modes. */
   readonly lines: ReadonlySet<string>;
@@ -152,6 +166,14 @@ class Planner {
     this.#reportEmptyDates(runCount);
     const dates = this.#dates;
     const published = publishedId(options.railway);
+    function* trips(): IterableIterator<PlannedTrip> {
+      for (const { feedDate, date, dayStartMs: start, runs } of dates)
+        for (const each of runs) {
+          const { id, route, repeated, sequences } = each.trip;
+          const run = { line: published(route.line), train: each.train, date };
+          yield { planned: runOf(each, run, start, timezone), id, feedDate, repeated, sequences };
+        }
+    }
     return {
       timezone,
       dates: dates.map(
@@ -174,12 +196,10 @@ class Planner {
       leavesOut: ({ line, train }) =>
         numbersOf(train).some((number) => this.#leftOut.has(`${line}\n${number}`)),
       *runs() {
-        for (const { date, dayStartMs: start, runs } of dates)
-          for (const each of runs) {
-            const run = { line: published(each.trip.route.line), train: each.train, date };
-            yield runOf(each, run, start, timezone);
-          }
+        for (const { planned } of trips()) yield planned;
       },
+      trips,
+      stationOf: (stopId) => this.#input.stations.get(stopId)?.code,
     };
   }
 

@@ -95,6 +95,19 @@ export interface PlannedRun extends RunPlan {
   readonly alsoCalled?: readonly string[];
 }
 
+/** A run with the identifiers by which a realtime feed refers to it. */
+export interface PlannedTrip {
+  readonly planned: PlannedRun;
+  /** The trip_id. */
+  readonly id: string;
+  /** The service date in the feed, YYYY-MM-DD. */
+  readonly feedDate: string;
+  /** True if frequencies.txt generates several runs from the trip, which differ in their first departure. */
+  readonly repeated: boolean;
+  /** The stop_sequence of each stop. Undefined where several rows of stop_times.txt were merged. */
+  readonly sequences: readonly (number | undefined)[];
+}
+
 export interface TimetablePlan {
   readonly timezone: string;
   readonly dates: readonly PlannedDate[];
@@ -116,4 +129,8 @@ export interface TimetablePlan {
    * layout share their coaches, which must not be modified.
    */
   runs(): IterableIterator<PlannedRun>;
+  /** Generates the same runs with their trips. */
+  trips(): IterableIterator<PlannedTrip>;
+  /** Returns the code of the station to which a stop_id belongs. */
+  stationOf(stopId: string): string | undefined;
 }

@@ -29,6 +29,8 @@ export interface FeedTrip {
   readonly stations: readonly FeedStation[];
   /** The arrival (index 2i) and departure (index 2i + 1) at station i, in seconds since the start of the service day. */
   readonly times: Int32Array;
+  /** The stop_sequence of each station. Undefined where several rows of stop_times.txt were merged. */
+  readonly sequences: readonly (number | undefined)[];
   /** The boarding and alighting rules at each station. */
   readonly uses: readonly StopUses[];
   problem: TripProblem | undefined;
@@ -115,6 +117,7 @@ class TripReader {
         service,
         stations: [],
         times: new Int32Array(0),
+        sequences: [],
         uses: [],
         problem: this.#modeProblem(route, row.line),
         plainName: row.get('trip_short_name') || id,
@@ -236,7 +239,8 @@ class TripReader {
       const times = Int32Array.from(calls.flatMap((call) => [call.arrival, call.departure]));
       const uses = effectiveStopUses(calls);
       if (uses === undefined) return [{ ...trip, problem: noJourneyProblem(trip) }];
-      const timed = { ...trip, stations, times, uses };
+      const sequences = calls.map(({ sequence }) => (sequence < 0 ? undefined : sequence));
+      const timed = { ...trip, stations, times, sequences, uses };
       const repeats = this.#repeats.get(trip.id);
       if (repeats === undefined) return [timed];
       const { departures, problem } = repeats;

@@ -1,4 +1,5 @@
 /** `railkv timetable follow`: imports a GTFS feed repeatedly, so that a fixed number of days ahead is always on sale. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { listenForStop } from '../../../server/main/stop-signals.js';
@@ -10,12 +11,14 @@ import {
   type RunOptions,
   TimetableFollower,
 } from '../../../timetable/follow/follower.js';
+import { loadBindings } from '../../../timetable/realtime/trip-updates.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { errorReportOf, renderError } from '../../output/errors.js';
 import { DAYS_MAX, type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
+import { followRealtime } from './follow-realtime.js';
 import {
   hasOpeningTime,
   type PublishFlags,
@@ -28,6 +31,7 @@ import { describeRound, renderApplied, renderFindings, roundJson } from './round
 interface FollowValues extends Omit<FeedValues, 'from' | 'as'>, PublishFlags {
   readonly every: string;
   readonly amend?: true;
+  readonly realtime?: string;
 }
 
 /** A program that copies a feed writes more often than this. */
@@ -40,7 +44,8 @@ const NOTES = `It runs until it is stopped. Each round imports today and the nex
 is safe to run two followers. If the feed is missing or invalid, or the cluster is unreachable, it reports that and tries again.
 With an opening time, the sale of a date opens N days before the departure. Sale times apply only to runs that are not published yet.
 With --amend, a change is applied once it has been in the feed for 30 minutes. If more than 5 % of a day's runs would be cancelled
-or lose orders, that day is left unchanged until a person confirms with railkv timetable import --amend.`;
+or lose orders, that day is left unchanged until a person confirms with railkv timetable import --amend.
+The cancellations and skipped stops of a realtime feed need --amend too, and have the same waiting time and limit.`;
 
 export function addFollow(timetable: Command, cli: Cli): void {
   const command = timetable
@@ -49,6 +54,10 @@ export function addFollow(timetable: Command, cli: Cli): void {
     .argument('<path>', 'folder or .zip of the feed')
     .requiredOption('--days <n>', 'how many days ahead tickets are on sale')
     .option('--every <duration>', 'time between imports', '1h')
+    .option(
+      '--realtime <url>',
+      'URL or file of a GTFS-Realtime feed, whose delays are applied every 30 seconds',
+    )
     .option('--amend', 'also amend and cancel published runs that differ from the feed, without asking');
   for (const option of feedOptions()) if (option.long !== '--as') command.addOption(option);
   clusterOptions(publishOptions(command), '--caller <caller>')
@@ -58,6 +67,7 @@ export function addFollow(timetable: Command, cli: Cli): void {
         [
           'railkv timetable follow gtfs.zip --days 15',
           'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
+          'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/trip-updates.pb',
         ],
         NOTES,
       ),
@@ -72,6 +82,8 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
   if (everyMs < EVERY_MS_MIN || everyMs > EVERY_MS_MAX)
     throw new UsageError(`--every ${values.every} is out of range`, 'give a duration from 1s to 12h');
   const options = followOptions(path, values);
+  const { realtime: location } = values;
+  if (location !== undefined) loadBindings();
   const stop = new AbortController();
   const { signal } = stop;
   const follower = new TimetableFollower({
@@ -82,6 +94,8 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
   const signals = listenForStop();
   void signals.asked.then(() => stop.abort());
   try {
+    // It is not awaited, so that a slow download does not delay the exit.
+    if (location !== undefined) void followRealtime({ ...options, location, everyMs, signal }, invocation);
     await follower.run({ everyMs, signal, ...reporter(invocation) });
   } finally {
     signals.release();

@@ -1,0 +1,97 @@
+/** `railkv timetable follow --realtime`: polls a GTFS-Realtime feed, and prints what each snapshot changed. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { RunKey } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
+import { escapeForTerminal } from '../../../text/escape.js';
+import { plural } from '../../../text/format.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { TimetableError } from '../../../timetable/finding.js';
+import type { FollowOptions } from '../../../timetable/follow/follower.js';
+import { readSource } from '../../../timetable/publish/source.js';
+import { readFeedBytes } from '../../../timetable/realtime/feed-bytes.js';
+import { RealtimeFollower, type RealtimeRound } from '../../../timetable/realtime/realtime-follower.js';
+import { nameOf, TripIndex } from '../../../timetable/realtime/run-states.js';
+import { decodeFeed } from '../../../timetable/realtime/trip-updates.js';
+import type { Invocation } from '../../invocation.js';
+import { errorReportOf } from '../../output/errors.js';
+
+const POLL_MS = 30_000;
+/** Updates are matched with the runs that start up to this many days before or after today, because a train can run for several days. */
+const DAYS_AROUND = 3;
+const NAMED_MAX = 20;
+
+export interface RealtimeOptions extends Pick<FollowOptions, 'source' | 'amends'> {
+  /** The URL or path of the realtime feed. */
+  readonly location: string;
+  /** How often the static feed is read again. */
+  readonly everyMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** Polls until the signal is aborted. No failure ends it. */
+export async function followRealtime(options: RealtimeOptions, invocation: Invocation): Promise<void> {
+  const { location, source, everyMs, signal, amends = false } = options;
+  const clock = { wallMs: () => invocation.terminal.now(), monotonicMs: () => performance.now() };
+  const follower = new RealtimeFollower(clock, amends);
+  const print = printer(invocation);
+  let read: { index: TripIndex; atMs: number } | undefined;
+  const poll = async (): Promise<RealtimeRound> => {
+    if (read === undefined || clock.monotonicMs() - read.atMs >= everyMs) {
+      const from = addDays(dateIn('UTC', clock.wallMs()), -DAYS_AROUND);
+      const timetable = await readSource({ ...source(clock.wallMs()), from, days: 2 * DAYS_AROUND + 1 });
+      read = { index: new TripIndex(timetable), atMs: clock.monotonicMs() };
+    }
+    const snapshot = decodeFeed(await readFeedBytes(location));
+    return await follower.apply(snapshot, read.index, (await invocation.client()).tickets);
+  };
+  while (!signal.aborted) {
+    await poll().then(
+      (round) => print(describe(round, amends), { realtime: round }),
+      (error: unknown) => {
+        if (signal.aborted) return;
+        const { reason, message } =
+          error instanceof TimetableError
+            ? { reason: 'FEED_UNUSABLE', message: error.message }
+            : errorReportOf(error, false);
+        print(message, { realtime: null, error: { reason, message } });
+      },
+    );
+    await sleep(POLL_MS, undefined, { signal }).catch(() => undefined);
+  }
+}
+
+/** Prints a document for every poll with `-o json`, and otherwise a text only if it differs from the previous one. */
+function printer({ terminal, json }: Invocation): (text: string, fields: object) => void {
+  let shown = '';
+  return (text, fields) => {
+    const at = new Date(terminal.now()).toISOString();
+    if (json) terminal.out(`${JSON.stringify({ at, ...fields })}\n`);
+    else if (text !== shown) terminal.out(escapeForTerminal(`${at} realtime: ${text}\n`));
+    shown = text;
+  };
+}
+
+function describe(
+  { updates, unmatched, delays, waiting, applied, heldDays, failed }: RealtimeRound,
+  amends: boolean,
+): string {
+  const named = (runs: readonly RunKey[]): string =>
+    runs.slice(0, NAMED_MAX).map(nameOf).join(', ') +
+    (runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '');
+  return [
+    `${plural(updates, 'trip update')}, ${unmatched} without a run; ${plural(delays, 'run')} with new delays; ${waiting} waiting to be cancelled or to lose stops`,
+    ...applied.map(({ run, change }) => `${nameOf(run)}: ${change}`),
+    ...heldDays.map(({ date, lost, published, runs }) => {
+      const why = amends
+        ? `${lost} of ${published} runs on ${date} is more than 5 %`
+        : '--amend was not given';
+      return `not cancelled or amended, because ${why}: ${named(runs)}. Check them, then use railkv run cancel or railkv run amend --drop`;
+    }),
+    ...failed
+      .slice(0, 1)
+      .map(
+        ({ run, message }) =>
+          `${plural(failed.length, 'run')} not updated, such as ${nameOf(run)}: ${message}`,
+      ),
+  ].join('\n  ');
+}

@@ -1,0 +1,58 @@
+/** Tests reading a realtime feed from files, and from a server that the test runs on the loopback interface. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readFeedBytes } from './feed-bytes.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'railkv-realtime-'));
+const server = createServer(({ url, headers }, response) => {
+  if (url === '/feed') response.end(headers.authorization ?? 'feed');
+  else if (url === '/large')
+    response.setHeader('content-encoding', 'gzip').end(gzipSync(Buffer.alloc(100_000)));
+  else if (url === '/endless') response.write('f');
+  else response.writeHead(403).end();
+});
+let host: string;
+
+beforeAll(async () => {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+});
+afterAll(() => {
+  server.close().closeAllConnections();
+  rmSync(folder, { recursive: true });
+});
+
+const read = (location: string, timeoutMs = 60_000): Promise<string> =>
+  readFeedBytes(location, { bytesMax: 1024, timeoutMs }).then(String, ({ message }: Error) => message);
+
+it('reads a URL, with its credentials if it has any', async () => {
+  expect(await read(`http://${host}/feed`)).toBe('feed');
+  expect(await read(`http://ann:a%40b@${host}/feed`)).toBe(`Basic ${btoa('ann:a@b')}`);
+});
+
+it('reports an HTTP error without the key in the URL', async () => {
+  expect(await read(`http://${host}/other?key=secret`)).toBe(
+    'the realtime feed cannot be read: the server responded with HTTP status 403',
+  );
+});
+
+it('limits the size after decompression, and the time of the whole download', async () => {
+  expect(await read(`http://${host}/large`)).toContain('larger than');
+  expect(await read(`http://${host}/endless`, 100)).toContain('took longer than 100ms');
+});
+
+it('reads a regular file within the same limit', async () => {
+  const path = join(folder, 'feed.pb');
+  expect(await read(path)).toContain('ENOENT');
+  expect(await read(folder)).toContain('is not a file');
+  writeFileSync(path, 'feed');
+  expect(await read(path)).toBe('feed');
+  writeFileSync(path, Buffer.alloc(1025));
+  expect(await read(path)).toContain('larger than');
+});

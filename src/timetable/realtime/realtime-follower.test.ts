@@ -1,0 +1,251 @@
+/** Tests the path from an encoded realtime feed to the calls that the cluster gets, on a virtual clock. */
+import { Readable } from 'node:stream';
+import bindings, { type transit_realtime as rt } from 'gtfs-realtime-bindings';
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { RunDetail, RunKey, RunSummary } from '../../client/index.js';
+import { RailkvError } from '../../proto/errors.js';
+import { planOf, stopTimes } from '../testing/feeds.js';
+import { RealtimeFollower, type RealtimeRound } from './realtime-follower.js';
+import { nameOf, TripIndex } from './run-states.js';
+import type { Tickets } from './run-updates.js';
+import { decodeFeed } from './trip-updates.js';
+
+const { FeedMessage } = bindings.transit_realtime;
+const MINUTE = 60_000;
+/** 07:00 in the feed's time zone. Every train leaves Köln at 08:00. */
+const START_MS = Date.parse('2026-12-01T06:00Z');
+const TRIPS = Array.from({ length: 40 }, (_, at) => at);
+
+let index: TripIndex;
+beforeAll(async () => {
+  const calls = (at: number) => [
+    `t${at},8:00:00,8:00:00,K,1`,
+    `t${at},8:20:00,8:22:00,D1,5`,
+    `t${at},11:00:00,11:00:00,H,7`,
+    `t${at},12:00:00,12:00:00,B,9`,
+  ];
+  const files = {
+    'stops.txt':
+      'stop_id,stop_name,location_type,parent_station\nK,Köln,,\nD,Düsseldorf,1,\nD1,Düsseldorf,0,D\nH,Hannover,,\nB,Berlin,,\n',
+    'trips.txt': `route_id,service_id,trip_id,trip_short_name\n${TRIPS.map((at) => `west,daily,t${at},ICE${at}\n`).join('')}`,
+    'stop_times.txt': stopTimes(...TRIPS.flatMap(calls)),
+  };
+  index = new TripIndex(await planOf(files, { days: 2 }));
+});
+
+const trip = (
+  at: number,
+  more: Partial<rt.ITripUpdate> = {},
+  descriptor: rt.ITripDescriptor = {},
+): rt.ITripUpdate => ({
+  trip: { tripId: `t${at}`, startDate: '20261201', ...descriptor },
+  ...more,
+});
+const cancelled = (at: number) => trip(at, {}, { scheduleRelationship: 3 });
+const stopping = (...stopTimeUpdate: rt.TripUpdate.IStopTimeUpdate[]) => trip(0, { stopTimeUpdate });
+
+class Railway {
+  nowMs = START_MS;
+  writes = 0;
+  readonly runs = new Map(
+    [...index.timetable.runs()].map((plan) => [nameOf(plan.run), { ...plan, planVersion: 1 } as RunDetail]),
+  );
+  follower = this.start();
+
+  start(amends = true): RealtimeFollower {
+    return new RealtimeFollower({ wallMs: () => this.nowMs, monotonicMs: () => this.nowMs }, amends);
+  }
+
+  #change(run: RunKey, change: Partial<RunDetail>): Promise<{ planVersion: number }> {
+    this.writes += 1;
+    this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run))!, ...change });
+    return Promise.resolve({ planVersion: 2 });
+  }
+
+  readonly tickets: Tickets = {
+    run: (run) => {
+      const found = this.runs.get(nameOf(run));
+      return found ? Promise.resolve(found) : Promise.reject(new RailkvError('RUN_NOT_FOUND', 'no such run'));
+    },
+    runs: (_, options) =>
+      Readable.from(
+        [...this.runs.values()].filter(({ run }) => run.date === options?.date),
+      ) as AsyncIterable<RunSummary>,
+    setDelays: async (run, report) => void (await this.#change(run, { delays: { asOfMs: 0, ...report } })),
+    cancelRun: ({ run }) => this.#change(run, { cancelled: true }),
+    amend: ({ run, stops = [] }) => this.#change(run, { stops, planVersion: 2 }),
+  };
+
+  /** Applies a snapshot, and lets a minute pass. */
+  async poll(updates: rt.ITripUpdate[], atMs = this.nowMs): Promise<RealtimeRound> {
+    const header = { gtfsRealtimeVersion: '2.0', timestamp: atMs / 1000 };
+    const entity = updates.map((tripUpdate, at) => ({ id: String(at), tripUpdate }));
+    try {
+      return await this.follower.apply(
+        decodeFeed(FeedMessage.encode({ header, entity }).finish()),
+        index,
+        this.tickets,
+      );
+    } finally {
+      this.nowMs += MINUTE;
+    }
+  }
+
+  /** @returns the last round, or the message of its error */
+  async repeat(times: number, updates: rt.ITripUpdate[], atMs?: number): Promise<RealtimeRound | string> {
+    let last: RealtimeRound | string = '';
+    for (let at = 0; at < times; at += 1)
+      last = await this.poll(updates, atMs).catch(({ message }: Error) => message);
+    return last;
+  }
+
+  get first(): RunDetail {
+    return [...this.runs.values()][0]!;
+  }
+
+  /** The arrival and departure delays of the first run, in minutes. */
+  get delays(): string | undefined {
+    return this.first.delays?.stops
+      .map(({ arrivalS, departureS }) => `${arrivalS / 60}/${departureS / 60}`)
+      .join(' ');
+  }
+}
+
+describe('delays from a realtime feed', () => {
+  it.each<[string, rt.ITripUpdate, string | undefined]>([
+    [
+      'apply to later stops',
+      stopping({ stopSequence: 5, departure: { delay: 659 }, arrival: { delay: 0 } }),
+      '0/0 0/10 10/10 10/10',
+    ],
+    ['find a platform by stop_id', stopping({ stopId: 'D1', arrival: { delay: 120 } }), '0/0 2/2 2/2 2/2'],
+    [
+      'prefer an absolute time',
+      stopping({ stopId: 'B', arrival: { delay: 60, time: START_MS / 1000 + 5.5 * 3600 } }),
+      '0/0 0/0 0/0 30/30',
+    ],
+    [
+      'end at a stop without data',
+      trip(0, { delay: 300, stopTimeUpdate: [{ stopId: 'H', scheduleRelationship: 2 }] }),
+      '5/5 5/5 0/0 0/0',
+    ],
+    ['find the run without a date', trip(0, { delay: 60 }, { startDate: null }), '1/1 1/1 1/1 1/1'],
+    [
+      'ignore a stop whose sequence and id disagree',
+      stopping({ stopSequence: 5, stopId: 'H', arrival: { delay: 600 } }),
+      undefined,
+    ],
+    ['ignore an early train', trip(0, { delay: -300 }), undefined],
+    ['ignore a delay of a day', trip(0, { delay: 86_400 }), undefined],
+    ['ignore a duplicated trip', trip(0, { delay: 600 }, { scheduleRelationship: 6 }), undefined],
+  ])('%s', async (_, update, delays) => {
+    const railway = new Railway();
+    await railway.poll([update]);
+    expect(railway.delays).toBe(delays);
+  });
+
+  it('are sent only when they change, and stay while the feed says nothing', async () => {
+    const railway = new Railway();
+    for (const updates of [[trip(0, { delay: 600 })], [trip(0, { delay: 630 })], [], [trip(0)]])
+      await railway.poll(updates);
+    expect([railway.delays, railway.writes]).toEqual(['10/10 10/10 10/10 10/10', 1]);
+    await railway.poll([stopping({ stopId: 'H', arrival: { delay: 0 } })]);
+    expect(railway.delays).toBe('10/10 10/10 0/0 0/0');
+  });
+
+  it('do not count again what staff have added to the timetable', async () => {
+    const railway = new Railway();
+    const { run, stops } = railway.first;
+    const later = stops.map((stop) => ({
+      ...stop,
+      arrivalS: stop.arrivalS + 600,
+      departureS: stop.departureS + 600,
+    }));
+    await railway.tickets.amend({ run, baseVersion: 1, reason: 'works', stops: later });
+    await railway.poll([trip(0, { delay: 900 })]);
+    expect(railway.delays).toBe('5/5 5/5 5/5 5/5');
+  });
+
+  it('reach the other runs if one is unknown or not published', async () => {
+    const railway = new Railway();
+    railway.runs.delete([...railway.runs.keys()][1]!);
+    const round = await railway.poll([0, 1, 99].map((at) => trip(at, { delay: 60 })));
+    expect(round).toMatchObject({
+      updates: 3,
+      unmatched: 1,
+      delays: 1,
+      failed: [{ run: { train: 'ICE1' } }],
+    });
+  });
+});
+
+describe('a cancellation or a skipped stop', () => {
+  it('is applied once, after 30 minutes', async () => {
+    const railway = new Railway();
+    const updates = [stopping({ stopSequence: 5, scheduleRelationship: 1 }), cancelled(1)];
+    expect(await railway.repeat(30, updates)).toMatchObject({ waiting: 2, applied: [] });
+    expect((await railway.poll(updates)).applied.map(({ run, change }) => `${run.train} ${change}`)).toEqual([
+      'ICE0 stops dropped',
+      'ICE1 cancelled',
+    ]);
+    expect(railway.first.stops[1]).toMatchObject({ boarding: 'none', alighting: 'none' });
+    await railway.repeat(5, updates);
+    expect(railway.writes).toBe(2);
+  });
+
+  it.each<[string, (railway: Railway) => Promise<unknown>]>([
+    ['is empty once', (railway) => railway.poll([])],
+    ['takes it back once', (railway) => railway.poll([trip(0)])],
+    ['contradicts itself once', (railway) => railway.poll([trip(0), cancelled(0)])],
+    ['is stale for a while', (railway) => railway.repeat(6, [cancelled(0)], START_MS)],
+    ['is ahead for a while', (railway) => railway.repeat(6, [cancelled(0)], railway.nowMs + 60 * MINUTE)],
+  ])('waits again if the feed %s', async (_, interrupt) => {
+    const railway = new Railway();
+    await railway.repeat(30, [cancelled(0)]);
+    await interrupt(railway);
+    await railway.repeat(30, [cancelled(0)]);
+    expect(railway.writes).toBe(0);
+    await railway.poll([cancelled(0)]);
+    expect(railway.first.cancelled).toBe(true);
+  });
+
+  it('is never applied from a feed that has frozen', async () => {
+    const railway = new Railway();
+    await railway.repeat(29, [cancelled(0)]);
+    expect(await railway.repeat(60, [cancelled(0)], railway.nowMs)).toMatch(/timestamp is .* old/);
+    expect(railway.writes).toBe(0);
+  });
+
+  it("waits for a person above 5 % of the day's runs, also across a restart", async () => {
+    const railway = new Railway();
+    const held = { heldDays: [{ date: '2026-12-01', lost: 3, published: 40 }] };
+    expect(await railway.repeat(40, [0, 1, 2].map(cancelled))).toMatchObject(held);
+    expect(railway.writes).toBe(0);
+    await railway.poll([0, 1].map(cancelled));
+    railway.follower = railway.start();
+    expect(await railway.repeat(40, [cancelled(2)])).toMatchObject(held);
+    expect(railway.writes).toBe(2);
+  });
+
+  it('is only reported unless amendments are allowed', async () => {
+    const railway = new Railway();
+    railway.follower = railway.start(false);
+    expect(await railway.repeat(40, [cancelled(0)])).toMatchObject({
+      heldDays: [{ runs: [{ train: 'ICE0' }] }],
+    });
+    expect(railway.writes).toBe(0);
+  });
+});
+
+it.each([
+  ['no bytes', new Uint8Array(), 'not a GTFS-Realtime'],
+  ['a web page', Buffer.from('<html>Sign in</html>'), 'not a GTFS-Realtime'],
+  ['no timestamp', FeedMessage.encode({ header: { gtfsRealtimeVersion: '2.0' } }).finish(), 'no timestamp'],
+  [
+    'differences',
+    FeedMessage.encode({ header: { gtfsRealtimeVersion: '2.0', incrementality: 1 } }).finish(),
+    'DIFFERENTIAL',
+  ],
+])('a realtime feed with %s is rejected', (_, bytes, message) => {
+  expect(() => decodeFeed(bytes)).toThrow(message);
+});

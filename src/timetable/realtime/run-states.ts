@@ -1,0 +1,111 @@
+/**
+ * Maps trip updates to runs and stop indexes through the static feed, because the cluster knows no trip_id and no stop_sequence. An update
+ * that does not identify exactly one run or stop is left out, because a wrong guess could cancel the wrong tickets.
+ */
+import type { RunKey } from '../../client/index.js';
+import { DELAY_S_MAX } from '../../proto/run-limits.js';
+import { gtfsTime } from '../service-day.js';
+import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
+import type { StopEvent, StopUpdate, TripUpdate } from './trip-updates.js';
+
+/** What the realtime feed says about one run. */
+export interface RunState {
+  /** The run according to the static feed. */
+  readonly planned: PlannedRun;
+  readonly cancelled: boolean;
+  /** The indexes of the skipped stops. */
+  readonly skipped: readonly number[];
+  /** The delay of the arrival (index 2i) and of the departure (index 2i + 1) at stop i, in seconds. Undefined where it is unknown. */
+  readonly delaysS: readonly (number | undefined)[];
+}
+
+/** An update without a start_date refers to the run that is on its way, or at most this far from its departure or arrival. */
+const UNDATED_MARGIN_MS = 6 * 3_600_000;
+
+export const nameOf = ({ line, train, date }: RunKey): string => `${line}/${train}/${date}`;
+
+export class TripIndex {
+  readonly #byId = new Map<string, PlannedTrip[]>();
+
+  constructor(readonly timetable: TimetablePlan) {
+    for (const trip of timetable.trips()) {
+      const same = this.#byId.get(trip.id);
+      if (same === undefined) this.#byId.set(trip.id, [trip]);
+      else same.push(trip);
+    }
+  }
+
+  /** @returns the states by the name of their run. A run with several updates is left out, because they may contradict each other. */
+  statesOf(updates: readonly TripUpdate[], nowMs: number): Map<string, RunState> {
+    const states = new Map<string, RunState>();
+    const repeated = new Set<string>();
+    for (const update of updates) {
+      const trip = this.#tripOf(update, nowMs);
+      if (trip === undefined) continue;
+      const name = nameOf(trip.planned.run);
+      if (states.has(name)) repeated.add(name);
+      states.set(name, this.#stateOf(trip, update));
+    }
+    for (const name of repeated) states.delete(name);
+    return states;
+  }
+
+  #tripOf({ tripId, startDate, startTime, status }: TripUpdate, nowMs: number): PlannedTrip | undefined {
+    if (status === 'other') return undefined;
+    const isOfDate = ({ feedDate, planned }: PlannedTrip): boolean =>
+      startDate === '' ? isNear(planned, nowMs) : feedDate.replaceAll('-', '') === startDate;
+    const isOfTime = ({ repeated, planned }: PlannedTrip): boolean =>
+      !repeated || planned.stops[0]?.departureS === gtfsTime(startTime);
+    return only((this.#byId.get(tripId) ?? []).filter((trip) => isOfDate(trip) && isOfTime(trip)));
+  }
+
+  /** A delay also applies to the following stops, up to the next update (GTFS-Realtime reference, StopTimeUpdate). */
+  #stateOf(trip: PlannedTrip, update: TripUpdate): RunState {
+    const { planned, sequences } = trip;
+    if (update.status === 'cancelled') return { planned, cancelled: true, skipped: [], delaysS: [] };
+    const byStop = new Map(update.stops.map((stop) => [this.#stopOf(trip, stop), stop]));
+    const skipped: number[] = [];
+    let delayS = update.delayS;
+    const delaysS = planned.stops.flatMap((stop, at) => {
+      const { status, arrival, departure } = byStop.get(at) ?? {};
+      // A stop that merges several rows of stop_times.txt is still served if only one of its platforms is skipped.
+      if (status === 'skipped' && sequences[at] !== undefined) skipped.push(at);
+      if (status === 'unknown') delayS = undefined;
+      if (status !== 'served') return [delayS, delayS];
+      const departureS = delayOf(departure, planned.dayStartMs + 1000 * stop.departureS);
+      const arrivalS = delayOf(arrival, planned.dayStartMs + 1000 * stop.arrivalS) ?? delayS ?? departureS;
+      delayS = departureS ?? arrivalS;
+      return [arrivalS, delayS];
+    });
+    return { planned, cancelled: false, skipped, delaysS: delaysS.map(inWholeMinutes) };
+  }
+
+  /** If the update has both a stop_sequence and a stop_id, they must agree. */
+  #stopOf({ planned, sequences }: PlannedTrip, { sequence, stopId }: StopUpdate): number | undefined {
+    const station = this.timetable.stationOf(stopId);
+    const hasSequence = (at: number): boolean =>
+      sequence === undefined || sequences[at] === sequence || (stopId !== '' && sequences[at] === undefined);
+    const hasStation = (at: number): boolean => stopId === '' || planned.stops[at]?.station === station;
+    return only([...planned.stops.keys()].filter((at) => hasSequence(at) && hasStation(at)));
+  }
+}
+
+const only = <T>(found: readonly T[]): T | undefined => (found.length === 1 ? found[0] : undefined);
+
+function isNear({ stops, dayStartMs }: PlannedRun, nowMs: number): boolean {
+  const departureMs = dayStartMs + 1000 * (stops[0]?.departureS ?? 0);
+  const arrivalMs = dayStartMs + 1000 * (stops.at(-1)?.arrivalS ?? 0);
+  return nowMs >= departureMs - UNDATED_MARGIN_MS && nowMs <= arrivalMs + UNDATED_MARGIN_MS;
+}
+
+const delayOf = (event: StopEvent | undefined, plannedMs: number): number | undefined =>
+  event?.atMs === undefined ? event?.delayS : (event.atMs - plannedMs) / 1000;
+
+/**
+ * Rounds down, so that predictions that move by seconds cause few commands. An early train is on time. A deviation of a day or more is
+ * unknown, because the feed probably means another date.
+ */
+const inWholeMinutes = (delayS: number | undefined): number | undefined =>
+  delayS === undefined || Math.abs(delayS) >= DELAY_S_MAX
+    ? undefined
+    : 60 * Math.floor(Math.max(0, delayS) / 60);
