@@ -33,6 +33,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   sale: async () => (await import('./commands/sale.js')).addSale,
   sales: async () => (await import('./commands/sales.js')).addSales,
   query: async () => (await import('./commands/query.js')).addQuery,
+  seats: async () => (await import('./commands/seats.js')).addSeats,
   buy: async () => (await import('./commands/buy.js')).addBuy,
   hold: async () => (await import('./commands/buy.js')).addHold,
   pay: async () => (await import('./commands/payments/pay.js')).addPay,

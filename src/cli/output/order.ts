@@ -36,6 +36,7 @@ export function orderJson(order: Order, standard: string): Json {
       coach: ticket.coach,
       seat: ticket.seat,
       state: ticket.state,
+      ...(ticket.kind !== undefined && { kind: ticket.kind }),
     })),
     ...(order.withdrawn !== undefined && { withdrawn: order.withdrawn }),
     ...(order.boughtTimes && {
@@ -103,7 +104,7 @@ export function renderOrder(order: Order, timezone: string, colours: Colours): s
   const tickets = renderTable(
     ['PASSENGER', right('COACH'), right('SEAT'), 'STATE'],
     order.tickets.map((ticket) => [
-      ticket.passengerId,
+      ticket.kind === undefined ? ticket.passengerId : `${ticket.passengerId} (${ticket.kind})`,
       String(ticket.coach),
       colours.bold(ticket.seat),
       stateText(ticket.state, colours),

@@ -3,6 +3,7 @@
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
 import { addAmend } from './amend.js';
+import { addBlocks } from './block.js';
 import { addCancel } from './cancel.js';
 import { addDelay } from './delay.js';
 
@@ -13,5 +14,6 @@ export function addRun(parent: Command, cli: Cli): void {
     .description('Change or cancel one train on one date, even if seats are sold.');
   addAmend(run, cli);
   addCancel(run, cli);
+  addBlocks(run, cli);
   addDelay(run, cli);
 }
