@@ -119,11 +119,17 @@ describe('a fare by distance', () => {
 it.each<[string, Files, string[]]>([
   ['the line of a pair, but not a line that shares one station', pairs(',ASH,MUE,second,5'), ['hill']],
   ['the line that a row names', pairs('lake,X,Y,second,5'), ['lake']],
-  ['no line if the rows name another', pairs('coast,ASH,MUE,second,5'), []],
+  ['a line whose name is mistyped', pairs('hil,ASH,MUE,second,5'), ['hill']],
+  ['no line if the rows are for a future line', pairs('coast,ASH,NEW,second,5'), []],
   ['a line whose only fare has a mistyped station', pairs(',Ashbi,ELM,second,5'), ['lake']],
   ['a line with two positions', distances(',ASH,0', ',ELM,9'), ['lake']],
 ])('fares cover %s', async (_what, files, lines) => {
   expect([...(await faresOf(files)).lines]).toEqual(lines);
+});
+
+it('sample fares cover only the lines that they name', async () => {
+  const { table, names } = await faresOf(pairs('coast,ASH,MUE,second,5'));
+  expect([...new Fares(table, names, true).lines]).toEqual([]);
 });
 
 it('a check lists rows that match nothing, and journeys without one fare', async () => {

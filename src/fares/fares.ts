@@ -1,7 +1,7 @@
 /** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
 import { classKey } from './class-names.js';
 import type { FareStop, FareTable, FareTrip, PairFare, Position, Rate } from './fare-table.js';
-import { coveredLines } from './resolve-fares.js';
+import { coveredLines, linesInDoubt } from './resolve-fares.js';
 import { stationNamesOf, type TimetableNames } from './timetable-names.js';
 
 /** A journey on a train that has the given classes. */
@@ -20,7 +20,7 @@ export type Quote =
     };
 
 export class Fares {
-  /** The ids of the lines that the fares cover. */
+  /** The ids of the lines that the fares cover, or may be meant to cover. */
   readonly lines: ReadonlySet<string>;
   /** The names that the table uses for each station code. */
   readonly #namesOf = new Map<string, string[]>();
@@ -29,11 +29,13 @@ export class Fares {
   readonly #positions = new Map<string, Position[]>();
   readonly #rates: ReadonlyMap<string, Rate>;
 
+  /** @param isSample True for the sample fares, which are not meant for any line that they do not name. */
   constructor(
     readonly table: FareTable,
     readonly names: TimetableNames,
+    isSample = false,
   ) {
-    this.lines = coveredLines(table, names);
+    this.lines = new Set([...coveredLines(table, names), ...(isSample ? [] : linesInDoubt(table, names))]);
     for (const name of stationNamesOf(table))
       for (const { code } of names.station(name).stations) append(this.#namesOf, code, name);
     const idsOf = (line: string): readonly string[] => (line === '' ? [''] : names.lineIds(line));

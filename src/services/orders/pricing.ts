@@ -16,7 +16,10 @@ export class Pricing {
   /** For each line and station that a plan has named, the number of lookups that had begun before it was first seen. */
   readonly #firstSeen = new Map<string, number>();
 
-  constructor(private readonly catalogue: Catalogue) {}
+  constructor(
+    private readonly catalogue: Catalogue,
+    private readonly isSample = false,
+  ) {}
 
   /**
    * Returns fares that can price the plan's journeys. Stations are registered before their runs are published, so one lookup after
@@ -44,7 +47,7 @@ export class Pricing {
       .then((names) => {
         const before = this.#resolved;
         const isSame = before?.fares.table === table && before.fares.names.fingerprint === names.fingerprint;
-        const fares = isSame ? before.fares : new Fares(table, names);
+        const fares = isSame ? before.fares : new Fares(table, names, this.isSample);
         if (lookup > (before?.lookup ?? 0)) this.#resolved = { fares, lookup };
         return fares;
       })
