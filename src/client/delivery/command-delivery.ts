@@ -167,9 +167,9 @@ class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
 
   get routed(): pb.Routed.$Properties {
     const { group, epoch } = this.route;
-    const { maybeDone, needsRecord, buyer, noPrice } = this.command;
+    const { maybeDone, needsRecord, buyer, declared } = this.command;
     const routed = { group, epoch, maybeDone: maybeDone || needsRecord, buyer };
-    return noPrice ? { ...routed, noPrice } : routed;
+    return declared ? { ...routed, ...declared } : routed;
   }
 
   send({ timeoutMs }: Attempt): Promise<Answer> {

@@ -18,7 +18,7 @@ const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
 export type CommandBody = Omit<pb.Command.$Properties, 'requestId' | 'notAfterMs' | '$unknowns'>;
 
 type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'> &
-  NoPriceOption;
+  NoPriceOption & { readonly auditReason?: string };
 
 /** The fields that GetOutcome needs to identify a command. */
 export interface CommandIdentity {
@@ -48,8 +48,8 @@ export class Command implements CommandIdentity {
      * earlier attempt cannot succeed afterwards.
      */
     readonly needsRecord: boolean,
-    /** True if the command deliberately sells without a price. */
-    readonly noPrice: boolean,
+    /** What the command declares for the audit log. Undefined for a routine command. */
+    readonly declared: { readonly noPrice: boolean; readonly auditReason: string } | undefined,
   ) {}
 
   /**
@@ -60,7 +60,7 @@ export class Command implements CommandIdentity {
     env: ClientEnv,
     subject: Subject,
     body: CommandBody,
-    { requestId: given, buyer = '', soleAttempt = false, noPrice = false }: Identity,
+    { requestId: given, buyer = '', soleAttempt = false, noPrice = false, auditReason = '' }: Identity,
     timeoutMs: number,
     notAfterMsMin = 0,
   ): Command {
@@ -81,7 +81,7 @@ export class Command implements CommandIdentity {
       bytes,
       repeated,
       repeated && !soleAttempt,
-      noPrice,
+      noPrice || auditReason !== '' ? { noPrice, auditReason } : undefined,
     );
   }
 
@@ -96,8 +96,8 @@ export class Command implements CommandIdentity {
   /** Returns the same command with a new request id and a later expiry. */
   renewed(env: ClientEnv, timeoutMs: number, notAfterMsMin: number): Command {
     const { requestId: _id, notAfterMs: _time, ...body } = pb.Command.decode(this.bytes);
-    const { subject, buyer, noPrice } = this;
-    return Command.of(env, subject, body, { buyer, noPrice }, timeoutMs, notAfterMsMin);
+    const { subject, buyer, declared } = this;
+    return Command.of(env, subject, body, { buyer, ...declared }, timeoutMs, notAfterMsMin);
   }
 }
 

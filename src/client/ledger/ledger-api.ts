@@ -99,6 +99,8 @@ export interface RefundRequest {
   readonly owed: number;
   /** The ids of the passengers whose tickets are cancelled. Defaults to all passengers. An empty list is rejected. */
   readonly passengers?: readonly string[];
+  /** Why staff waive the fee. The node writes it to its audit log. */
+  readonly reason?: string;
 }
 
 /** The result of a refund at the provider. */

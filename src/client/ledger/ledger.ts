@@ -79,12 +79,13 @@ export class Ledger implements LedgerApi {
   }
 
   async refund(reference: string, refund: RefundRequest, options: OrderOptions = {}): Promise<Order> {
+    const audited = { ...options, auditReason: refund.reason ?? '' };
     return await this.orders.change(
       reference,
       (order) => ({
         refund: { order, passengerIds: selectedPassengers(refund), owed: amountOf(refund.owed, 'owed') },
       }),
-      options,
+      audited,
     );
   }
 

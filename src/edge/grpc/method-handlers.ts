@@ -170,7 +170,7 @@ export function serverStreamHandler<
 function auditOf(path: string, caller: Caller, from: string, request: unknown): AuditedAct | undefined {
   if (path === TICKETS.execute.path) {
     const { command, routed } = request as pb.ExecuteRequest;
-    return auditedCommand(caller, from, command, routed?.buyer ?? '', routed?.noPrice ?? false);
+    return auditedCommand(caller, from, command, routed?.buyer ?? '', routed);
   }
   return rpcRow(path)?.audited ? auditedCall(caller, from, path, request) : undefined;
 }

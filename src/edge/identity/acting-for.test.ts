@@ -55,10 +55,19 @@ describe('the audit record of a sale on behalf of a buyer', () => {
 
   it('is written for every sale without a price, and is kept with the administrative records', () => {
     for (const buyer of ['', 'alice']) {
-      const act = auditedCommand(seller, '', encode({ purchase: { run: RUN } }), buyer, true);
+      const act = auditedCommand(seller, '', encode({ purchase: { run: RUN } }), buyer, { noPrice: true });
       expect(act).toMatchObject({ caller: 'kiosk-7', act: 'purchase', requestId: 'r-1', noPrice: true });
       expect(act && isOrderLine({ ...act, result: 'DONE' })).toBe(false);
     }
+  });
+
+  it('keeps the reason of a refund by staff with the administrative records', () => {
+    const refund = encode({ refund: { order: { run: RUN, orderId: 'k1' } } });
+    const declared = { auditReason: 'dora: four hours late' };
+    const act = auditedCommand({ id: 'services', role: 'service' }, '', refund, 'alice', declared);
+    expect(act).toMatchObject({ act: 'refund', buyer: 'alice', reason: 'dora: four hours late' });
+    expect(act && isOrderLine({ ...act, result: 'DONE' })).toBe(false);
+    expect(auditedCommand(seller, '', refund, 'alice', declared)).not.toHaveProperty('reason');
   });
 
   it('names the seller, the buyer and the subject', () => {

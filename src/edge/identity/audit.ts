@@ -25,6 +25,8 @@ export interface AuditLine {
   readonly requestId?: string;
   /** Set if the caller deliberately sold without a price. */
   readonly noPrice?: true;
+  /** Why staff refunded without a fee. */
+  readonly reason?: string;
   /** DONE, or the reason of the rejection or failure. For UNKNOWN, the group's Raft log shows whether the command was applied. */
   readonly result: string;
   /** How many rejections of this caller were omitted from the log, by rate limiting, since its previous rejection record. */
@@ -53,7 +55,7 @@ const KINDS: ReadonlyMap<number, CommandKind> = new Map(
 /**
  * Builds the audit record of an encoded command.
  * @param buyer The buyer on whose behalf the command is sent, or empty if the caller acts for itself.
- * @param noPrice True if the caller declared that the command sells without a price.
+ * @param declared What the caller declared about the command: that it sells without a price, or why it refunds without a fee.
  * @returns undefined, without decoding, for routine commands that callers send for themselves, such as purchases.
  */
 export function auditedCommand(
@@ -61,17 +63,21 @@ export function auditedCommand(
   from: string,
   command: Uint8Array,
   buyer: string,
-  noPrice = false,
+  declared?: Pick<pb.Routed.$Properties, 'noPrice' | 'auditReason'> | null,
 ): AuditedAct | undefined {
+  const noPrice = declared?.noPrice === true;
+  // Other roles could use the reason to fill the administrative log with routine refunds.
+  const reason = (caller.role === 'service' || caller.role === 'operator') && declared?.auditReason;
   const forOther = buyer !== '' && buyer !== caller.id;
-  const act = (forOther || noPrice ? KINDS : AUDITED).get(bodyField(command));
+  const act = (forOther || noPrice || reason ? KINDS : AUDITED).get(bodyField(command));
   if (act === undefined) return undefined;
   const named = forOther ? { buyer: buyer.slice(0, BUYER_LENGTH_MAX) } : {};
   const who = { caller: caller.id, role: caller.role, from, act, ...named, ...(noPrice && { noPrice }) };
   try {
     const decoded = pb.Command.decode(command);
     const on = cut(subjectOf(decoded), ON_LENGTH_MAX);
-    return { ...who, on, requestId: cut(decoded.requestId, REQUEST_ID_LENGTH_MAX) };
+    const why = reason ? { reason: cut(reason, ON_LENGTH_MAX) } : {};
+    return { ...who, on, ...why, requestId: cut(decoded.requestId, REQUEST_ID_LENGTH_MAX) };
   } catch {
     return { ...who, on: 'a command that cannot be read' };
   }
@@ -110,11 +116,11 @@ const STAFF_ACTS: ReadonlySet<string> = new Set(['Tickets/ListOrders']);
 
 /**
  * Whether an audit record is for a routine order command that was sent on a buyer's behalf, rather than for an administrative action.
- * A sale without a price counts as administrative, so that routine sales cannot push its record out of the log. The staff's daily work
- * counts as routine, because one report reads thousands of pages.
+ * A sale without a price and a refund by staff count as administrative, so that routine sales cannot push them out of the log. The
+ * staff's daily work counts as routine, because one report reads thousands of pages.
  */
-export const isOrderLine = ({ act, buyer, noPrice, result }: AuditLine): boolean =>
-  (buyer !== undefined && noPrice === undefined && ORDER_ACTS.has(act)) ||
+export const isOrderLine = ({ act, buyer, noPrice, reason, result }: AuditLine): boolean =>
+  (buyer !== undefined && noPrice === undefined && reason === undefined && ORDER_ACTS.has(act)) ||
   (STAFF_ACTS.has(act) && result !== 'PERMISSION_DENIED');
 
 /** Builds the audit record of a call to an audited method, from its decoded request. */

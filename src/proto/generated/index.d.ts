@@ -13125,6 +13125,9 @@ export namespace railkv {
             /** Routed noPrice. */
             noPrice: boolean;
 
+            /** Routed auditReason. */
+            auditReason: string;
+
             /**
              * Creates a new Routed instance using the specified properties.
              * @param [properties] Properties to set
@@ -13171,6 +13174,9 @@ export namespace railkv {
 
                 /** Routed noPrice */
                 noPrice?: (boolean|null);
+
+                /** Routed auditReason */
+                auditReason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -33351,6 +33351,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [maybeDone] Routed maybeDone
              * @property {string|null} [buyer] Routed buyer
              * @property {boolean|null} [noPrice] Routed noPrice
+             * @property {string|null} [auditReason] Routed auditReason
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -33423,6 +33424,14 @@ export const railkv = $root.railkv = (() => {
             Routed.prototype.noPrice = false;
 
             /**
+             * Routed auditReason.
+             * @member {string} auditReason
+             * @memberof railkv.v1.Routed
+             * @instance
+             */
+            Routed.prototype.auditReason = "";
+
+            /**
              * Creates a new Routed instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Routed
@@ -33464,6 +33473,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.buyer);
                 if (message.noPrice != null && message.noPrice !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.noPrice);
+                if (message.auditReason != null && message.auditReason !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.auditReason);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -33548,6 +33559,15 @@ export const railkv = $root.railkv = (() => {
                                 message.noPrice = value;
                             else
                                 delete message.noPrice;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.auditReason = value;
+                            else
+                                delete message.auditReason;
                             continue;
                         }
                     }

@@ -81,13 +81,7 @@ class CommandsOfStream {
     const { caller, from } = this.stream;
     let found: Map<number, AuditedAct> | undefined;
     for (const { sequence, command, routed } of commands) {
-      const act = auditedCommand(
-        caller,
-        from,
-        command ?? EMPTY,
-        routed?.buyer ?? '',
-        routed?.noPrice ?? false,
-      );
+      const act = auditedCommand(caller, from, command ?? EMPTY, routed?.buyer ?? '', routed);
       if (act === undefined) continue;
       found ??= new Map();
       found.set(sequence ?? 0, act);

@@ -50,7 +50,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
 
   constructor(private readonly options: OrdersOptions) {
     const { railkv, tariff, clock, log } = options;
-    const pricing = new Pricing(railkv.tickets);
+    const pricing = new Pricing(railkv.tickets, tariff().isSample);
     this.#pricing = pricing;
     this.#fareWatch = new FareWatch({ tickets: railkv.tickets, pricing, tariff, clock, log });
     this.#plans = new RunPlans(railkv.tickets, clock);
@@ -204,7 +204,8 @@ export class Orders implements OrdersService, HasFaults, Worker {
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     checkRefundInFull(request);
-    return placedOrder(await this.#refunds.makeInFull(await this.#returned(caller, request, deadlineMs)));
+    const returned = await this.#returned(caller, request, deadlineMs);
+    return placedOrder(await this.#refunds.makeInFull(returned, `${caller.id}: ${request.reason}`));
   }
 
   async setContact(caller: Caller, request: pb.Contact.$Properties): Promise<pb.Contact.$Properties> {

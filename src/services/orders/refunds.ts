@@ -85,11 +85,13 @@ export class Refunds {
 
   /**
    * Refunds the whole fare of the tickets, whatever their terms, and also after departure. It uses none of the buyer's free refunds.
+   * @param reason The text for the node's audit log.
    * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED
    */
-  async makeInFull(returned: TicketReturn): Promise<Order> {
-    const passengers = soldTickets(returned.order, returned.asked);
-    return await this.#record(returned, passengers, sum(faresOf(returned.order, passengers)));
+  async makeInFull({ order, asked, buyer, call }: TicketReturn, reason: string): Promise<Order> {
+    const passengers = soldTickets(order, asked);
+    const owed = sum(faresOf(order, passengers));
+    return await this.railkv.ledger.refund(order.reference, { owed, passengers, reason }, { ...call, buyer });
   }
 
   #record({ order, buyer, call }: TicketReturn, passengers: readonly string[], owed: number): Promise<Order> {
