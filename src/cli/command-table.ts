@@ -48,6 +48,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   buyer: async () => (await import('./commands/buyer.js')).addBuyer,
   payments: async () => (await import('./commands/payments/payments.js')).addPayments,
   passengers: async () => (await import('./commands/staff/passengers.js')).addPassengers,
+  check: async () => (await import('./commands/staff/check.js')).addCheck,
   report: async () => (await import('./commands/staff/report.js')).addReport,
   kv: async () => (await import('./commands/kv.js')).addKv,
 };

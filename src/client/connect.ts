@@ -63,7 +63,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     ledger,
     messages: new Messages(services, ledger),
     payments: new Payments(services),
-    staff: new Staff(context, placement, reads, tickets),
+    staff: new Staff(context, placement, reads, commands, tickets),
     kv: new Kv(context, placement, commands, reads),
     cluster: new ClusterCalls(context, placement),
     operations: new Operations(context, placement),

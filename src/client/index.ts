@@ -5,6 +5,7 @@ import { GrpcTransport } from './grpc/grpc-transport.js';
 import { nodeEnv } from './grpc/node-env.js';
 import type { ConnectOptions, SecurityOptions } from './options.js';
 
+export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../proto/barcode.js';
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
 export { formatOrderReference, type OrderAddress, parseOrderReference } from '../proto/order-reference.js';
 export type * from './admin/operations-api.js';

@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path';
 import { type RailkvClient, RailkvError } from '../client/index.js';
 import type { Problem } from '../health/problem.js';
 import { pb } from '../proto/index.js';
+import { ensureBarcodeKey } from './barcode-key.js';
 import type { ClusterFile } from './cluster-file.js';
 import { restoredFrom, unmarkRestored } from './data-directory.js';
 import { describeExit, type NodeProcess, spawnRailkv } from './node-process.js';
@@ -185,6 +186,9 @@ export class Sidecars implements SidecarRunner {
       ...(set === undefined ? ['--client', '127.0.0.1:0', '--http', '127.0.0.1:0'] : []),
       ...(set?.fares === undefined ? ['--fares', fares] : []),
       ...(set?.rules === undefined ? ['--rules', rules] : []),
+      ...(set?.barcodeKeyFrom === undefined
+        ? ['--barcode-key-from', ensureBarcodeKey(join(dirname(file.places.data), 'certs'))]
+        : []),
       ...(bank === undefined ? [] : ['--bank', `http://${bank}`, '--bank-secret', this.#secret]),
     ];
     this.#stderr = '';

@@ -100,6 +100,7 @@ export const ERRORS = {
   SOLD_OUT: { grpc: FAILED_PRECONDITION, retry: 'never' },
   SALE_CLOSED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   NOT_YET_ON_SALE: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  ALREADY_CHECKED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   DEPARTED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   RUN_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   RUN_EXISTS: { grpc: ALREADY_EXISTS, retry: 'never' },

@@ -8,6 +8,12 @@ export function lifeCycleBodyOf(
   command: pb.Command.$Properties,
 ): { readonly run?: pb.RunKey.$Properties | null } | undefined {
   return (
-    command.amend ?? command.setBlock ?? command.setRunning ?? command.seal ?? command.retire ?? undefined
+    command.amend ??
+    command.checked ??
+    command.setBlock ??
+    command.setRunning ??
+    command.seal ??
+    command.retire ??
+    undefined
   );
 }

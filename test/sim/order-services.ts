@@ -5,6 +5,7 @@
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import type { FareTable } from '../../src/fares/fare-table.js';
+import type { BarcodeSigner } from '../../src/proto/barcode.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { Contacts } from '../../src/services/contacts.js';
@@ -40,6 +41,7 @@ export class OrderServices {
     readonly bank: BankInMemory,
     readonly clock: NodeClock,
     readonly railkv: RailkvClient,
+    barcodes: BarcodeSigner | undefined,
   ) {
     const env = { clock, log: silentLogger };
     this.payments = new ProviderPayments({
@@ -53,6 +55,7 @@ export class OrderServices {
       railkv,
       payments: this.payments,
       sendsMail: true,
+      barcodes,
       contacts: new Contacts(
         railkv.kv,
         { clock: env.clock, random: cluster.random.fork() },
@@ -67,10 +70,11 @@ export class OrderServices {
     cluster: Cluster,
     beside?: OrderServices,
     calls: (railkv: RailkvClient) => RailkvClient = (railkv) => railkv,
+    barcodes?: BarcodeSigner,
   ): Promise<OrderServices> {
     const clock = new NodeClock(cluster.time);
     const railkv = calls(await connect(cluster, 'orders'));
-    return new OrderServices(cluster, beside?.bank ?? new BankInMemory(clock), clock, railkv);
+    return new OrderServices(cluster, beside?.bank ?? new BankInMemory(clock), clock, railkv, barcodes);
   }
 
   get byMs(): number {

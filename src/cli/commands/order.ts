@@ -25,6 +25,7 @@ import {
   requestIdOption,
   timezoneOption,
 } from '../options.js';
+import { withBarcodes } from '../orders/barcodes.js';
 import {
   faresOfLine,
   type NoPriceValues,
@@ -108,7 +109,7 @@ async function showWithHistory(
   const isOpen = money?.state === 'open' || money?.state === 'closing';
   if (isOpen && call.read === undefined && (await hasOrderService(client, invocation.call)))
     ({ order } = await client.orders.get(reference, call));
-  const shown = showOrder(order, invocation, call.buyer);
+  const shown = await withBarcodes(showOrder(order, invocation, call.buyer), client, order, call, invocation);
   if (changes.length === 0) return shown;
   const messages = await client.messages
     .list({ ...invocation.call, ...buyerOf(call), reference })

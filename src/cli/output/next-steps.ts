@@ -76,6 +76,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   SOLD_OUT: 'search for other seats: railkv query --from A --to B --date DATE',
   SALE_CLOSED: 'open the sale: railkv sale open --train TRAIN --date DATE',
   NOT_YET_ON_SALE: 'buy again when the sale has opened',
+  ALREADY_CHECKED: 'ask the railway, whose operators can refund it with --no-fee',
   DEPARTED: 'choose a later train: railkv query --from A --to B --date DATE',
   RUN_NOT_FOUND: 'list the trains of a line: railkv timetable list LINE --date DATE',
   RUN_CANCELLED: 'search for another train: railkv query --from A --to B --date DATE',

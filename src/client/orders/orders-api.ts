@@ -29,9 +29,13 @@ export interface OrdersApi {
 
   /**
    * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
+   * @param options.barcodes Also returns the barcodes of the sold tickets.
    * @throws RailkvError ORDER_NOT_FOUND.
    */
-  get(reference: string, options?: CallOptions & BuyerOption): Promise<PlacedOrder>;
+  get(
+    reference: string,
+    options?: CallOptions & BuyerOption & { readonly barcodes?: boolean },
+  ): Promise<PlacedOrder>;
 
   /** Returns one page of a buyer's orders, newest first. */
   list(options?: ListOrdersOptions): Promise<OrderPage>;
@@ -163,6 +167,8 @@ export interface PlacedOrder {
   readonly price: number;
   /** The payment deadline, in milliseconds since the epoch. Absent if there is nothing left to pay. */
   readonly payByMs?: number;
+  /** The signed barcode of each sold ticket, if `get` was asked for them. Absent if there is none, or the service has no barcode key. */
+  readonly barcodes?: readonly { readonly passengerId: string; readonly code: string }[];
 }
 
 /** A payment at the provider, with the page on which the buyer completes it. */

@@ -128,8 +128,17 @@ export class Orders implements OrdersApi {
     return { payment, url, amount, currency, state };
   }
 
-  async get(reference: string, options: CallOptions & BuyerOption = {}): Promise<PlacedOrder> {
-    return placedFrom(await this.services.ask(ORDERS.get, orderRequest(reference, options), options));
+  async get(
+    reference: string,
+    options: CallOptions & BuyerOption & { readonly barcodes?: boolean } = {},
+  ): Promise<PlacedOrder> {
+    const request = { ...orderRequest(reference, options), ...(options.barcodes && { barcodes: true }) };
+    const placed = await this.services.ask(ORDERS.get, request, options);
+    const barcodes = placed.barcodes.map(({ passengerId, code }) => ({
+      passengerId: passengerId ?? '',
+      code: code ?? '',
+    }));
+    return { ...placedFrom(placed), ...(barcodes.length > 0 && { barcodes }) };
   }
 
   async list(options: ListOrdersOptions = {}): Promise<OrderPage> {

@@ -1,5 +1,6 @@
 /** The types of `railkv.staff`: the calls with which a railway's staff read the orders of all buyers. */
-import type { ReadCallOptions } from '../call-options.js';
+import type { SignedTicket } from '../../proto/barcode.js';
+import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { Order, RunKey } from '../types/ticket-types.js';
 import type { ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
 
@@ -10,7 +11,20 @@ export interface ListedOrder extends Order {
   readonly buyer: string;
 }
 
-/** Passenger lists and reports. The calls need the role staff, operator or service, and are audited. */
+/** The result of `staff.check`. */
+export interface CheckResult {
+  /**
+   * - `valid`: the ticket is sold, and this is its first check.
+   * - `already-checked`: the ticket is sold, and its `checked` field describes the earlier check.
+   * - `refunded`: the ticket was refunded, or withdrawn by an amendment.
+   * - `not-found`: the store has no such order. It deletes an order some time after all its tickets were refunded.
+   */
+  readonly verdict: 'valid' | 'already-checked' | 'refunded' | 'not-found';
+  /** The order of the ticket. Absent for `not-found`. */
+  readonly order?: ListedOrder;
+}
+
+/** Passenger lists, ticket checks and reports. The calls need the role staff, operator or service, and are audited. */
 export interface StaffApi {
   /**
    * Iterates over all orders that the store has for a run, including those that have ended. Pages of about 256 orders are fetched on
@@ -39,4 +53,12 @@ export interface StaffApi {
    * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
    */
   report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport>;
+
+  /**
+   * Records that a ticket was shown, and returns whether it is valid. Of several concurrent checks of a ticket, exactly one is `valid`.
+   * The caller must first verify the barcode with `BarcodeVerifier`, and compare its run with the train.
+   * @param options.atMs When the ticket was shown, for a check that was made offline. Defaults to the cluster's time.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_RETIRED or VERSION_TOO_OLD. After UNKNOWN, repeat the call with the same request id.
+   */
+  check(ticket: SignedTicket, options?: CommandOptions & { readonly atMs?: number }): Promise<CheckResult>;
 }

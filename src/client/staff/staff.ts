@@ -1,18 +1,23 @@
 /** Implements `StaffApi`. */
+
+import type { SignedTicket } from '../../proto/barcode.js';
 import { RailkvError } from '../../proto/errors.js';
 import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import type { TicketsApi } from '../api.js';
-import type { ReadCallOptions } from '../call-options.js';
+import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
+import type { Commands } from '../delivery/commands.js';
 import type { Reads } from '../delivery/reads.js';
+import { runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { RunKey } from '../types/ticket-types.js';
+import { checkResultFrom } from './check-results.js';
 import { ManyRuns } from './many-runs.js';
 import type { ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
-import type { ListedOrder, StaffApi } from './staff-api.js';
+import type { CheckResult, ListedOrder, StaffApi } from './staff-api.js';
 
 export class Staff implements StaffApi {
   readonly #runs: ManyRuns;
@@ -21,6 +26,7 @@ export class Staff implements StaffApi {
     private readonly context: ClientContext,
     private readonly placement: Placement,
     private readonly reads: Reads,
+    private readonly commands: Commands,
     tickets: TicketsApi,
   ) {
     this.#runs = new ManyRuns(tickets, this);
@@ -34,6 +40,33 @@ export class Staff implements StaffApi {
 
   report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport> {
     return this.#runs.report(request);
+  }
+
+  async check(
+    signed: SignedTicket,
+    options: CommandOptions & { readonly atMs?: number } = {},
+  ): Promise<CheckResult> {
+    const what = 'the call records a ticket check';
+    await this.placement.requireLevel(LEVEL_OF.lifeCycle, what, this.context.readDeadline(options));
+    const {
+      run: { line, train, date },
+      buyer,
+      orderId,
+      createdMs,
+      ticket,
+    } = signed;
+    const checked = {
+      run: { line, train, date },
+      buyer,
+      orderId,
+      createdMs,
+      ticket,
+      atMs: options.atMs ?? 0,
+    };
+    return await this.commands.execute(runSubject(signed.run), { checked }, options, {
+      result: (answer) => checkResultFrom(answer, signed),
+      expected: ['ORDER_NOT_FOUND'],
+    });
   }
 
   async *orders(

@@ -138,6 +138,7 @@ function ticketFrom(ticket: pb.Ticket.$Properties): Ticket {
     coach: ticket.coach ?? 0,
     seat: ticket.seat ?? '',
     state: orderState(ticket.state),
+    ...(ticket.checked && { checked: { atMs: ticket.checked.atMs ?? 0, by: ticket.checked.by ?? '' } }),
     ...(ticket.kind && { kind: ticket.kind }),
     ...(ticket.chosenSeat && { chosenSeat: ticket.chosenSeat }),
   };

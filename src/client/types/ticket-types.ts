@@ -174,6 +174,8 @@ export interface Ticket {
   readonly kind?: string;
   /** The seat that the purchase named, if any. An amendment may have moved the ticket since. */
   readonly chosenSeat?: string;
+  /** The first check of the ticket: when it was shown, and the caller who recorded it. Absent if it has not been checked. */
+  readonly checked?: { readonly atMs: number; readonly by: string };
 }
 
 /** Seats that the railway keeps off general sale between two stops. */

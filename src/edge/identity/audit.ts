@@ -90,7 +90,7 @@ function subjectOf(command: pb.Command): string {
   const order = (confirm ?? cancel ?? refund ?? reportOf(command))?.order;
   const run = (order ?? publish ?? setSale ?? purchase ?? getOutcome ?? lifeCycleBodyOf(command))?.run;
   if (!run) return (kvPut ?? kvDelete ?? kvCompareAndSet ?? kvDecrement)?.key ?? '';
-  const id = order?.orderId ?? getOutcome?.askedRequestId;
+  const id = (order ?? command.checked)?.orderId ?? getOutcome?.askedRequestId;
   return `${run.line}/${run.train}/${run.date}${id === null || id === undefined ? '' : `/${id}`}${detailOf(command)}`;
 }
 
@@ -112,7 +112,7 @@ const ORDER_ACTS: ReadonlySet<string> = new Set(
   COMMAND_KINDS.filter((kind) => COMMAND_ROLES[kind].forOthers),
 );
 
-const STAFF_ACTS: ReadonlySet<string> = new Set(['Tickets/ListOrders']);
+const STAFF_ACTS: ReadonlySet<string> = new Set(['Tickets/ListOrders', 'checked']);
 
 /**
  * Whether an audit record is for a routine order command that was sent on a buyer's behalf, rather than for an administrative action.

@@ -42,7 +42,7 @@ const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
 /** The roles that may sell a ticket without a price where tickets have one. */
 const COUNTER_SELLERS: readonly CallerRole[] = ['seller', 'operator', 'service'];
-/** The roles that may see the passengers and orders of all buyers. */
+/** The roles that may see the orders of all buyers, and check their tickets. */
 const STAFF: readonly CallerRole[] = ['staff', 'operator', 'service'];
 const PUBLISHERS: readonly CallerRole[] = ['railway', 'operator'];
 /**
@@ -51,7 +51,7 @@ const PUBLISHERS: readonly CallerRole[] = ['railway', 'operator'];
  */
 const KEY_READERS: readonly CallerRole[] = ['railway', 'seller', 'operator', 'reader', 'service'];
 const KEY_WRITERS: readonly CallerRole[] = ['railway', 'operator', 'service'];
-const SENDERS: readonly CallerRole[] = ['railway', 'seller', 'buyer', 'operator', 'service'];
+const SENDERS: readonly CallerRole[] = ['railway', 'seller', 'buyer', 'operator', 'service', 'staff'];
 const WATCHERS: readonly CallerRole[] = ['railway', 'operator', 'reader'];
 const OPERATORS: readonly CallerRole[] = ['operator'];
 
@@ -166,6 +166,7 @@ export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
   seal: { field: 60, roles: OPERATORS, audited: true, does: 'seal runs' },
   retire: { field: 61, roles: OPERATORS, audited: true, does: 'retire runs' },
   setBlock: { field: 55, roles: PUBLISHERS, audited: true, does: 'block and release seats' },
+  checked: { field: 49, roles: STAFF, audited: true, does: 'check tickets' },
   purchase: { field: 12, roles: SALES, forOthers: true, does: 'buy' },
   confirm: { field: 13, roles: SALES, forOthers: true, does: 'confirm holds' },
   cancel: { field: 14, roles: SALES, forOthers: true, does: 'cancel holds' },

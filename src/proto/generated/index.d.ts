@@ -12605,490 +12605,116 @@ export namespace railkv {
         }
 
         /**
-         * Properties of a CommandEntry.
-         * @deprecated Use railkv.v1.CommandEntry.$Properties instead.
+         * Properties of a Barcode.
+         * @deprecated Use railkv.v1.Barcode.$Properties instead.
          */
-        interface ICommandEntry extends railkv.v1.CommandEntry.$Properties {
+        interface IBarcode extends railkv.v1.Barcode.$Properties {
         }
 
-        /** Represents a CommandEntry. */
-        class CommandEntry {
+        /** Represents a Barcode. */
+        class Barcode {
 
             /**
-             * Constructs a new CommandEntry.
+             * Constructs a new Barcode.
              * @param [properties] Properties to set
              */
-            constructor(properties?: railkv.v1.CommandEntry.$Properties);
+            constructor(properties?: railkv.v1.Barcode.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** CommandEntry format. */
-            format: number;
+            /** Barcode keyId. */
+            keyId: Uint8Array;
 
-            /** CommandEntry timeMs. */
-            timeMs: number;
+            /** Barcode run. */
+            run?: (railkv.v1.RunKey.$Properties|null);
 
-            /** CommandEntry commands. */
-            commands: railkv.v1.EnvelopedCommand.$Properties[];
+            /** Barcode buyer. */
+            buyer: string;
 
-            /** CommandEntry nameDigest. */
-            nameDigest: boolean;
+            /** Barcode orderId. */
+            orderId: string;
 
-            /** CommandEntry latestMs. */
-            latestMs: number;
+            /** Barcode createdMs. */
+            createdMs: number;
 
-            /** CommandEntry purchases. */
-            purchases?: (railkv.v1.Purchases.$Properties|null);
+            /** Barcode ticket. */
+            ticket: number;
 
-            /** CommandEntry notes. */
-            notes: boolean;
+            /** Barcode fromStation. */
+            fromStation: string;
 
-            /** CommandEntry migrateKeys. */
-            migrateKeys: boolean;
+            /** Barcode toStation. */
+            toStation: string;
 
-            /** CommandEntry split. */
-            split?: (railkv.v1.SplitOrder.$Properties|null);
+            /** Barcode class. */
+            class: string;
 
             /**
-             * Creates a new CommandEntry instance using the specified properties.
+             * Creates a new Barcode instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns CommandEntry instance
+             * @returns Barcode instance
              */
-            static create(properties: railkv.v1.CommandEntry.$Shape): railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape;
-            static create(properties?: railkv.v1.CommandEntry.$Properties): railkv.v1.CommandEntry;
+            static create(properties: railkv.v1.Barcode.$Shape): railkv.v1.Barcode & railkv.v1.Barcode.$Shape;
+            static create(properties?: railkv.v1.Barcode.$Properties): railkv.v1.Barcode;
 
             /**
-             * Encodes the specified CommandEntry message. Does not implicitly {@link railkv.v1.CommandEntry.verify|verify} messages.
-             * @param message CommandEntry message or plain object to encode
+             * Encodes the specified Barcode message. Does not implicitly {@link railkv.v1.Barcode.verify|verify} messages.
+             * @param message Barcode message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: railkv.v1.CommandEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: railkv.v1.Barcode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a CommandEntry message from the specified reader or buffer.
+             * Decodes a Barcode message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape} CommandEntry
+             * @returns {railkv.v1.Barcode & railkv.v1.Barcode.$Shape} Barcode
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Barcode & railkv.v1.Barcode.$Shape;
         }
 
-        namespace CommandEntry {
+        namespace Barcode {
 
-            /** Properties of a CommandEntry. */
+            /** Properties of a Barcode. */
             interface $Properties {
 
-                /** CommandEntry format */
-                format?: (number|null);
+                /** Barcode keyId */
+                keyId?: (Uint8Array|null);
 
-                /** CommandEntry timeMs */
-                timeMs?: (number|null);
+                /** Barcode run */
+                run?: (railkv.v1.RunKey.$Properties|null);
 
-                /** CommandEntry commands */
-                commands?: (railkv.v1.EnvelopedCommand.$Properties[]|null);
+                /** Barcode buyer */
+                buyer?: (string|null);
 
-                /** CommandEntry nameDigest */
-                nameDigest?: (boolean|null);
+                /** Barcode orderId */
+                orderId?: (string|null);
 
-                /** CommandEntry latestMs */
-                latestMs?: (number|null);
+                /** Barcode createdMs */
+                createdMs?: (number|null);
 
-                /** CommandEntry purchases */
-                purchases?: (railkv.v1.Purchases.$Properties|null);
+                /** Barcode ticket */
+                ticket?: (number|null);
 
-                /** CommandEntry notes */
-                notes?: (boolean|null);
+                /** Barcode fromStation */
+                fromStation?: (string|null);
 
-                /** CommandEntry migrateKeys */
-                migrateKeys?: (boolean|null);
+                /** Barcode toStation */
+                toStation?: (string|null);
 
-                /** CommandEntry split */
-                split?: (railkv.v1.SplitOrder.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a CommandEntry. */
-            type $Shape = railkv.v1.CommandEntry.$Properties;
-        }
-
-        /**
-         * Properties of an EnvelopedCommand.
-         * @deprecated Use railkv.v1.EnvelopedCommand.$Properties instead.
-         */
-        interface IEnvelopedCommand extends railkv.v1.EnvelopedCommand.$Properties {
-        }
-
-        /** Represents an EnvelopedCommand. */
-        class EnvelopedCommand {
-
-            /**
-             * Constructs a new EnvelopedCommand.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.EnvelopedCommand.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** EnvelopedCommand caller. */
-            caller: string;
-
-            /** EnvelopedCommand epoch. */
-            epoch?: (railkv.v1.EnvelopedCommand.Epoch.$Properties|null);
-
-            /** EnvelopedCommand command. */
-            command: Uint8Array;
-
-            /** EnvelopedCommand seller. */
-            seller: string;
-
-            /** EnvelopedCommand maybeDone. */
-            maybeDone: boolean;
-
-            /** EnvelopedCommand place. */
-            place: number;
-
-            /**
-             * Creates a new EnvelopedCommand instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns EnvelopedCommand instance
-             */
-            static create(properties: railkv.v1.EnvelopedCommand.$Shape): railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape;
-            static create(properties?: railkv.v1.EnvelopedCommand.$Properties): railkv.v1.EnvelopedCommand;
-
-            /**
-             * Encodes the specified EnvelopedCommand message. Does not implicitly {@link railkv.v1.EnvelopedCommand.verify|verify} messages.
-             * @param message EnvelopedCommand message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.EnvelopedCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes an EnvelopedCommand message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape} EnvelopedCommand
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape;
-        }
-
-        namespace EnvelopedCommand {
-
-            /** Properties of an EnvelopedCommand. */
-            interface $Properties {
-
-                /** EnvelopedCommand caller */
-                caller?: (string|null);
-
-                /** EnvelopedCommand epoch */
-                epoch?: (railkv.v1.EnvelopedCommand.Epoch.$Properties|null);
-
-                /** EnvelopedCommand command */
-                command?: (Uint8Array|null);
-
-                /** EnvelopedCommand seller */
-                seller?: (string|null);
-
-                /** EnvelopedCommand maybeDone */
-                maybeDone?: (boolean|null);
-
-                /** EnvelopedCommand place */
-                place?: (number|null);
+                /** Barcode class */
+                "class"?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an EnvelopedCommand. */
-            type $Shape = railkv.v1.EnvelopedCommand.$Properties;
-
-            /**
-             * Properties of an Epoch.
-             * @deprecated Use railkv.v1.EnvelopedCommand.Epoch.$Properties instead.
-             */
-            interface IEpoch extends railkv.v1.EnvelopedCommand.Epoch.$Properties {
-            }
-
-            /** Represents an Epoch. */
-            class Epoch {
-
-                /**
-                 * Constructs a new Epoch.
-                 * @param [properties] Properties to set
-                 */
-                constructor(properties?: railkv.v1.EnvelopedCommand.Epoch.$Properties);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-
-                /** Epoch rangeVersion. */
-                rangeVersion: number;
-
-                /**
-                 * Creates a new Epoch instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns Epoch instance
-                 */
-                static create(properties: railkv.v1.EnvelopedCommand.Epoch.$Shape): railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape;
-                static create(properties?: railkv.v1.EnvelopedCommand.Epoch.$Properties): railkv.v1.EnvelopedCommand.Epoch;
-
-                /**
-                 * Encodes the specified Epoch message. Does not implicitly {@link railkv.v1.EnvelopedCommand.Epoch.verify|verify} messages.
-                 * @param message Epoch message or plain object to encode
-                 * @param [writer] Writer to encode to
-                 * @returns Writer
-                 */
-                static encode(message: railkv.v1.EnvelopedCommand.Epoch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-                /**
-                 * Decodes an Epoch message from the specified reader or buffer.
-                 * @param reader Reader or buffer to decode from
-                 * @param [length] Message length if known beforehand
-                 * @returns {railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape} Epoch
-                 * @throws {Error} If the payload is not a reader or valid buffer
-                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
-                 */
-                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape;
-            }
-
-            namespace Epoch {
-
-                /** Properties of an Epoch. */
-                interface $Properties {
-
-                    /** Epoch rangeVersion */
-                    rangeVersion?: (number|null);
-
-                    /** Unknown fields preserved while decoding when enabled */
-                    $unknowns?: Uint8Array[];
-                }
-
-                /** Shape of an Epoch. */
-                type $Shape = railkv.v1.EnvelopedCommand.Epoch.$Properties;
-            }
-        }
-
-        /**
-         * Properties of a Purchases.
-         * @deprecated Use railkv.v1.Purchases.$Properties instead.
-         */
-        interface IPurchases extends railkv.v1.Purchases.$Properties {
-        }
-
-        /** Represents a Purchases. */
-        class Purchases {
-
-            /**
-             * Constructs a new Purchases.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Purchases.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Purchases rangeVersion. */
-            rangeVersion: number;
-
-            /** Purchases buyers. */
-            buyers: railkv.v1.Purchases.Buyer.$Properties[];
-
-            /** Purchases journeys. */
-            journeys: railkv.v1.Purchase.$Properties[];
-
-            /** Purchases buyer. */
-            buyer: number[];
-
-            /** Purchases journey. */
-            journey: number[];
-
-            /** Purchases requestId. */
-            requestId: string[];
-
-            /** Purchases hash. */
-            hash: number[];
-
-            /** Purchases notAfterMs. */
-            notAfterMs: number[];
-
-            /** Purchases holdMs. */
-            holdMs: number[];
-
-            /** Purchases maybeDone. */
-            maybeDone: boolean[];
-
-            /** Purchases party. */
-            party: number[];
-
-            /** Purchases passengerId. */
-            passengerId: string[];
-
-            /** Purchases preference. */
-            preference: string[];
-
-            /** Purchases fare. */
-            fare: number[];
-
-            /**
-             * Creates a new Purchases instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Purchases instance
-             */
-            static create(properties: railkv.v1.Purchases.$Shape): railkv.v1.Purchases & railkv.v1.Purchases.$Shape;
-            static create(properties?: railkv.v1.Purchases.$Properties): railkv.v1.Purchases;
-
-            /**
-             * Encodes the specified Purchases message. Does not implicitly {@link railkv.v1.Purchases.verify|verify} messages.
-             * @param message Purchases message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Purchases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Purchases message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Purchases & railkv.v1.Purchases.$Shape} Purchases
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Purchases & railkv.v1.Purchases.$Shape;
-        }
-
-        namespace Purchases {
-
-            /** Properties of a Purchases. */
-            interface $Properties {
-
-                /** Purchases rangeVersion */
-                rangeVersion?: (number|null);
-
-                /** Purchases buyers */
-                buyers?: (railkv.v1.Purchases.Buyer.$Properties[]|null);
-
-                /** Purchases journeys */
-                journeys?: (railkv.v1.Purchase.$Properties[]|null);
-
-                /** Purchases buyer */
-                buyer?: (number[]|null);
-
-                /** Purchases journey */
-                journey?: (number[]|null);
-
-                /** Purchases requestId */
-                requestId?: (string[]|null);
-
-                /** Purchases hash */
-                hash?: (number[]|null);
-
-                /** Purchases notAfterMs */
-                notAfterMs?: (number[]|null);
-
-                /** Purchases holdMs */
-                holdMs?: (number[]|null);
-
-                /** Purchases maybeDone */
-                maybeDone?: (boolean[]|null);
-
-                /** Purchases party */
-                party?: (number[]|null);
-
-                /** Purchases passengerId */
-                passengerId?: (string[]|null);
-
-                /** Purchases preference */
-                preference?: (string[]|null);
-
-                /** Purchases fare */
-                fare?: (number[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Purchases. */
-            type $Shape = railkv.v1.Purchases.$Properties;
-
-            /**
-             * Properties of a Buyer.
-             * @deprecated Use railkv.v1.Purchases.Buyer.$Properties instead.
-             */
-            interface IBuyer extends railkv.v1.Purchases.Buyer.$Properties {
-            }
-
-            /** Represents a Buyer. */
-            class Buyer {
-
-                /**
-                 * Constructs a new Buyer.
-                 * @param [properties] Properties to set
-                 */
-                constructor(properties?: railkv.v1.Purchases.Buyer.$Properties);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-
-                /** Buyer caller. */
-                caller: string;
-
-                /** Buyer seller. */
-                seller: string;
-
-                /**
-                 * Creates a new Buyer instance using the specified properties.
-                 * @param [properties] Properties to set
-                 * @returns Buyer instance
-                 */
-                static create(properties: railkv.v1.Purchases.Buyer.$Shape): railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape;
-                static create(properties?: railkv.v1.Purchases.Buyer.$Properties): railkv.v1.Purchases.Buyer;
-
-                /**
-                 * Encodes the specified Buyer message. Does not implicitly {@link railkv.v1.Purchases.Buyer.verify|verify} messages.
-                 * @param message Buyer message or plain object to encode
-                 * @param [writer] Writer to encode to
-                 * @returns Writer
-                 */
-                static encode(message: railkv.v1.Purchases.Buyer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-                /**
-                 * Decodes a Buyer message from the specified reader or buffer.
-                 * @param reader Reader or buffer to decode from
-                 * @param [length] Message length if known beforehand
-                 * @returns {railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape} Buyer
-                 * @throws {Error} If the payload is not a reader or valid buffer
-                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
-                 */
-                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape;
-            }
-
-            namespace Buyer {
-
-                /** Properties of a Buyer. */
-                interface $Properties {
-
-                    /** Buyer caller */
-                    caller?: (string|null);
-
-                    /** Buyer seller */
-                    seller?: (string|null);
-
-                    /** Unknown fields preserved while decoding when enabled */
-                    $unknowns?: Uint8Array[];
-                }
-
-                /** Shape of a Buyer. */
-                type $Shape = railkv.v1.Purchases.Buyer.$Properties;
-            }
+            /** Shape of a Barcode. */
+            type $Shape = railkv.v1.Barcode.$Properties;
         }
 
         /**
@@ -13984,6 +13610,9 @@ export namespace railkv {
             /** Command amend. */
             amend?: (railkv.v1.Amend.$Properties|null);
 
+            /** Command checked. */
+            checked?: (railkv.v1.Checked.$Properties|null);
+
             /** Command setBlock. */
             setBlock?: (railkv.v1.SetBlock.$Properties|null);
 
@@ -13997,7 +13626,7 @@ export namespace railkv {
             retire?: (railkv.v1.Retire.$Properties|null);
 
             /** Command body. */
-            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire");
+            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -14088,6 +13717,9 @@ export namespace railkv {
                 /** Command amend */
                 amend?: (railkv.v1.Amend.$Properties|null);
 
+                /** Command checked */
+                checked?: (railkv.v1.Checked.$Properties|null);
+
                 /** Command setBlock */
                 setBlock?: (railkv.v1.SetBlock.$Properties|null);
 
@@ -14101,7 +13733,7 @@ export namespace railkv {
                 retire?: (railkv.v1.Retire.$Properties|null);
 
                 /** Command body */
-                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire");
+                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14128,13 +13760,14 @@ export namespace railkv {
               kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
               kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
               amend?: railkv.v1.Amend.$Shape|null;
+              checked?: railkv.v1.Checked.$Shape|null;
               setBlock?: railkv.v1.SetBlock.$Shape|null;
               setRunning?: railkv.v1.SetRunning.$Shape|null;
               seal?: railkv.v1.Seal.$Shape|null;
               retire?: railkv.v1.Retire.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
             );
         }
 
@@ -15839,6 +15472,101 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a Checked.
+         * @deprecated Use railkv.v1.Checked.$Properties instead.
+         */
+        interface IChecked extends railkv.v1.Checked.$Properties {
+        }
+
+        /** Represents a Checked. */
+        class Checked {
+
+            /**
+             * Constructs a new Checked.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Checked.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Checked run. */
+            run?: (railkv.v1.RunKey.$Properties|null);
+
+            /** Checked buyer. */
+            buyer: string;
+
+            /** Checked orderId. */
+            orderId: string;
+
+            /** Checked createdMs. */
+            createdMs: number;
+
+            /** Checked ticket. */
+            ticket: number;
+
+            /** Checked atMs. */
+            atMs: number;
+
+            /**
+             * Creates a new Checked instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Checked instance
+             */
+            static create(properties: railkv.v1.Checked.$Shape): railkv.v1.Checked & railkv.v1.Checked.$Shape;
+            static create(properties?: railkv.v1.Checked.$Properties): railkv.v1.Checked;
+
+            /**
+             * Encodes the specified Checked message. Does not implicitly {@link railkv.v1.Checked.verify|verify} messages.
+             * @param message Checked message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Checked.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Checked message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Checked & railkv.v1.Checked.$Shape} Checked
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Checked & railkv.v1.Checked.$Shape;
+        }
+
+        namespace Checked {
+
+            /** Properties of a Checked. */
+            interface $Properties {
+
+                /** Checked run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** Checked buyer */
+                buyer?: (string|null);
+
+                /** Checked orderId */
+                orderId?: (string|null);
+
+                /** Checked createdMs */
+                createdMs?: (number|null);
+
+                /** Checked ticket */
+                ticket?: (number|null);
+
+                /** Checked atMs */
+                atMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Checked. */
+            type $Shape = railkv.v1.Checked.$Properties;
+        }
+
+        /**
          * Properties of an OpenPayment.
          * @deprecated Use railkv.v1.OpenPayment.$Properties instead.
          */
@@ -16731,6 +16459,9 @@ export namespace railkv {
             /** Answer planVersion. */
             planVersion: number;
 
+            /** Answer isFirstCheck. */
+            isFirstCheck: boolean;
+
             /**
              * Creates a new Answer instance using the specified properties.
              * @param [properties] Properties to set
@@ -16790,6 +16521,9 @@ export namespace railkv {
                 /** Answer planVersion */
                 planVersion?: (number|null);
 
+                /** Answer isFirstCheck */
+                isFirstCheck?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -16834,6 +16568,9 @@ export namespace railkv {
 
             /** Ticket chosenSeat. */
             chosenSeat: string;
+
+            /** Ticket checked. */
+            checked?: (railkv.v1.TicketCheck.$Properties|null);
 
             /**
              * Creates a new Ticket instance using the specified properties.
@@ -16885,12 +16622,86 @@ export namespace railkv {
                 /** Ticket chosenSeat */
                 chosenSeat?: (string|null);
 
+                /** Ticket checked */
+                checked?: (railkv.v1.TicketCheck.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Ticket. */
             type $Shape = railkv.v1.Ticket.$Properties;
+        }
+
+        /**
+         * Properties of a TicketCheck.
+         * @deprecated Use railkv.v1.TicketCheck.$Properties instead.
+         */
+        interface ITicketCheck extends railkv.v1.TicketCheck.$Properties {
+        }
+
+        /** Represents a TicketCheck. */
+        class TicketCheck {
+
+            /**
+             * Constructs a new TicketCheck.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TicketCheck.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TicketCheck atMs. */
+            atMs: number;
+
+            /** TicketCheck by. */
+            by: string;
+
+            /**
+             * Creates a new TicketCheck instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TicketCheck instance
+             */
+            static create(properties: railkv.v1.TicketCheck.$Shape): railkv.v1.TicketCheck & railkv.v1.TicketCheck.$Shape;
+            static create(properties?: railkv.v1.TicketCheck.$Properties): railkv.v1.TicketCheck;
+
+            /**
+             * Encodes the specified TicketCheck message. Does not implicitly {@link railkv.v1.TicketCheck.verify|verify} messages.
+             * @param message TicketCheck message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TicketCheck.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TicketCheck message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TicketCheck & railkv.v1.TicketCheck.$Shape} TicketCheck
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TicketCheck & railkv.v1.TicketCheck.$Shape;
+        }
+
+        namespace TicketCheck {
+
+            /** Properties of a TicketCheck. */
+            interface $Properties {
+
+                /** TicketCheck atMs */
+                atMs?: (number|null);
+
+                /** TicketCheck by */
+                by?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TicketCheck. */
+            type $Shape = railkv.v1.TicketCheck.$Properties;
         }
 
         /**
@@ -19797,6 +19608,493 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a CommandEntry.
+         * @deprecated Use railkv.v1.CommandEntry.$Properties instead.
+         */
+        interface ICommandEntry extends railkv.v1.CommandEntry.$Properties {
+        }
+
+        /** Represents a CommandEntry. */
+        class CommandEntry {
+
+            /**
+             * Constructs a new CommandEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CommandEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CommandEntry format. */
+            format: number;
+
+            /** CommandEntry timeMs. */
+            timeMs: number;
+
+            /** CommandEntry commands. */
+            commands: railkv.v1.EnvelopedCommand.$Properties[];
+
+            /** CommandEntry nameDigest. */
+            nameDigest: boolean;
+
+            /** CommandEntry latestMs. */
+            latestMs: number;
+
+            /** CommandEntry purchases. */
+            purchases?: (railkv.v1.Purchases.$Properties|null);
+
+            /** CommandEntry notes. */
+            notes: boolean;
+
+            /** CommandEntry migrateKeys. */
+            migrateKeys: boolean;
+
+            /** CommandEntry split. */
+            split?: (railkv.v1.SplitOrder.$Properties|null);
+
+            /**
+             * Creates a new CommandEntry instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CommandEntry instance
+             */
+            static create(properties: railkv.v1.CommandEntry.$Shape): railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape;
+            static create(properties?: railkv.v1.CommandEntry.$Properties): railkv.v1.CommandEntry;
+
+            /**
+             * Encodes the specified CommandEntry message. Does not implicitly {@link railkv.v1.CommandEntry.verify|verify} messages.
+             * @param message CommandEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CommandEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CommandEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape} CommandEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape;
+        }
+
+        namespace CommandEntry {
+
+            /** Properties of a CommandEntry. */
+            interface $Properties {
+
+                /** CommandEntry format */
+                format?: (number|null);
+
+                /** CommandEntry timeMs */
+                timeMs?: (number|null);
+
+                /** CommandEntry commands */
+                commands?: (railkv.v1.EnvelopedCommand.$Properties[]|null);
+
+                /** CommandEntry nameDigest */
+                nameDigest?: (boolean|null);
+
+                /** CommandEntry latestMs */
+                latestMs?: (number|null);
+
+                /** CommandEntry purchases */
+                purchases?: (railkv.v1.Purchases.$Properties|null);
+
+                /** CommandEntry notes */
+                notes?: (boolean|null);
+
+                /** CommandEntry migrateKeys */
+                migrateKeys?: (boolean|null);
+
+                /** CommandEntry split */
+                split?: (railkv.v1.SplitOrder.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CommandEntry. */
+            type $Shape = railkv.v1.CommandEntry.$Properties;
+        }
+
+        /**
+         * Properties of an EnvelopedCommand.
+         * @deprecated Use railkv.v1.EnvelopedCommand.$Properties instead.
+         */
+        interface IEnvelopedCommand extends railkv.v1.EnvelopedCommand.$Properties {
+        }
+
+        /** Represents an EnvelopedCommand. */
+        class EnvelopedCommand {
+
+            /**
+             * Constructs a new EnvelopedCommand.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.EnvelopedCommand.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** EnvelopedCommand caller. */
+            caller: string;
+
+            /** EnvelopedCommand epoch. */
+            epoch?: (railkv.v1.EnvelopedCommand.Epoch.$Properties|null);
+
+            /** EnvelopedCommand command. */
+            command: Uint8Array;
+
+            /** EnvelopedCommand seller. */
+            seller: string;
+
+            /** EnvelopedCommand maybeDone. */
+            maybeDone: boolean;
+
+            /** EnvelopedCommand place. */
+            place: number;
+
+            /**
+             * Creates a new EnvelopedCommand instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns EnvelopedCommand instance
+             */
+            static create(properties: railkv.v1.EnvelopedCommand.$Shape): railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape;
+            static create(properties?: railkv.v1.EnvelopedCommand.$Properties): railkv.v1.EnvelopedCommand;
+
+            /**
+             * Encodes the specified EnvelopedCommand message. Does not implicitly {@link railkv.v1.EnvelopedCommand.verify|verify} messages.
+             * @param message EnvelopedCommand message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.EnvelopedCommand.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EnvelopedCommand message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape} EnvelopedCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape;
+        }
+
+        namespace EnvelopedCommand {
+
+            /** Properties of an EnvelopedCommand. */
+            interface $Properties {
+
+                /** EnvelopedCommand caller */
+                caller?: (string|null);
+
+                /** EnvelopedCommand epoch */
+                epoch?: (railkv.v1.EnvelopedCommand.Epoch.$Properties|null);
+
+                /** EnvelopedCommand command */
+                command?: (Uint8Array|null);
+
+                /** EnvelopedCommand seller */
+                seller?: (string|null);
+
+                /** EnvelopedCommand maybeDone */
+                maybeDone?: (boolean|null);
+
+                /** EnvelopedCommand place */
+                place?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an EnvelopedCommand. */
+            type $Shape = railkv.v1.EnvelopedCommand.$Properties;
+
+            /**
+             * Properties of an Epoch.
+             * @deprecated Use railkv.v1.EnvelopedCommand.Epoch.$Properties instead.
+             */
+            interface IEpoch extends railkv.v1.EnvelopedCommand.Epoch.$Properties {
+            }
+
+            /** Represents an Epoch. */
+            class Epoch {
+
+                /**
+                 * Constructs a new Epoch.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.EnvelopedCommand.Epoch.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Epoch rangeVersion. */
+                rangeVersion: number;
+
+                /**
+                 * Creates a new Epoch instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Epoch instance
+                 */
+                static create(properties: railkv.v1.EnvelopedCommand.Epoch.$Shape): railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape;
+                static create(properties?: railkv.v1.EnvelopedCommand.Epoch.$Properties): railkv.v1.EnvelopedCommand.Epoch;
+
+                /**
+                 * Encodes the specified Epoch message. Does not implicitly {@link railkv.v1.EnvelopedCommand.Epoch.verify|verify} messages.
+                 * @param message Epoch message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.EnvelopedCommand.Epoch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Epoch message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape} Epoch
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape;
+            }
+
+            namespace Epoch {
+
+                /** Properties of an Epoch. */
+                interface $Properties {
+
+                    /** Epoch rangeVersion */
+                    rangeVersion?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an Epoch. */
+                type $Shape = railkv.v1.EnvelopedCommand.Epoch.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a Purchases.
+         * @deprecated Use railkv.v1.Purchases.$Properties instead.
+         */
+        interface IPurchases extends railkv.v1.Purchases.$Properties {
+        }
+
+        /** Represents a Purchases. */
+        class Purchases {
+
+            /**
+             * Constructs a new Purchases.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Purchases.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Purchases rangeVersion. */
+            rangeVersion: number;
+
+            /** Purchases buyers. */
+            buyers: railkv.v1.Purchases.Buyer.$Properties[];
+
+            /** Purchases journeys. */
+            journeys: railkv.v1.Purchase.$Properties[];
+
+            /** Purchases buyer. */
+            buyer: number[];
+
+            /** Purchases journey. */
+            journey: number[];
+
+            /** Purchases requestId. */
+            requestId: string[];
+
+            /** Purchases hash. */
+            hash: number[];
+
+            /** Purchases notAfterMs. */
+            notAfterMs: number[];
+
+            /** Purchases holdMs. */
+            holdMs: number[];
+
+            /** Purchases maybeDone. */
+            maybeDone: boolean[];
+
+            /** Purchases party. */
+            party: number[];
+
+            /** Purchases passengerId. */
+            passengerId: string[];
+
+            /** Purchases preference. */
+            preference: string[];
+
+            /** Purchases fare. */
+            fare: number[];
+
+            /**
+             * Creates a new Purchases instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Purchases instance
+             */
+            static create(properties: railkv.v1.Purchases.$Shape): railkv.v1.Purchases & railkv.v1.Purchases.$Shape;
+            static create(properties?: railkv.v1.Purchases.$Properties): railkv.v1.Purchases;
+
+            /**
+             * Encodes the specified Purchases message. Does not implicitly {@link railkv.v1.Purchases.verify|verify} messages.
+             * @param message Purchases message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Purchases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Purchases message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Purchases & railkv.v1.Purchases.$Shape} Purchases
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Purchases & railkv.v1.Purchases.$Shape;
+        }
+
+        namespace Purchases {
+
+            /** Properties of a Purchases. */
+            interface $Properties {
+
+                /** Purchases rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** Purchases buyers */
+                buyers?: (railkv.v1.Purchases.Buyer.$Properties[]|null);
+
+                /** Purchases journeys */
+                journeys?: (railkv.v1.Purchase.$Properties[]|null);
+
+                /** Purchases buyer */
+                buyer?: (number[]|null);
+
+                /** Purchases journey */
+                journey?: (number[]|null);
+
+                /** Purchases requestId */
+                requestId?: (string[]|null);
+
+                /** Purchases hash */
+                hash?: (number[]|null);
+
+                /** Purchases notAfterMs */
+                notAfterMs?: (number[]|null);
+
+                /** Purchases holdMs */
+                holdMs?: (number[]|null);
+
+                /** Purchases maybeDone */
+                maybeDone?: (boolean[]|null);
+
+                /** Purchases party */
+                party?: (number[]|null);
+
+                /** Purchases passengerId */
+                passengerId?: (string[]|null);
+
+                /** Purchases preference */
+                preference?: (string[]|null);
+
+                /** Purchases fare */
+                fare?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Purchases. */
+            type $Shape = railkv.v1.Purchases.$Properties;
+
+            /**
+             * Properties of a Buyer.
+             * @deprecated Use railkv.v1.Purchases.Buyer.$Properties instead.
+             */
+            interface IBuyer extends railkv.v1.Purchases.Buyer.$Properties {
+            }
+
+            /** Represents a Buyer. */
+            class Buyer {
+
+                /**
+                 * Constructs a new Buyer.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.Purchases.Buyer.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Buyer caller. */
+                caller: string;
+
+                /** Buyer seller. */
+                seller: string;
+
+                /**
+                 * Creates a new Buyer instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Buyer instance
+                 */
+                static create(properties: railkv.v1.Purchases.Buyer.$Shape): railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape;
+                static create(properties?: railkv.v1.Purchases.Buyer.$Properties): railkv.v1.Purchases.Buyer;
+
+                /**
+                 * Encodes the specified Buyer message. Does not implicitly {@link railkv.v1.Purchases.Buyer.verify|verify} messages.
+                 * @param message Buyer message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.Purchases.Buyer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Buyer message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape} Buyer
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape;
+            }
+
+            namespace Buyer {
+
+                /** Properties of a Buyer. */
+                interface $Properties {
+
+                    /** Buyer caller */
+                    caller?: (string|null);
+
+                    /** Buyer seller */
+                    seller?: (string|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Buyer. */
+                type $Shape = railkv.v1.Purchases.Buyer.$Properties;
+            }
+        }
+
+        /**
          * Properties of a KvGetRequest.
          * @deprecated Use railkv.v1.KvGetRequest.$Properties instead.
          */
@@ -20965,6 +21263,9 @@ export namespace railkv {
             /** PlacedOrder payment. */
             payment?: (railkv.v1.PaymentWay.$Properties|null);
 
+            /** PlacedOrder barcodes. */
+            barcodes: railkv.v1.TicketBarcode.$Properties[];
+
             /**
              * Creates a new PlacedOrder instance using the specified properties.
              * @param [properties] Properties to set
@@ -21009,12 +21310,86 @@ export namespace railkv {
                 /** PlacedOrder payment */
                 payment?: (railkv.v1.PaymentWay.$Properties|null);
 
+                /** PlacedOrder barcodes */
+                barcodes?: (railkv.v1.TicketBarcode.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a PlacedOrder. */
             type $Shape = railkv.v1.PlacedOrder.$Properties;
+        }
+
+        /**
+         * Properties of a TicketBarcode.
+         * @deprecated Use railkv.v1.TicketBarcode.$Properties instead.
+         */
+        interface ITicketBarcode extends railkv.v1.TicketBarcode.$Properties {
+        }
+
+        /** Represents a TicketBarcode. */
+        class TicketBarcode {
+
+            /**
+             * Constructs a new TicketBarcode.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TicketBarcode.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TicketBarcode passengerId. */
+            passengerId: string;
+
+            /** TicketBarcode code. */
+            code: string;
+
+            /**
+             * Creates a new TicketBarcode instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TicketBarcode instance
+             */
+            static create(properties: railkv.v1.TicketBarcode.$Shape): railkv.v1.TicketBarcode & railkv.v1.TicketBarcode.$Shape;
+            static create(properties?: railkv.v1.TicketBarcode.$Properties): railkv.v1.TicketBarcode;
+
+            /**
+             * Encodes the specified TicketBarcode message. Does not implicitly {@link railkv.v1.TicketBarcode.verify|verify} messages.
+             * @param message TicketBarcode message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TicketBarcode.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TicketBarcode message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TicketBarcode & railkv.v1.TicketBarcode.$Shape} TicketBarcode
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TicketBarcode & railkv.v1.TicketBarcode.$Shape;
+        }
+
+        namespace TicketBarcode {
+
+            /** Properties of a TicketBarcode. */
+            interface $Properties {
+
+                /** TicketBarcode passengerId */
+                passengerId?: (string|null);
+
+                /** TicketBarcode code */
+                code?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TicketBarcode. */
+            type $Shape = railkv.v1.TicketBarcode.$Properties;
         }
 
         /**
@@ -21041,6 +21416,9 @@ export namespace railkv {
 
             /** GetPlacedRequest buyer. */
             buyer: string;
+
+            /** GetPlacedRequest barcodes. */
+            barcodes: boolean;
 
             /**
              * Creates a new GetPlacedRequest instance using the specified properties.
@@ -21079,6 +21457,9 @@ export namespace railkv {
 
                 /** GetPlacedRequest buyer */
                 buyer?: (string|null);
+
+                /** GetPlacedRequest barcodes */
+                barcodes?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24561,6 +24942,9 @@ export namespace railkv {
             /** OrderRow choices. */
             choices: railkv.v1.ChoiceRow.$Properties[];
 
+            /** OrderRow checks. */
+            checks: railkv.v1.CheckRow.$Properties[];
+
             /**
              * Creates a new OrderRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -24634,6 +25018,9 @@ export namespace railkv {
 
                 /** OrderRow choices */
                 choices?: (railkv.v1.ChoiceRow.$Properties[]|null);
+
+                /** OrderRow checks */
+                checks?: (railkv.v1.CheckRow.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24712,6 +25099,83 @@ export namespace railkv {
 
             /** Shape of a ChoiceRow. */
             type $Shape = railkv.v1.ChoiceRow.$Properties;
+        }
+
+        /**
+         * Properties of a CheckRow.
+         * @deprecated Use railkv.v1.CheckRow.$Properties instead.
+         */
+        interface ICheckRow extends railkv.v1.CheckRow.$Properties {
+        }
+
+        /** Represents a CheckRow. */
+        class CheckRow {
+
+            /**
+             * Constructs a new CheckRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CheckRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CheckRow ticket. */
+            ticket: number;
+
+            /** CheckRow atMs. */
+            atMs: number;
+
+            /** CheckRow by. */
+            by: string;
+
+            /**
+             * Creates a new CheckRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CheckRow instance
+             */
+            static create(properties: railkv.v1.CheckRow.$Shape): railkv.v1.CheckRow & railkv.v1.CheckRow.$Shape;
+            static create(properties?: railkv.v1.CheckRow.$Properties): railkv.v1.CheckRow;
+
+            /**
+             * Encodes the specified CheckRow message. Does not implicitly {@link railkv.v1.CheckRow.verify|verify} messages.
+             * @param message CheckRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CheckRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CheckRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CheckRow & railkv.v1.CheckRow.$Shape} CheckRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CheckRow & railkv.v1.CheckRow.$Shape;
+        }
+
+        namespace CheckRow {
+
+            /** Properties of a CheckRow. */
+            interface $Properties {
+
+                /** CheckRow ticket */
+                ticket?: (number|null);
+
+                /** CheckRow atMs */
+                atMs?: (number|null);
+
+                /** CheckRow by */
+                by?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CheckRow. */
+            type $Shape = railkv.v1.CheckRow.$Properties;
         }
 
         /**

@@ -31996,46 +31996,45 @@ export const railkv = $root.railkv = (() => {
             return SplitReservation;
         })();
 
-        v1.CommandEntry = (function() {
+        v1.Barcode = (function() {
 
             /**
-             * Properties of a CommandEntry.
-             * @typedef {Object} railkv.v1.CommandEntry.$Properties
-             * @property {number|null} [format] CommandEntry format
-             * @property {number|null} [timeMs] CommandEntry timeMs
-             * @property {Array.<railkv.v1.EnvelopedCommand.$Properties>|null} [commands] CommandEntry commands
-             * @property {boolean|null} [nameDigest] CommandEntry nameDigest
-             * @property {number|null} [latestMs] CommandEntry latestMs
-             * @property {railkv.v1.Purchases.$Properties|null} [purchases] CommandEntry purchases
-             * @property {boolean|null} [notes] CommandEntry notes
-             * @property {boolean|null} [migrateKeys] CommandEntry migrateKeys
-             * @property {railkv.v1.SplitOrder.$Properties|null} [split] CommandEntry split
+             * Properties of a Barcode.
+             * @typedef {Object} railkv.v1.Barcode.$Properties
+             * @property {Uint8Array|null} [keyId] Barcode keyId
+             * @property {railkv.v1.RunKey.$Properties|null} [run] Barcode run
+             * @property {string|null} [buyer] Barcode buyer
+             * @property {string|null} [orderId] Barcode orderId
+             * @property {number|null} [createdMs] Barcode createdMs
+             * @property {number|null} [ticket] Barcode ticket
+             * @property {string|null} [fromStation] Barcode fromStation
+             * @property {string|null} [toStation] Barcode toStation
+             * @property {string|null} ["class"] Barcode class
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
             /**
-             * Properties of a CommandEntry.
+             * Properties of a Barcode.
              * @memberof railkv.v1
-             * @interface ICommandEntry
-             * @augments railkv.v1.CommandEntry.$Properties
-             * @deprecated Use railkv.v1.CommandEntry.$Properties instead.
+             * @interface IBarcode
+             * @augments railkv.v1.Barcode.$Properties
+             * @deprecated Use railkv.v1.Barcode.$Properties instead.
              */
 
             /**
-             * Shape of a CommandEntry.
-             * @typedef {railkv.v1.CommandEntry.$Properties} railkv.v1.CommandEntry.$Shape
+             * Shape of a Barcode.
+             * @typedef {railkv.v1.Barcode.$Properties} railkv.v1.Barcode.$Shape
              */
 
             /**
-             * Constructs a new CommandEntry.
+             * Constructs a new Barcode.
              * @memberof railkv.v1
-             * @classdesc Represents a CommandEntry.
+             * @classdesc Represents a Barcode.
              * @constructor
-             * @param {railkv.v1.CommandEntry.$Properties=} [properties] Properties to set
+             * @param {railkv.v1.Barcode.$Properties=} [properties] Properties to set
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
-            const CommandEntry = function (properties) {
-                this.commands = [];
+            const Barcode = function (properties) {
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -32043,128 +32042,127 @@ export const railkv = $root.railkv = (() => {
             };
 
             /**
-             * CommandEntry format.
-             * @member {number} format
-             * @memberof railkv.v1.CommandEntry
+             * Barcode keyId.
+             * @member {Uint8Array} keyId
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.format = 0;
+            Barcode.prototype.keyId = $util.newBuffer([]);
 
             /**
-             * CommandEntry timeMs.
-             * @member {number} timeMs
-             * @memberof railkv.v1.CommandEntry
+             * Barcode run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.timeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Barcode.prototype.run = null;
 
             /**
-             * CommandEntry commands.
-             * @member {Array.<railkv.v1.EnvelopedCommand.$Properties>} commands
-             * @memberof railkv.v1.CommandEntry
+             * Barcode buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.commands = $util.emptyArray;
+            Barcode.prototype.buyer = "";
 
             /**
-             * CommandEntry nameDigest.
-             * @member {boolean} nameDigest
-             * @memberof railkv.v1.CommandEntry
+             * Barcode orderId.
+             * @member {string} orderId
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.nameDigest = false;
+            Barcode.prototype.orderId = "";
 
             /**
-             * CommandEntry latestMs.
-             * @member {number} latestMs
-             * @memberof railkv.v1.CommandEntry
+             * Barcode createdMs.
+             * @member {number} createdMs
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.latestMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Barcode.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * CommandEntry purchases.
-             * @member {railkv.v1.Purchases.$Properties|null|undefined} purchases
-             * @memberof railkv.v1.CommandEntry
+             * Barcode ticket.
+             * @member {number} ticket
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.purchases = null;
+            Barcode.prototype.ticket = 0;
 
             /**
-             * CommandEntry notes.
-             * @member {boolean} notes
-             * @memberof railkv.v1.CommandEntry
+             * Barcode fromStation.
+             * @member {string} fromStation
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.notes = false;
+            Barcode.prototype.fromStation = "";
 
             /**
-             * CommandEntry migrateKeys.
-             * @member {boolean} migrateKeys
-             * @memberof railkv.v1.CommandEntry
+             * Barcode toStation.
+             * @member {string} toStation
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.migrateKeys = false;
+            Barcode.prototype.toStation = "";
 
             /**
-             * CommandEntry split.
-             * @member {railkv.v1.SplitOrder.$Properties|null|undefined} split
-             * @memberof railkv.v1.CommandEntry
+             * Barcode class.
+             * @member {string} class
+             * @memberof railkv.v1.Barcode
              * @instance
              */
-            CommandEntry.prototype.split = null;
+            Barcode.prototype["class"] = "";
 
             /**
-             * Creates a new CommandEntry instance using the specified properties.
+             * Creates a new Barcode instance using the specified properties.
              * @function create
-             * @memberof railkv.v1.CommandEntry
+             * @memberof railkv.v1.Barcode
              * @static
-             * @param {railkv.v1.CommandEntry.$Properties=} [properties] Properties to set
-             * @returns {railkv.v1.CommandEntry} CommandEntry instance
+             * @param {railkv.v1.Barcode.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Barcode} Barcode instance
              * @type {{
-             *   (properties: railkv.v1.CommandEntry.$Shape): railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape;
-             *   (properties?: railkv.v1.CommandEntry.$Properties): railkv.v1.CommandEntry;
+             *   (properties: railkv.v1.Barcode.$Shape): railkv.v1.Barcode & railkv.v1.Barcode.$Shape;
+             *   (properties?: railkv.v1.Barcode.$Properties): railkv.v1.Barcode;
              * }}
              */
-            CommandEntry.create = function(properties) {
-                return new CommandEntry(properties);
+            Barcode.create = function(properties) {
+                return new Barcode(properties);
             };
 
             /**
-             * Encodes the specified CommandEntry message. Does not implicitly {@link railkv.v1.CommandEntry.verify|verify} messages.
+             * Encodes the specified Barcode message. Does not implicitly {@link railkv.v1.Barcode.verify|verify} messages.
              * @function encode
-             * @memberof railkv.v1.CommandEntry
+             * @memberof railkv.v1.Barcode
              * @static
-             * @param {railkv.v1.CommandEntry.$Properties} message CommandEntry message or plain object to encode
+             * @param {railkv.v1.Barcode.$Properties} message Barcode message or plain object to encode
              * @param {$protobuf.Writer} [writer] Writer to encode to
              * @returns {$protobuf.Writer} Writer
              */
-            CommandEntry.encode = function (message, writer, _depth) {
+            Barcode.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
                 if (_depth === $undefined)
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.format != null && message.format !== 0)
-                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.format);
-                if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
-                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
-                if (message.commands != null && message.commands.length)
-                    for (let i = 0; i < message.commands.length; ++i)
-                        $root.railkv.v1.EnvelopedCommand.encode(message.commands[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.nameDigest != null && message.nameDigest !== false)
-                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.nameDigest);
-                if (message.latestMs != null && (typeof message.latestMs === "object" ? message.latestMs.low || message.latestMs.high : message.latestMs !== 0))
-                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.latestMs);
-                if (message.purchases != null)
-                    $root.railkv.v1.Purchases.encode(message.purchases, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
-                if (message.notes != null && message.notes !== false)
-                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.notes);
-                if (message.migrateKeys != null && message.migrateKeys !== false)
-                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.migrateKeys);
-                if (message.split != null)
-                    $root.railkv.v1.SplitOrder.encode(message.split, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
+                if (message.keyId != null && message.keyId.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.keyId);
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.buyer);
+                if (message.orderId != null && message.orderId !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.orderId);
+                if (message.createdMs != null && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.createdMs);
+                if (message.ticket != null && message.ticket !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.ticket);
+                if (message.fromStation != null && message.fromStation !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.fromStation);
+                if (message.toStation != null && message.toStation !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.toStation);
+                if (message["class"] != null && message["class"] !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message["class"]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32172,17 +32170,17 @@ export const railkv = $root.railkv = (() => {
             };
 
             /**
-             * Decodes a CommandEntry message from the specified reader or buffer.
+             * Decodes a Barcode message from the specified reader or buffer.
              * @function decode
-             * @memberof railkv.v1.CommandEntry
+             * @memberof railkv.v1.Barcode
              * @static
              * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
              * @param {number} [length] Message length if known beforehand
-             * @returns {railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape} CommandEntry
+             * @returns {railkv.v1.Barcode & railkv.v1.Barcode.$Shape} Barcode
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            CommandEntry.decode = function (reader, length, _end, _depth, _target) {
+            Barcode.decode = function (reader, length, _end, _depth, _target) {
                 if (!(reader instanceof $Reader))
                     reader = $Reader.create(reader);
                 if (_depth === $undefined)
@@ -32199,7 +32197,7 @@ export const railkv = $root.railkv = (() => {
                     length = reader.len;
                     reader.len = end;
                 }
-                message = _target || new $root.railkv.v1.CommandEntry();
+                message = _target || new $root.railkv.v1.Barcode();
                 while (reader.pos < end) {
                     let start = reader.pos;
                     let tag = reader.tag();
@@ -32210,943 +32208,81 @@ export const railkv = $root.railkv = (() => {
                     let wireType = tag & 7;
                     switch (tag >>>= 3) {
                     case 1: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.uint32())
-                                message.format = value;
-                            else
-                                delete message.format;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.timeMs = value;
-                            else
-                                delete message.timeMs;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.commands && message.commands.length))
-                                message.commands = [];
-                            message.commands.push($root.railkv.v1.EnvelopedCommand.decode(reader, reader.size(), $undefined, _depth + 1));
-                            continue;
-                        }
-                    case 4: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.bool())
-                                message.nameDigest = value;
-                            else
-                                delete message.nameDigest;
-                            continue;
-                        }
-                    case 5: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.latestMs = value;
-                            else
-                                delete message.latestMs;
-                            continue;
-                        }
-                    case 6: {
-                            if (wireType !== 2)
-                                break;
-                            message.purchases = $root.railkv.v1.Purchases.decode(reader, reader.size(), $undefined, _depth + 1, message.purchases);
-                            continue;
-                        }
-                    case 7: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.bool())
-                                message.notes = value;
-                            else
-                                delete message.notes;
-                            continue;
-                        }
-                    case 8: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.bool())
-                                message.migrateKeys = value;
-                            else
-                                delete message.migrateKeys;
-                            continue;
-                        }
-                    case 20: {
-                            if (wireType !== 2)
-                                break;
-                            message.split = $root.railkv.v1.SplitOrder.decode(reader, reader.size(), $undefined, _depth + 1, message.split);
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            return CommandEntry;
-        })();
-
-        v1.EnvelopedCommand = (function() {
-
-            /**
-             * Properties of an EnvelopedCommand.
-             * @typedef {Object} railkv.v1.EnvelopedCommand.$Properties
-             * @property {string|null} [caller] EnvelopedCommand caller
-             * @property {railkv.v1.EnvelopedCommand.Epoch.$Properties|null} [epoch] EnvelopedCommand epoch
-             * @property {Uint8Array|null} [command] EnvelopedCommand command
-             * @property {string|null} [seller] EnvelopedCommand seller
-             * @property {boolean|null} [maybeDone] EnvelopedCommand maybeDone
-             * @property {number|null} [place] EnvelopedCommand place
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-
-            /**
-             * Properties of an EnvelopedCommand.
-             * @memberof railkv.v1
-             * @interface IEnvelopedCommand
-             * @augments railkv.v1.EnvelopedCommand.$Properties
-             * @deprecated Use railkv.v1.EnvelopedCommand.$Properties instead.
-             */
-
-            /**
-             * Shape of an EnvelopedCommand.
-             * @typedef {railkv.v1.EnvelopedCommand.$Properties} railkv.v1.EnvelopedCommand.$Shape
-             */
-
-            /**
-             * Constructs a new EnvelopedCommand.
-             * @memberof railkv.v1
-             * @classdesc Represents an EnvelopedCommand.
-             * @constructor
-             * @param {railkv.v1.EnvelopedCommand.$Properties=} [properties] Properties to set
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-            const EnvelopedCommand = function (properties) {
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * EnvelopedCommand caller.
-             * @member {string} caller
-             * @memberof railkv.v1.EnvelopedCommand
-             * @instance
-             */
-            EnvelopedCommand.prototype.caller = "";
-
-            /**
-             * EnvelopedCommand epoch.
-             * @member {railkv.v1.EnvelopedCommand.Epoch.$Properties|null|undefined} epoch
-             * @memberof railkv.v1.EnvelopedCommand
-             * @instance
-             */
-            EnvelopedCommand.prototype.epoch = null;
-
-            /**
-             * EnvelopedCommand command.
-             * @member {Uint8Array} command
-             * @memberof railkv.v1.EnvelopedCommand
-             * @instance
-             */
-            EnvelopedCommand.prototype.command = $util.newBuffer([]);
-
-            /**
-             * EnvelopedCommand seller.
-             * @member {string} seller
-             * @memberof railkv.v1.EnvelopedCommand
-             * @instance
-             */
-            EnvelopedCommand.prototype.seller = "";
-
-            /**
-             * EnvelopedCommand maybeDone.
-             * @member {boolean} maybeDone
-             * @memberof railkv.v1.EnvelopedCommand
-             * @instance
-             */
-            EnvelopedCommand.prototype.maybeDone = false;
-
-            /**
-             * EnvelopedCommand place.
-             * @member {number} place
-             * @memberof railkv.v1.EnvelopedCommand
-             * @instance
-             */
-            EnvelopedCommand.prototype.place = 0;
-
-            /**
-             * Creates a new EnvelopedCommand instance using the specified properties.
-             * @function create
-             * @memberof railkv.v1.EnvelopedCommand
-             * @static
-             * @param {railkv.v1.EnvelopedCommand.$Properties=} [properties] Properties to set
-             * @returns {railkv.v1.EnvelopedCommand} EnvelopedCommand instance
-             * @type {{
-             *   (properties: railkv.v1.EnvelopedCommand.$Shape): railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape;
-             *   (properties?: railkv.v1.EnvelopedCommand.$Properties): railkv.v1.EnvelopedCommand;
-             * }}
-             */
-            EnvelopedCommand.create = function(properties) {
-                return new EnvelopedCommand(properties);
-            };
-
-            /**
-             * Encodes the specified EnvelopedCommand message. Does not implicitly {@link railkv.v1.EnvelopedCommand.verify|verify} messages.
-             * @function encode
-             * @memberof railkv.v1.EnvelopedCommand
-             * @static
-             * @param {railkv.v1.EnvelopedCommand.$Properties} message EnvelopedCommand message or plain object to encode
-             * @param {$protobuf.Writer} [writer] Writer to encode to
-             * @returns {$protobuf.Writer} Writer
-             */
-            EnvelopedCommand.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.caller != null && message.caller !== "")
-                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.caller);
-                if (message.epoch != null)
-                    $root.railkv.v1.EnvelopedCommand.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.command != null && message.command.length)
-                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.command);
-                if (message.seller != null && message.seller !== "")
-                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.seller);
-                if (message.maybeDone != null && message.maybeDone !== false)
-                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.maybeDone);
-                if (message.place != null && message.place !== 0)
-                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.place);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            /**
-             * Decodes an EnvelopedCommand message from the specified reader or buffer.
-             * @function decode
-             * @memberof railkv.v1.EnvelopedCommand
-             * @static
-             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-             * @param {number} [length] Message length if known beforehand
-             * @returns {railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape} EnvelopedCommand
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            EnvelopedCommand.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.railkv.v1.EnvelopedCommand();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.caller = value;
-                            else
-                                delete message.caller;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 2)
-                                break;
-                            message.epoch = $root.railkv.v1.EnvelopedCommand.Epoch.decode(reader, reader.size(), $undefined, _depth + 1, message.epoch);
-                            continue;
-                        }
-                    case 3: {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.bytes()).length)
-                                message.command = value;
+                                message.keyId = value;
                             else
-                                delete message.command;
+                                delete message.keyId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
                             continue;
                         }
                     case 4: {
                             if (wireType !== 2)
                                 break;
                             if ((value = reader.stringVerify()).length)
-                                message.seller = value;
+                                message.orderId = value;
                             else
-                                delete message.seller;
+                                delete message.orderId;
                             continue;
                         }
                     case 5: {
                             if (wireType !== 0)
                                 break;
-                            if (value = reader.bool())
-                                message.maybeDone = value;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.createdMs = value;
                             else
-                                delete message.maybeDone;
+                                delete message.createdMs;
                             continue;
                         }
                     case 6: {
                             if (wireType !== 0)
                                 break;
                             if (value = reader.uint32())
-                                message.place = value;
+                                message.ticket = value;
                             else
-                                delete message.place;
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            EnvelopedCommand.Epoch = (function() {
-
-                /**
-                 * Properties of an Epoch.
-                 * @typedef {Object} railkv.v1.EnvelopedCommand.Epoch.$Properties
-                 * @property {number|null} [rangeVersion] Epoch rangeVersion
-                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-                 */
-
-                /**
-                 * Properties of an Epoch.
-                 * @memberof railkv.v1.EnvelopedCommand
-                 * @interface IEpoch
-                 * @augments railkv.v1.EnvelopedCommand.Epoch.$Properties
-                 * @deprecated Use railkv.v1.EnvelopedCommand.Epoch.$Properties instead.
-                 */
-
-                /**
-                 * Shape of an Epoch.
-                 * @typedef {railkv.v1.EnvelopedCommand.Epoch.$Properties} railkv.v1.EnvelopedCommand.Epoch.$Shape
-                 */
-
-                /**
-                 * Constructs a new Epoch.
-                 * @memberof railkv.v1.EnvelopedCommand
-                 * @classdesc Represents an Epoch.
-                 * @constructor
-                 * @param {railkv.v1.EnvelopedCommand.Epoch.$Properties=} [properties] Properties to set
-                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-                 */
-                const Epoch = function (properties) {
-                    if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
-                };
-
-                /**
-                 * Epoch rangeVersion.
-                 * @member {number} rangeVersion
-                 * @memberof railkv.v1.EnvelopedCommand.Epoch
-                 * @instance
-                 */
-                Epoch.prototype.rangeVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-                /**
-                 * Creates a new Epoch instance using the specified properties.
-                 * @function create
-                 * @memberof railkv.v1.EnvelopedCommand.Epoch
-                 * @static
-                 * @param {railkv.v1.EnvelopedCommand.Epoch.$Properties=} [properties] Properties to set
-                 * @returns {railkv.v1.EnvelopedCommand.Epoch} Epoch instance
-                 * @type {{
-                 *   (properties: railkv.v1.EnvelopedCommand.Epoch.$Shape): railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape;
-                 *   (properties?: railkv.v1.EnvelopedCommand.Epoch.$Properties): railkv.v1.EnvelopedCommand.Epoch;
-                 * }}
-                 */
-                Epoch.create = function(properties) {
-                    return new Epoch(properties);
-                };
-
-                /**
-                 * Encodes the specified Epoch message. Does not implicitly {@link railkv.v1.EnvelopedCommand.Epoch.verify|verify} messages.
-                 * @function encode
-                 * @memberof railkv.v1.EnvelopedCommand.Epoch
-                 * @static
-                 * @param {railkv.v1.EnvelopedCommand.Epoch.$Properties} message Epoch message or plain object to encode
-                 * @param {$protobuf.Writer} [writer] Writer to encode to
-                 * @returns {$protobuf.Writer} Writer
-                 */
-                Epoch.encode = function (message, writer, _depth) {
-                    if (!writer)
-                        writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
-                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rangeVersion);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
-                    return writer;
-                };
-
-                /**
-                 * Decodes an Epoch message from the specified reader or buffer.
-                 * @function decode
-                 * @memberof railkv.v1.EnvelopedCommand.Epoch
-                 * @static
-                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-                 * @param {number} [length] Message length if known beforehand
-                 * @returns {railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape} Epoch
-                 * @throws {Error} If the payload is not a reader or valid buffer
-                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
-                 */
-                Epoch.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    let end, message, value;
-                    if (length === $undefined)
-                        end = reader.len;
-                    else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
-                        length = reader.len;
-                        reader.len = end;
-                    }
-                    message = _target || new $root.railkv.v1.EnvelopedCommand.Epoch();
-                    while (reader.pos < end) {
-                        let start = reader.pos;
-                        let tag = reader.tag();
-                        if (tag === _end) {
-                            _end = $undefined;
-                            break;
-                        }
-                        let wireType = tag & 7;
-                        switch (tag >>>= 3) {
-                        case 1: {
-                                if (wireType !== 0)
-                                    break;
-                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                    message.rangeVersion = value;
-                                else
-                                    delete message.rangeVersion;
-                                continue;
-                            }
-                        }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
-                    }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
-                    return message;
-                };
-
-                return Epoch;
-            })();
-
-            return EnvelopedCommand;
-        })();
-
-        v1.Purchases = (function() {
-
-            /**
-             * Properties of a Purchases.
-             * @typedef {Object} railkv.v1.Purchases.$Properties
-             * @property {number|null} [rangeVersion] Purchases rangeVersion
-             * @property {Array.<railkv.v1.Purchases.Buyer.$Properties>|null} [buyers] Purchases buyers
-             * @property {Array.<railkv.v1.Purchase.$Properties>|null} [journeys] Purchases journeys
-             * @property {Array.<number>|null} [buyer] Purchases buyer
-             * @property {Array.<number>|null} [journey] Purchases journey
-             * @property {Array.<string>|null} [requestId] Purchases requestId
-             * @property {Array.<number>|null} [hash] Purchases hash
-             * @property {Array.<number>|null} [notAfterMs] Purchases notAfterMs
-             * @property {Array.<number>|null} [holdMs] Purchases holdMs
-             * @property {Array.<boolean>|null} [maybeDone] Purchases maybeDone
-             * @property {Array.<number>|null} [party] Purchases party
-             * @property {Array.<string>|null} [passengerId] Purchases passengerId
-             * @property {Array.<string>|null} [preference] Purchases preference
-             * @property {Array.<number>|null} [fare] Purchases fare
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-
-            /**
-             * Properties of a Purchases.
-             * @memberof railkv.v1
-             * @interface IPurchases
-             * @augments railkv.v1.Purchases.$Properties
-             * @deprecated Use railkv.v1.Purchases.$Properties instead.
-             */
-
-            /**
-             * Shape of a Purchases.
-             * @typedef {railkv.v1.Purchases.$Properties} railkv.v1.Purchases.$Shape
-             */
-
-            /**
-             * Constructs a new Purchases.
-             * @memberof railkv.v1
-             * @classdesc Represents a Purchases.
-             * @constructor
-             * @param {railkv.v1.Purchases.$Properties=} [properties] Properties to set
-             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-             */
-            const Purchases = function (properties) {
-                this.buyers = [];
-                this.journeys = [];
-                this.buyer = [];
-                this.journey = [];
-                this.requestId = [];
-                this.hash = [];
-                this.notAfterMs = [];
-                this.holdMs = [];
-                this.maybeDone = [];
-                this.party = [];
-                this.passengerId = [];
-                this.preference = [];
-                this.fare = [];
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            /**
-             * Purchases rangeVersion.
-             * @member {number} rangeVersion
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.rangeVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-
-            /**
-             * Purchases buyers.
-             * @member {Array.<railkv.v1.Purchases.Buyer.$Properties>} buyers
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.buyers = $util.emptyArray;
-
-            /**
-             * Purchases journeys.
-             * @member {Array.<railkv.v1.Purchase.$Properties>} journeys
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.journeys = $util.emptyArray;
-
-            /**
-             * Purchases buyer.
-             * @member {Array.<number>} buyer
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.buyer = $util.emptyArray;
-
-            /**
-             * Purchases journey.
-             * @member {Array.<number>} journey
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.journey = $util.emptyArray;
-
-            /**
-             * Purchases requestId.
-             * @member {Array.<string>} requestId
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.requestId = $util.emptyArray;
-
-            /**
-             * Purchases hash.
-             * @member {Array.<number>} hash
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.hash = $util.emptyArray;
-
-            /**
-             * Purchases notAfterMs.
-             * @member {Array.<number>} notAfterMs
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.notAfterMs = $util.emptyArray;
-
-            /**
-             * Purchases holdMs.
-             * @member {Array.<number>} holdMs
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.holdMs = $util.emptyArray;
-
-            /**
-             * Purchases maybeDone.
-             * @member {Array.<boolean>} maybeDone
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.maybeDone = $util.emptyArray;
-
-            /**
-             * Purchases party.
-             * @member {Array.<number>} party
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.party = $util.emptyArray;
-
-            /**
-             * Purchases passengerId.
-             * @member {Array.<string>} passengerId
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.passengerId = $util.emptyArray;
-
-            /**
-             * Purchases preference.
-             * @member {Array.<string>} preference
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.preference = $util.emptyArray;
-
-            /**
-             * Purchases fare.
-             * @member {Array.<number>} fare
-             * @memberof railkv.v1.Purchases
-             * @instance
-             */
-            Purchases.prototype.fare = $util.emptyArray;
-
-            /**
-             * Creates a new Purchases instance using the specified properties.
-             * @function create
-             * @memberof railkv.v1.Purchases
-             * @static
-             * @param {railkv.v1.Purchases.$Properties=} [properties] Properties to set
-             * @returns {railkv.v1.Purchases} Purchases instance
-             * @type {{
-             *   (properties: railkv.v1.Purchases.$Shape): railkv.v1.Purchases & railkv.v1.Purchases.$Shape;
-             *   (properties?: railkv.v1.Purchases.$Properties): railkv.v1.Purchases;
-             * }}
-             */
-            Purchases.create = function(properties) {
-                return new Purchases(properties);
-            };
-
-            /**
-             * Encodes the specified Purchases message. Does not implicitly {@link railkv.v1.Purchases.verify|verify} messages.
-             * @function encode
-             * @memberof railkv.v1.Purchases
-             * @static
-             * @param {railkv.v1.Purchases.$Properties} message Purchases message or plain object to encode
-             * @param {$protobuf.Writer} [writer] Writer to encode to
-             * @returns {$protobuf.Writer} Writer
-             */
-            Purchases.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
-                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rangeVersion);
-                if (message.buyers != null && message.buyers.length)
-                    for (let i = 0; i < message.buyers.length; ++i)
-                        $root.railkv.v1.Purchases.Buyer.encode(message.buyers[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.journeys != null && message.journeys.length)
-                    for (let i = 0; i < message.journeys.length; ++i)
-                        $root.railkv.v1.Purchase.encode(message.journeys[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
-                if (message.buyer != null && message.buyer.length)
-                    writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.buyer);
-                if (message.journey != null && message.journey.length)
-                    writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.journey);
-                if (message.requestId != null && message.requestId.length)
-                    for (let i = 0; i < message.requestId.length; ++i)
-                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.requestId[i]);
-                if (message.hash != null && message.hash.length)
-                    writer.uint32(/* id 7, wireType 2 =*/58).fixed32s(message.hash);
-                if (message.notAfterMs != null && message.notAfterMs.length)
-                    writer.uint32(/* id 8, wireType 2 =*/66).uint64s(message.notAfterMs);
-                if (message.holdMs != null && message.holdMs.length)
-                    writer.uint32(/* id 9, wireType 2 =*/74).uint32s(message.holdMs);
-                if (message.maybeDone != null && message.maybeDone.length)
-                    writer.uint32(/* id 10, wireType 2 =*/82).bools(message.maybeDone);
-                if (message.party != null && message.party.length)
-                    writer.uint32(/* id 11, wireType 2 =*/90).uint32s(message.party);
-                if (message.passengerId != null && message.passengerId.length)
-                    for (let i = 0; i < message.passengerId.length; ++i)
-                        writer.uint32(/* id 12, wireType 2 =*/98).string(message.passengerId[i]);
-                if (message.preference != null && message.preference.length)
-                    for (let i = 0; i < message.preference.length; ++i)
-                        writer.uint32(/* id 13, wireType 2 =*/106).string(message.preference[i]);
-                if (message.fare != null && message.fare.length)
-                    writer.uint32(/* id 14, wireType 2 =*/114).uint64s(message.fare);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            /**
-             * Decodes a Purchases message from the specified reader or buffer.
-             * @function decode
-             * @memberof railkv.v1.Purchases
-             * @static
-             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-             * @param {number} [length] Message length if known beforehand
-             * @returns {railkv.v1.Purchases & railkv.v1.Purchases.$Shape} Purchases
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            Purchases.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.railkv.v1.Purchases();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 0)
-                                break;
-                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                                message.rangeVersion = value;
-                            else
-                                delete message.rangeVersion;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.buyers && message.buyers.length))
-                                message.buyers = [];
-                            message.buyers.push($root.railkv.v1.Purchases.Buyer.decode(reader, reader.size(), $undefined, _depth + 1));
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.journeys && message.journeys.length))
-                                message.journeys = [];
-                            message.journeys.push($root.railkv.v1.Purchase.decode(reader, reader.size(), $undefined, _depth + 1));
-                            continue;
-                        }
-                    case 4: {
-                            if (wireType === 2) {
-                                if (!(message.buyer && message.buyer.length))
-                                    message.buyer = [];
-                                reader.uint32s(message.buyer);
-                                continue;
-                            }
-                            if (wireType !== 0)
-                                break;
-                            if (!(message.buyer && message.buyer.length))
-                                message.buyer = [];
-                            message.buyer.push(reader.uint32());
-                            continue;
-                        }
-                    case 5: {
-                            if (wireType === 2) {
-                                if (!(message.journey && message.journey.length))
-                                    message.journey = [];
-                                reader.uint32s(message.journey);
-                                continue;
-                            }
-                            if (wireType !== 0)
-                                break;
-                            if (!(message.journey && message.journey.length))
-                                message.journey = [];
-                            message.journey.push(reader.uint32());
-                            continue;
-                        }
-                    case 6: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.requestId && message.requestId.length))
-                                message.requestId = [];
-                            message.requestId.push(reader.stringVerify());
+                                delete message.ticket;
                             continue;
                         }
                     case 7: {
-                            if (wireType === 2) {
-                                if (!(message.hash && message.hash.length))
-                                    message.hash = [];
-                                reader.fixed32s(message.hash);
-                                continue;
-                            }
-                            if (wireType !== 5)
+                            if (wireType !== 2)
                                 break;
-                            if (!(message.hash && message.hash.length))
-                                message.hash = [];
-                            message.hash.push(reader.fixed32());
+                            if ((value = reader.stringVerify()).length)
+                                message.fromStation = value;
+                            else
+                                delete message.fromStation;
                             continue;
                         }
                     case 8: {
-                            if (wireType === 2) {
-                                if (!(message.notAfterMs && message.notAfterMs.length))
-                                    message.notAfterMs = [];
-                                reader.uint64s(message.notAfterMs);
-                                continue;
-                            }
-                            if (wireType !== 0)
+                            if (wireType !== 2)
                                 break;
-                            if (!(message.notAfterMs && message.notAfterMs.length))
-                                message.notAfterMs = [];
-                            message.notAfterMs.push(reader.uint64());
+                            if ((value = reader.stringVerify()).length)
+                                message.toStation = value;
+                            else
+                                delete message.toStation;
                             continue;
                         }
                     case 9: {
-                            if (wireType === 2) {
-                                if (!(message.holdMs && message.holdMs.length))
-                                    message.holdMs = [];
-                                reader.uint32s(message.holdMs);
-                                continue;
-                            }
-                            if (wireType !== 0)
-                                break;
-                            if (!(message.holdMs && message.holdMs.length))
-                                message.holdMs = [];
-                            message.holdMs.push(reader.uint32());
-                            continue;
-                        }
-                    case 10: {
-                            if (wireType === 2) {
-                                if (!(message.maybeDone && message.maybeDone.length))
-                                    message.maybeDone = [];
-                                reader.bools(message.maybeDone);
-                                continue;
-                            }
-                            if (wireType !== 0)
-                                break;
-                            if (!(message.maybeDone && message.maybeDone.length))
-                                message.maybeDone = [];
-                            message.maybeDone.push(reader.bool());
-                            continue;
-                        }
-                    case 11: {
-                            if (wireType === 2) {
-                                if (!(message.party && message.party.length))
-                                    message.party = [];
-                                reader.uint32s(message.party);
-                                continue;
-                            }
-                            if (wireType !== 0)
-                                break;
-                            if (!(message.party && message.party.length))
-                                message.party = [];
-                            message.party.push(reader.uint32());
-                            continue;
-                        }
-                    case 12: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.passengerId && message.passengerId.length))
-                                message.passengerId = [];
-                            message.passengerId.push(reader.stringVerify());
-                            continue;
-                        }
-                    case 13: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.preference && message.preference.length))
-                                message.preference = [];
-                            message.preference.push(reader.stringVerify());
-                            continue;
-                        }
-                    case 14: {
-                            if (wireType === 2) {
-                                if (!(message.fare && message.fare.length))
-                                    message.fare = [];
-                                reader.uint64s(message.fare);
-                                continue;
-                            }
-                            if (wireType !== 0)
-                                break;
-                            if (!(message.fare && message.fare.length))
-                                message.fare = [];
-                            message.fare.push(reader.uint64());
+                            if ((value = reader.stringVerify()).length)
+                                message["class"] = value;
+                            else
+                                delete message["class"];
                             continue;
                         }
                     }
@@ -33166,179 +32302,7 @@ export const railkv = $root.railkv = (() => {
                 return message;
             };
 
-            Purchases.Buyer = (function() {
-
-                /**
-                 * Properties of a Buyer.
-                 * @typedef {Object} railkv.v1.Purchases.Buyer.$Properties
-                 * @property {string|null} [caller] Buyer caller
-                 * @property {string|null} [seller] Buyer seller
-                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-                 */
-
-                /**
-                 * Properties of a Buyer.
-                 * @memberof railkv.v1.Purchases
-                 * @interface IBuyer
-                 * @augments railkv.v1.Purchases.Buyer.$Properties
-                 * @deprecated Use railkv.v1.Purchases.Buyer.$Properties instead.
-                 */
-
-                /**
-                 * Shape of a Buyer.
-                 * @typedef {railkv.v1.Purchases.Buyer.$Properties} railkv.v1.Purchases.Buyer.$Shape
-                 */
-
-                /**
-                 * Constructs a new Buyer.
-                 * @memberof railkv.v1.Purchases
-                 * @classdesc Represents a Buyer.
-                 * @constructor
-                 * @param {railkv.v1.Purchases.Buyer.$Properties=} [properties] Properties to set
-                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
-                 */
-                const Buyer = function (properties) {
-                    if (properties)
-                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                                this[keys[i]] = properties[keys[i]];
-                };
-
-                /**
-                 * Buyer caller.
-                 * @member {string} caller
-                 * @memberof railkv.v1.Purchases.Buyer
-                 * @instance
-                 */
-                Buyer.prototype.caller = "";
-
-                /**
-                 * Buyer seller.
-                 * @member {string} seller
-                 * @memberof railkv.v1.Purchases.Buyer
-                 * @instance
-                 */
-                Buyer.prototype.seller = "";
-
-                /**
-                 * Creates a new Buyer instance using the specified properties.
-                 * @function create
-                 * @memberof railkv.v1.Purchases.Buyer
-                 * @static
-                 * @param {railkv.v1.Purchases.Buyer.$Properties=} [properties] Properties to set
-                 * @returns {railkv.v1.Purchases.Buyer} Buyer instance
-                 * @type {{
-                 *   (properties: railkv.v1.Purchases.Buyer.$Shape): railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape;
-                 *   (properties?: railkv.v1.Purchases.Buyer.$Properties): railkv.v1.Purchases.Buyer;
-                 * }}
-                 */
-                Buyer.create = function(properties) {
-                    return new Buyer(properties);
-                };
-
-                /**
-                 * Encodes the specified Buyer message. Does not implicitly {@link railkv.v1.Purchases.Buyer.verify|verify} messages.
-                 * @function encode
-                 * @memberof railkv.v1.Purchases.Buyer
-                 * @static
-                 * @param {railkv.v1.Purchases.Buyer.$Properties} message Buyer message or plain object to encode
-                 * @param {$protobuf.Writer} [writer] Writer to encode to
-                 * @returns {$protobuf.Writer} Writer
-                 */
-                Buyer.encode = function (message, writer, _depth) {
-                    if (!writer)
-                        writer = $Writer.create();
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $util.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    if (message.caller != null && message.caller !== "")
-                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.caller);
-                    if (message.seller != null && message.seller !== "")
-                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.seller);
-                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                        for (let i = 0; i < message.$unknowns.length; ++i)
-                            writer.raw(message.$unknowns[i]);
-                    return writer;
-                };
-
-                /**
-                 * Decodes a Buyer message from the specified reader or buffer.
-                 * @function decode
-                 * @memberof railkv.v1.Purchases.Buyer
-                 * @static
-                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
-                 * @param {number} [length] Message length if known beforehand
-                 * @returns {railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape} Buyer
-                 * @throws {Error} If the payload is not a reader or valid buffer
-                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
-                 */
-                Buyer.decode = function (reader, length, _end, _depth, _target) {
-                    if (!(reader instanceof $Reader))
-                        reader = $Reader.create(reader);
-                    if (_depth === $undefined)
-                        _depth = 0;
-                    if (_depth > $Reader.recursionLimit)
-                        throw $Error("max depth exceeded");
-                    let end, message, value;
-                    if (length === $undefined)
-                        end = reader.len;
-                    else {
-                        end = reader.pos + length;
-                        if (end > reader.len)
-                            throw $RangeError("index out of range");
-                        length = reader.len;
-                        reader.len = end;
-                    }
-                    message = _target || new $root.railkv.v1.Purchases.Buyer();
-                    while (reader.pos < end) {
-                        let start = reader.pos;
-                        let tag = reader.tag();
-                        if (tag === _end) {
-                            _end = $undefined;
-                            break;
-                        }
-                        let wireType = tag & 7;
-                        switch (tag >>>= 3) {
-                        case 1: {
-                                if (wireType !== 2)
-                                    break;
-                                if ((value = reader.stringVerify()).length)
-                                    message.caller = value;
-                                else
-                                    delete message.caller;
-                                continue;
-                            }
-                        case 2: {
-                                if (wireType !== 2)
-                                    break;
-                                if ((value = reader.stringVerify()).length)
-                                    message.seller = value;
-                                else
-                                    delete message.seller;
-                                continue;
-                            }
-                        }
-                        reader.skipType(wireType, _depth, tag);
-                        if (!reader.discardUnknown) {
-                            $util.makeProp(message, "$unknowns", false);
-                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                        }
-                    }
-                    if (length !== $undefined) {
-                        if (reader.pos !== end)
-                            throw $RangeError("index out of range");
-                        reader.len = length;
-                    }
-                    if (_end !== $undefined)
-                        throw $Error("missing end group");
-                    return message;
-                };
-
-                return Buyer;
-            })();
-
-            return Purchases;
+            return Barcode;
         })();
 
         v1.Routed = (function() {
@@ -35363,11 +34327,12 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.KvCompareAndSet.$Properties|null} [kvCompareAndSet] Command kvCompareAndSet
              * @property {railkv.v1.KvDecrement.$Properties|null} [kvDecrement] Command kvDecrement
              * @property {railkv.v1.Amend.$Properties|null} [amend] Command amend
+             * @property {railkv.v1.Checked.$Properties|null} [checked] Command checked
              * @property {railkv.v1.SetBlock.$Properties|null} [setBlock] Command setBlock
              * @property {railkv.v1.SetRunning.$Properties|null} [setRunning] Command setRunning
              * @property {railkv.v1.Seal.$Properties|null} [seal] Command seal
              * @property {railkv.v1.Retire.$Properties|null} [retire] Command retire
-             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire"} [body] Command body
+             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"} [body] Command body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -35401,13 +34366,14 @@ export const railkv = $root.railkv = (() => {
              *   kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
              *   kvDecrement?: railkv.v1.KvDecrement.$Shape|null;
              *   amend?: railkv.v1.Amend.$Shape|null;
+             *   checked?: railkv.v1.Checked.$Shape|null;
              *   setBlock?: railkv.v1.SetBlock.$Shape|null;
              *   setRunning?: railkv.v1.SetRunning.$Shape|null;
              *   seal?: railkv.v1.Seal.$Shape|null;
              *   retire?: railkv.v1.Retire.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
              * )} railkv.v1.Command.$Shape
              */
 
@@ -35579,6 +34545,14 @@ export const railkv = $root.railkv = (() => {
             Command.prototype.amend = null;
 
             /**
+             * Command checked.
+             * @member {railkv.v1.Checked.$Properties|null|undefined} checked
+             * @memberof railkv.v1.Command
+             * @instance
+             */
+            Command.prototype.checked = null;
+
+            /**
              * Command setBlock.
              * @member {railkv.v1.SetBlock.$Properties|null|undefined} setBlock
              * @memberof railkv.v1.Command
@@ -35615,12 +34589,12 @@ export const railkv = $root.railkv = (() => {
 
             /**
              * Command body.
-             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"setBlock"|"setRunning"|"seal"|"retire"|undefined} body
+             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|undefined} body
              * @memberof railkv.v1.Command
              * @instance
              */
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "setBlock", "setRunning", "seal", "retire"]),
+                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "checked", "setBlock", "setRunning", "seal", "retire"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -35696,6 +34670,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.Amend.encode(message.amend, writer.uint32(/* id 40, wireType 2 =*/322).fork(), _depth + 1).ldelim();
                 if (message.setRunning != null)
                     $root.railkv.v1.SetRunning.encode(message.setRunning, writer.uint32(/* id 48, wireType 2 =*/386).fork(), _depth + 1).ldelim();
+                if (message.checked != null)
+                    $root.railkv.v1.Checked.encode(message.checked, writer.uint32(/* id 49, wireType 2 =*/394).fork(), _depth + 1).ldelim();
                 if (message.setBlock != null)
                     $root.railkv.v1.SetBlock.encode(message.setBlock, writer.uint32(/* id 55, wireType 2 =*/442).fork(), _depth + 1).ldelim();
                 if (message.seal != null)
@@ -35881,6 +34857,13 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.amend = $root.railkv.v1.Amend.decode(reader, reader.size(), $undefined, _depth + 1, message.amend);
                             if (members++ || _target) message.body = "amend";
+                            continue;
+                        }
+                    case 49: {
+                            if (wireType !== 2)
+                                break;
+                            message.checked = $root.railkv.v1.Checked.decode(reader, reader.size(), $undefined, _depth + 1, message.checked);
+                            if (members++ || _target) message.body = "checked";
                             continue;
                         }
                     case 55: {
@@ -40278,6 +39261,255 @@ export const railkv = $root.railkv = (() => {
             return Refund;
         })();
 
+        v1.Checked = (function() {
+
+            /**
+             * Properties of a Checked.
+             * @typedef {Object} railkv.v1.Checked.$Properties
+             * @property {railkv.v1.RunKey.$Properties|null} [run] Checked run
+             * @property {string|null} [buyer] Checked buyer
+             * @property {string|null} [orderId] Checked orderId
+             * @property {number|null} [createdMs] Checked createdMs
+             * @property {number|null} [ticket] Checked ticket
+             * @property {number|null} [atMs] Checked atMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Checked.
+             * @memberof railkv.v1
+             * @interface IChecked
+             * @augments railkv.v1.Checked.$Properties
+             * @deprecated Use railkv.v1.Checked.$Properties instead.
+             */
+
+            /**
+             * Shape of a Checked.
+             * @typedef {railkv.v1.Checked.$Properties} railkv.v1.Checked.$Shape
+             */
+
+            /**
+             * Constructs a new Checked.
+             * @memberof railkv.v1
+             * @classdesc Represents a Checked.
+             * @constructor
+             * @param {railkv.v1.Checked.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Checked = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Checked run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.Checked
+             * @instance
+             */
+            Checked.prototype.run = null;
+
+            /**
+             * Checked buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.Checked
+             * @instance
+             */
+            Checked.prototype.buyer = "";
+
+            /**
+             * Checked orderId.
+             * @member {string} orderId
+             * @memberof railkv.v1.Checked
+             * @instance
+             */
+            Checked.prototype.orderId = "";
+
+            /**
+             * Checked createdMs.
+             * @member {number} createdMs
+             * @memberof railkv.v1.Checked
+             * @instance
+             */
+            Checked.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Checked ticket.
+             * @member {number} ticket
+             * @memberof railkv.v1.Checked
+             * @instance
+             */
+            Checked.prototype.ticket = 0;
+
+            /**
+             * Checked atMs.
+             * @member {number} atMs
+             * @memberof railkv.v1.Checked
+             * @instance
+             */
+            Checked.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new Checked instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Checked
+             * @static
+             * @param {railkv.v1.Checked.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Checked} Checked instance
+             * @type {{
+             *   (properties: railkv.v1.Checked.$Shape): railkv.v1.Checked & railkv.v1.Checked.$Shape;
+             *   (properties?: railkv.v1.Checked.$Properties): railkv.v1.Checked;
+             * }}
+             */
+            Checked.create = function(properties) {
+                return new Checked(properties);
+            };
+
+            /**
+             * Encodes the specified Checked message. Does not implicitly {@link railkv.v1.Checked.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Checked
+             * @static
+             * @param {railkv.v1.Checked.$Properties} message Checked message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Checked.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
+                if (message.orderId != null && message.orderId !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.orderId);
+                if (message.createdMs != null && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.createdMs);
+                if (message.ticket != null && message.ticket !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.ticket);
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.atMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Checked message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Checked
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Checked & railkv.v1.Checked.$Shape} Checked
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Checked.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Checked();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.orderId = value;
+                            else
+                                delete message.orderId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.createdMs = value;
+                            else
+                                delete message.createdMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.ticket = value;
+                            else
+                                delete message.ticket;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Checked;
+        })();
+
         v1.OpenPayment = (function() {
 
             /**
@@ -42415,6 +41647,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.KvAnswer.$Properties|null} [kv] Answer kv
              * @property {railkv.v1.Answer.$Properties|null} [asked] Answer asked
              * @property {number|null} [planVersion] Answer planVersion
+             * @property {boolean|null} [isFirstCheck] Answer isFirstCheck
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -42519,6 +41752,14 @@ export const railkv = $root.railkv = (() => {
             Answer.prototype.planVersion = 0;
 
             /**
+             * Answer isFirstCheck.
+             * @member {boolean} isFirstCheck
+             * @memberof railkv.v1.Answer
+             * @instance
+             */
+            Answer.prototype.isFirstCheck = false;
+
+            /**
              * Creates a new Answer instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Answer
@@ -42568,6 +41809,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.Answer.encode(message.asked, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.planVersion != null && message.planVersion !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.planVersion);
+                if (message.isFirstCheck != null && message.isFirstCheck !== false)
+                    writer.uint32(/* id 20, wireType 0 =*/160).bool(message.isFirstCheck);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42678,6 +41921,15 @@ export const railkv = $root.railkv = (() => {
                                 delete message.planVersion;
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isFirstCheck = value;
+                            else
+                                delete message.isFirstCheck;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -42709,6 +41961,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [state] Ticket state
              * @property {string|null} [kind] Ticket kind
              * @property {string|null} [chosenSeat] Ticket chosenSeat
+             * @property {railkv.v1.TicketCheck.$Properties|null} [checked] Ticket checked
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -42789,6 +42042,14 @@ export const railkv = $root.railkv = (() => {
             Ticket.prototype.chosenSeat = "";
 
             /**
+             * Ticket checked.
+             * @member {railkv.v1.TicketCheck.$Properties|null|undefined} checked
+             * @memberof railkv.v1.Ticket
+             * @instance
+             */
+            Ticket.prototype.checked = null;
+
+            /**
              * Creates a new Ticket instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Ticket
@@ -42832,6 +42093,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.kind);
                 if (message.chosenSeat != null && message.chosenSeat !== "")
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.chosenSeat);
+                if (message.checked != null)
+                    $root.railkv.v1.TicketCheck.encode(message.checked, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42930,6 +42193,12 @@ export const railkv = $root.railkv = (() => {
                                 delete message.chosenSeat;
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.checked = $root.railkv.v1.TicketCheck.decode(reader, reader.size(), $undefined, _depth + 1, message.checked);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -42948,6 +42217,178 @@ export const railkv = $root.railkv = (() => {
             };
 
             return Ticket;
+        })();
+
+        v1.TicketCheck = (function() {
+
+            /**
+             * Properties of a TicketCheck.
+             * @typedef {Object} railkv.v1.TicketCheck.$Properties
+             * @property {number|null} [atMs] TicketCheck atMs
+             * @property {string|null} [by] TicketCheck by
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a TicketCheck.
+             * @memberof railkv.v1
+             * @interface ITicketCheck
+             * @augments railkv.v1.TicketCheck.$Properties
+             * @deprecated Use railkv.v1.TicketCheck.$Properties instead.
+             */
+
+            /**
+             * Shape of a TicketCheck.
+             * @typedef {railkv.v1.TicketCheck.$Properties} railkv.v1.TicketCheck.$Shape
+             */
+
+            /**
+             * Constructs a new TicketCheck.
+             * @memberof railkv.v1
+             * @classdesc Represents a TicketCheck.
+             * @constructor
+             * @param {railkv.v1.TicketCheck.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const TicketCheck = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * TicketCheck atMs.
+             * @member {number} atMs
+             * @memberof railkv.v1.TicketCheck
+             * @instance
+             */
+            TicketCheck.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * TicketCheck by.
+             * @member {string} by
+             * @memberof railkv.v1.TicketCheck
+             * @instance
+             */
+            TicketCheck.prototype.by = "";
+
+            /**
+             * Creates a new TicketCheck instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.TicketCheck
+             * @static
+             * @param {railkv.v1.TicketCheck.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.TicketCheck} TicketCheck instance
+             * @type {{
+             *   (properties: railkv.v1.TicketCheck.$Shape): railkv.v1.TicketCheck & railkv.v1.TicketCheck.$Shape;
+             *   (properties?: railkv.v1.TicketCheck.$Properties): railkv.v1.TicketCheck;
+             * }}
+             */
+            TicketCheck.create = function(properties) {
+                return new TicketCheck(properties);
+            };
+
+            /**
+             * Encodes the specified TicketCheck message. Does not implicitly {@link railkv.v1.TicketCheck.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.TicketCheck
+             * @static
+             * @param {railkv.v1.TicketCheck.$Properties} message TicketCheck message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            TicketCheck.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.atMs);
+                if (message.by != null && message.by !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.by);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a TicketCheck message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.TicketCheck
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.TicketCheck & railkv.v1.TicketCheck.$Shape} TicketCheck
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            TicketCheck.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.TicketCheck();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.by = value;
+                            else
+                                delete message.by;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TicketCheck;
         })();
 
         v1.Order = (function() {
@@ -50545,6 +49986,1351 @@ export const railkv = $root.railkv = (() => {
             return ListOrdersResponse;
         })();
 
+        v1.CommandEntry = (function() {
+
+            /**
+             * Properties of a CommandEntry.
+             * @typedef {Object} railkv.v1.CommandEntry.$Properties
+             * @property {number|null} [format] CommandEntry format
+             * @property {number|null} [timeMs] CommandEntry timeMs
+             * @property {Array.<railkv.v1.EnvelopedCommand.$Properties>|null} [commands] CommandEntry commands
+             * @property {boolean|null} [nameDigest] CommandEntry nameDigest
+             * @property {number|null} [latestMs] CommandEntry latestMs
+             * @property {railkv.v1.Purchases.$Properties|null} [purchases] CommandEntry purchases
+             * @property {boolean|null} [notes] CommandEntry notes
+             * @property {boolean|null} [migrateKeys] CommandEntry migrateKeys
+             * @property {railkv.v1.SplitOrder.$Properties|null} [split] CommandEntry split
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CommandEntry.
+             * @memberof railkv.v1
+             * @interface ICommandEntry
+             * @augments railkv.v1.CommandEntry.$Properties
+             * @deprecated Use railkv.v1.CommandEntry.$Properties instead.
+             */
+
+            /**
+             * Shape of a CommandEntry.
+             * @typedef {railkv.v1.CommandEntry.$Properties} railkv.v1.CommandEntry.$Shape
+             */
+
+            /**
+             * Constructs a new CommandEntry.
+             * @memberof railkv.v1
+             * @classdesc Represents a CommandEntry.
+             * @constructor
+             * @param {railkv.v1.CommandEntry.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CommandEntry = function (properties) {
+                this.commands = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CommandEntry format.
+             * @member {number} format
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.format = 0;
+
+            /**
+             * CommandEntry timeMs.
+             * @member {number} timeMs
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.timeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CommandEntry commands.
+             * @member {Array.<railkv.v1.EnvelopedCommand.$Properties>} commands
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.commands = $util.emptyArray;
+
+            /**
+             * CommandEntry nameDigest.
+             * @member {boolean} nameDigest
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.nameDigest = false;
+
+            /**
+             * CommandEntry latestMs.
+             * @member {number} latestMs
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.latestMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CommandEntry purchases.
+             * @member {railkv.v1.Purchases.$Properties|null|undefined} purchases
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.purchases = null;
+
+            /**
+             * CommandEntry notes.
+             * @member {boolean} notes
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.notes = false;
+
+            /**
+             * CommandEntry migrateKeys.
+             * @member {boolean} migrateKeys
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.migrateKeys = false;
+
+            /**
+             * CommandEntry split.
+             * @member {railkv.v1.SplitOrder.$Properties|null|undefined} split
+             * @memberof railkv.v1.CommandEntry
+             * @instance
+             */
+            CommandEntry.prototype.split = null;
+
+            /**
+             * Creates a new CommandEntry instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.CommandEntry
+             * @static
+             * @param {railkv.v1.CommandEntry.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.CommandEntry} CommandEntry instance
+             * @type {{
+             *   (properties: railkv.v1.CommandEntry.$Shape): railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape;
+             *   (properties?: railkv.v1.CommandEntry.$Properties): railkv.v1.CommandEntry;
+             * }}
+             */
+            CommandEntry.create = function(properties) {
+                return new CommandEntry(properties);
+            };
+
+            /**
+             * Encodes the specified CommandEntry message. Does not implicitly {@link railkv.v1.CommandEntry.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.CommandEntry
+             * @static
+             * @param {railkv.v1.CommandEntry.$Properties} message CommandEntry message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CommandEntry.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.format != null && message.format !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.format);
+                if (message.timeMs != null && (typeof message.timeMs === "object" ? message.timeMs.low || message.timeMs.high : message.timeMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.timeMs);
+                if (message.commands != null && message.commands.length)
+                    for (let i = 0; i < message.commands.length; ++i)
+                        $root.railkv.v1.EnvelopedCommand.encode(message.commands[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.nameDigest != null && message.nameDigest !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.nameDigest);
+                if (message.latestMs != null && (typeof message.latestMs === "object" ? message.latestMs.low || message.latestMs.high : message.latestMs !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.latestMs);
+                if (message.purchases != null)
+                    $root.railkv.v1.Purchases.encode(message.purchases, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.notes != null && message.notes !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.notes);
+                if (message.migrateKeys != null && message.migrateKeys !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.migrateKeys);
+                if (message.split != null)
+                    $root.railkv.v1.SplitOrder.encode(message.split, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CommandEntry message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.CommandEntry
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.CommandEntry & railkv.v1.CommandEntry.$Shape} CommandEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CommandEntry.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.CommandEntry();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.format = value;
+                            else
+                                delete message.format;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.timeMs = value;
+                            else
+                                delete message.timeMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.commands && message.commands.length))
+                                message.commands = [];
+                            message.commands.push($root.railkv.v1.EnvelopedCommand.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.nameDigest = value;
+                            else
+                                delete message.nameDigest;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.latestMs = value;
+                            else
+                                delete message.latestMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.purchases = $root.railkv.v1.Purchases.decode(reader, reader.size(), $undefined, _depth + 1, message.purchases);
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.notes = value;
+                            else
+                                delete message.notes;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.migrateKeys = value;
+                            else
+                                delete message.migrateKeys;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.split = $root.railkv.v1.SplitOrder.decode(reader, reader.size(), $undefined, _depth + 1, message.split);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CommandEntry;
+        })();
+
+        v1.EnvelopedCommand = (function() {
+
+            /**
+             * Properties of an EnvelopedCommand.
+             * @typedef {Object} railkv.v1.EnvelopedCommand.$Properties
+             * @property {string|null} [caller] EnvelopedCommand caller
+             * @property {railkv.v1.EnvelopedCommand.Epoch.$Properties|null} [epoch] EnvelopedCommand epoch
+             * @property {Uint8Array|null} [command] EnvelopedCommand command
+             * @property {string|null} [seller] EnvelopedCommand seller
+             * @property {boolean|null} [maybeDone] EnvelopedCommand maybeDone
+             * @property {number|null} [place] EnvelopedCommand place
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an EnvelopedCommand.
+             * @memberof railkv.v1
+             * @interface IEnvelopedCommand
+             * @augments railkv.v1.EnvelopedCommand.$Properties
+             * @deprecated Use railkv.v1.EnvelopedCommand.$Properties instead.
+             */
+
+            /**
+             * Shape of an EnvelopedCommand.
+             * @typedef {railkv.v1.EnvelopedCommand.$Properties} railkv.v1.EnvelopedCommand.$Shape
+             */
+
+            /**
+             * Constructs a new EnvelopedCommand.
+             * @memberof railkv.v1
+             * @classdesc Represents an EnvelopedCommand.
+             * @constructor
+             * @param {railkv.v1.EnvelopedCommand.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const EnvelopedCommand = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * EnvelopedCommand caller.
+             * @member {string} caller
+             * @memberof railkv.v1.EnvelopedCommand
+             * @instance
+             */
+            EnvelopedCommand.prototype.caller = "";
+
+            /**
+             * EnvelopedCommand epoch.
+             * @member {railkv.v1.EnvelopedCommand.Epoch.$Properties|null|undefined} epoch
+             * @memberof railkv.v1.EnvelopedCommand
+             * @instance
+             */
+            EnvelopedCommand.prototype.epoch = null;
+
+            /**
+             * EnvelopedCommand command.
+             * @member {Uint8Array} command
+             * @memberof railkv.v1.EnvelopedCommand
+             * @instance
+             */
+            EnvelopedCommand.prototype.command = $util.newBuffer([]);
+
+            /**
+             * EnvelopedCommand seller.
+             * @member {string} seller
+             * @memberof railkv.v1.EnvelopedCommand
+             * @instance
+             */
+            EnvelopedCommand.prototype.seller = "";
+
+            /**
+             * EnvelopedCommand maybeDone.
+             * @member {boolean} maybeDone
+             * @memberof railkv.v1.EnvelopedCommand
+             * @instance
+             */
+            EnvelopedCommand.prototype.maybeDone = false;
+
+            /**
+             * EnvelopedCommand place.
+             * @member {number} place
+             * @memberof railkv.v1.EnvelopedCommand
+             * @instance
+             */
+            EnvelopedCommand.prototype.place = 0;
+
+            /**
+             * Creates a new EnvelopedCommand instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.EnvelopedCommand
+             * @static
+             * @param {railkv.v1.EnvelopedCommand.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.EnvelopedCommand} EnvelopedCommand instance
+             * @type {{
+             *   (properties: railkv.v1.EnvelopedCommand.$Shape): railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape;
+             *   (properties?: railkv.v1.EnvelopedCommand.$Properties): railkv.v1.EnvelopedCommand;
+             * }}
+             */
+            EnvelopedCommand.create = function(properties) {
+                return new EnvelopedCommand(properties);
+            };
+
+            /**
+             * Encodes the specified EnvelopedCommand message. Does not implicitly {@link railkv.v1.EnvelopedCommand.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.EnvelopedCommand
+             * @static
+             * @param {railkv.v1.EnvelopedCommand.$Properties} message EnvelopedCommand message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            EnvelopedCommand.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.caller != null && message.caller !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.caller);
+                if (message.epoch != null)
+                    $root.railkv.v1.EnvelopedCommand.Epoch.encode(message.epoch, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.command != null && message.command.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.command);
+                if (message.seller != null && message.seller !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.seller);
+                if (message.maybeDone != null && message.maybeDone !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.maybeDone);
+                if (message.place != null && message.place !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.place);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an EnvelopedCommand message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.EnvelopedCommand
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.EnvelopedCommand & railkv.v1.EnvelopedCommand.$Shape} EnvelopedCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            EnvelopedCommand.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.EnvelopedCommand();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caller = value;
+                            else
+                                delete message.caller;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.epoch = $root.railkv.v1.EnvelopedCommand.Epoch.decode(reader, reader.size(), $undefined, _depth + 1, message.epoch);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.command = value;
+                            else
+                                delete message.command;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.seller = value;
+                            else
+                                delete message.seller;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.maybeDone = value;
+                            else
+                                delete message.maybeDone;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.place = value;
+                            else
+                                delete message.place;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            EnvelopedCommand.Epoch = (function() {
+
+                /**
+                 * Properties of an Epoch.
+                 * @typedef {Object} railkv.v1.EnvelopedCommand.Epoch.$Properties
+                 * @property {number|null} [rangeVersion] Epoch rangeVersion
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of an Epoch.
+                 * @memberof railkv.v1.EnvelopedCommand
+                 * @interface IEpoch
+                 * @augments railkv.v1.EnvelopedCommand.Epoch.$Properties
+                 * @deprecated Use railkv.v1.EnvelopedCommand.Epoch.$Properties instead.
+                 */
+
+                /**
+                 * Shape of an Epoch.
+                 * @typedef {railkv.v1.EnvelopedCommand.Epoch.$Properties} railkv.v1.EnvelopedCommand.Epoch.$Shape
+                 */
+
+                /**
+                 * Constructs a new Epoch.
+                 * @memberof railkv.v1.EnvelopedCommand
+                 * @classdesc Represents an Epoch.
+                 * @constructor
+                 * @param {railkv.v1.EnvelopedCommand.Epoch.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Epoch = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Epoch rangeVersion.
+                 * @member {number} rangeVersion
+                 * @memberof railkv.v1.EnvelopedCommand.Epoch
+                 * @instance
+                 */
+                Epoch.prototype.rangeVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Creates a new Epoch instance using the specified properties.
+                 * @function create
+                 * @memberof railkv.v1.EnvelopedCommand.Epoch
+                 * @static
+                 * @param {railkv.v1.EnvelopedCommand.Epoch.$Properties=} [properties] Properties to set
+                 * @returns {railkv.v1.EnvelopedCommand.Epoch} Epoch instance
+                 * @type {{
+                 *   (properties: railkv.v1.EnvelopedCommand.Epoch.$Shape): railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape;
+                 *   (properties?: railkv.v1.EnvelopedCommand.Epoch.$Properties): railkv.v1.EnvelopedCommand.Epoch;
+                 * }}
+                 */
+                Epoch.create = function(properties) {
+                    return new Epoch(properties);
+                };
+
+                /**
+                 * Encodes the specified Epoch message. Does not implicitly {@link railkv.v1.EnvelopedCommand.Epoch.verify|verify} messages.
+                 * @function encode
+                 * @memberof railkv.v1.EnvelopedCommand.Epoch
+                 * @static
+                 * @param {railkv.v1.EnvelopedCommand.Epoch.$Properties} message Epoch message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Epoch.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rangeVersion);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes an Epoch message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof railkv.v1.EnvelopedCommand.Epoch
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {railkv.v1.EnvelopedCommand.Epoch & railkv.v1.EnvelopedCommand.Epoch.$Shape} Epoch
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Epoch.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.railkv.v1.EnvelopedCommand.Epoch();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 0)
+                                    break;
+                                if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                    message.rangeVersion = value;
+                                else
+                                    delete message.rangeVersion;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Epoch;
+            })();
+
+            return EnvelopedCommand;
+        })();
+
+        v1.Purchases = (function() {
+
+            /**
+             * Properties of a Purchases.
+             * @typedef {Object} railkv.v1.Purchases.$Properties
+             * @property {number|null} [rangeVersion] Purchases rangeVersion
+             * @property {Array.<railkv.v1.Purchases.Buyer.$Properties>|null} [buyers] Purchases buyers
+             * @property {Array.<railkv.v1.Purchase.$Properties>|null} [journeys] Purchases journeys
+             * @property {Array.<number>|null} [buyer] Purchases buyer
+             * @property {Array.<number>|null} [journey] Purchases journey
+             * @property {Array.<string>|null} [requestId] Purchases requestId
+             * @property {Array.<number>|null} [hash] Purchases hash
+             * @property {Array.<number>|null} [notAfterMs] Purchases notAfterMs
+             * @property {Array.<number>|null} [holdMs] Purchases holdMs
+             * @property {Array.<boolean>|null} [maybeDone] Purchases maybeDone
+             * @property {Array.<number>|null} [party] Purchases party
+             * @property {Array.<string>|null} [passengerId] Purchases passengerId
+             * @property {Array.<string>|null} [preference] Purchases preference
+             * @property {Array.<number>|null} [fare] Purchases fare
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Purchases.
+             * @memberof railkv.v1
+             * @interface IPurchases
+             * @augments railkv.v1.Purchases.$Properties
+             * @deprecated Use railkv.v1.Purchases.$Properties instead.
+             */
+
+            /**
+             * Shape of a Purchases.
+             * @typedef {railkv.v1.Purchases.$Properties} railkv.v1.Purchases.$Shape
+             */
+
+            /**
+             * Constructs a new Purchases.
+             * @memberof railkv.v1
+             * @classdesc Represents a Purchases.
+             * @constructor
+             * @param {railkv.v1.Purchases.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Purchases = function (properties) {
+                this.buyers = [];
+                this.journeys = [];
+                this.buyer = [];
+                this.journey = [];
+                this.requestId = [];
+                this.hash = [];
+                this.notAfterMs = [];
+                this.holdMs = [];
+                this.maybeDone = [];
+                this.party = [];
+                this.passengerId = [];
+                this.preference = [];
+                this.fare = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Purchases rangeVersion.
+             * @member {number} rangeVersion
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.rangeVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Purchases buyers.
+             * @member {Array.<railkv.v1.Purchases.Buyer.$Properties>} buyers
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.buyers = $util.emptyArray;
+
+            /**
+             * Purchases journeys.
+             * @member {Array.<railkv.v1.Purchase.$Properties>} journeys
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.journeys = $util.emptyArray;
+
+            /**
+             * Purchases buyer.
+             * @member {Array.<number>} buyer
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.buyer = $util.emptyArray;
+
+            /**
+             * Purchases journey.
+             * @member {Array.<number>} journey
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.journey = $util.emptyArray;
+
+            /**
+             * Purchases requestId.
+             * @member {Array.<string>} requestId
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.requestId = $util.emptyArray;
+
+            /**
+             * Purchases hash.
+             * @member {Array.<number>} hash
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.hash = $util.emptyArray;
+
+            /**
+             * Purchases notAfterMs.
+             * @member {Array.<number>} notAfterMs
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.notAfterMs = $util.emptyArray;
+
+            /**
+             * Purchases holdMs.
+             * @member {Array.<number>} holdMs
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.holdMs = $util.emptyArray;
+
+            /**
+             * Purchases maybeDone.
+             * @member {Array.<boolean>} maybeDone
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.maybeDone = $util.emptyArray;
+
+            /**
+             * Purchases party.
+             * @member {Array.<number>} party
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.party = $util.emptyArray;
+
+            /**
+             * Purchases passengerId.
+             * @member {Array.<string>} passengerId
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.passengerId = $util.emptyArray;
+
+            /**
+             * Purchases preference.
+             * @member {Array.<string>} preference
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.preference = $util.emptyArray;
+
+            /**
+             * Purchases fare.
+             * @member {Array.<number>} fare
+             * @memberof railkv.v1.Purchases
+             * @instance
+             */
+            Purchases.prototype.fare = $util.emptyArray;
+
+            /**
+             * Creates a new Purchases instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Purchases
+             * @static
+             * @param {railkv.v1.Purchases.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Purchases} Purchases instance
+             * @type {{
+             *   (properties: railkv.v1.Purchases.$Shape): railkv.v1.Purchases & railkv.v1.Purchases.$Shape;
+             *   (properties?: railkv.v1.Purchases.$Properties): railkv.v1.Purchases;
+             * }}
+             */
+            Purchases.create = function(properties) {
+                return new Purchases(properties);
+            };
+
+            /**
+             * Encodes the specified Purchases message. Does not implicitly {@link railkv.v1.Purchases.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Purchases
+             * @static
+             * @param {railkv.v1.Purchases.$Properties} message Purchases message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Purchases.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.rangeVersion != null && (typeof message.rangeVersion === "object" ? message.rangeVersion.low || message.rangeVersion.high : message.rangeVersion !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.rangeVersion);
+                if (message.buyers != null && message.buyers.length)
+                    for (let i = 0; i < message.buyers.length; ++i)
+                        $root.railkv.v1.Purchases.Buyer.encode(message.buyers[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.journeys != null && message.journeys.length)
+                    for (let i = 0; i < message.journeys.length; ++i)
+                        $root.railkv.v1.Purchase.encode(message.journeys[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.buyer != null && message.buyer.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).uint32s(message.buyer);
+                if (message.journey != null && message.journey.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.journey);
+                if (message.requestId != null && message.requestId.length)
+                    for (let i = 0; i < message.requestId.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.requestId[i]);
+                if (message.hash != null && message.hash.length)
+                    writer.uint32(/* id 7, wireType 2 =*/58).fixed32s(message.hash);
+                if (message.notAfterMs != null && message.notAfterMs.length)
+                    writer.uint32(/* id 8, wireType 2 =*/66).uint64s(message.notAfterMs);
+                if (message.holdMs != null && message.holdMs.length)
+                    writer.uint32(/* id 9, wireType 2 =*/74).uint32s(message.holdMs);
+                if (message.maybeDone != null && message.maybeDone.length)
+                    writer.uint32(/* id 10, wireType 2 =*/82).bools(message.maybeDone);
+                if (message.party != null && message.party.length)
+                    writer.uint32(/* id 11, wireType 2 =*/90).uint32s(message.party);
+                if (message.passengerId != null && message.passengerId.length)
+                    for (let i = 0; i < message.passengerId.length; ++i)
+                        writer.uint32(/* id 12, wireType 2 =*/98).string(message.passengerId[i]);
+                if (message.preference != null && message.preference.length)
+                    for (let i = 0; i < message.preference.length; ++i)
+                        writer.uint32(/* id 13, wireType 2 =*/106).string(message.preference[i]);
+                if (message.fare != null && message.fare.length)
+                    writer.uint32(/* id 14, wireType 2 =*/114).uint64s(message.fare);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Purchases message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Purchases
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Purchases & railkv.v1.Purchases.$Shape} Purchases
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Purchases.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Purchases();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.rangeVersion = value;
+                            else
+                                delete message.rangeVersion;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.buyers && message.buyers.length))
+                                message.buyers = [];
+                            message.buyers.push($root.railkv.v1.Purchases.Buyer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.journeys && message.journeys.length))
+                                message.journeys = [];
+                            message.journeys.push($root.railkv.v1.Purchase.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.buyer && message.buyer.length))
+                                    message.buyer = [];
+                                reader.uint32s(message.buyer);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.buyer && message.buyer.length))
+                                message.buyer = [];
+                            message.buyer.push(reader.uint32());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType === 2) {
+                                if (!(message.journey && message.journey.length))
+                                    message.journey = [];
+                                reader.uint32s(message.journey);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.journey && message.journey.length))
+                                message.journey = [];
+                            message.journey.push(reader.uint32());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.requestId && message.requestId.length))
+                                message.requestId = [];
+                            message.requestId.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType === 2) {
+                                if (!(message.hash && message.hash.length))
+                                    message.hash = [];
+                                reader.fixed32s(message.hash);
+                                continue;
+                            }
+                            if (wireType !== 5)
+                                break;
+                            if (!(message.hash && message.hash.length))
+                                message.hash = [];
+                            message.hash.push(reader.fixed32());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType === 2) {
+                                if (!(message.notAfterMs && message.notAfterMs.length))
+                                    message.notAfterMs = [];
+                                reader.uint64s(message.notAfterMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.notAfterMs && message.notAfterMs.length))
+                                message.notAfterMs = [];
+                            message.notAfterMs.push(reader.uint64());
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType === 2) {
+                                if (!(message.holdMs && message.holdMs.length))
+                                    message.holdMs = [];
+                                reader.uint32s(message.holdMs);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.holdMs && message.holdMs.length))
+                                message.holdMs = [];
+                            message.holdMs.push(reader.uint32());
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType === 2) {
+                                if (!(message.maybeDone && message.maybeDone.length))
+                                    message.maybeDone = [];
+                                reader.bools(message.maybeDone);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.maybeDone && message.maybeDone.length))
+                                message.maybeDone = [];
+                            message.maybeDone.push(reader.bool());
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType === 2) {
+                                if (!(message.party && message.party.length))
+                                    message.party = [];
+                                reader.uint32s(message.party);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.party && message.party.length))
+                                message.party = [];
+                            message.party.push(reader.uint32());
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.passengerId && message.passengerId.length))
+                                message.passengerId = [];
+                            message.passengerId.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.preference && message.preference.length))
+                                message.preference = [];
+                            message.preference.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType === 2) {
+                                if (!(message.fare && message.fare.length))
+                                    message.fare = [];
+                                reader.uint64s(message.fare);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.fare && message.fare.length))
+                                message.fare = [];
+                            message.fare.push(reader.uint64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            Purchases.Buyer = (function() {
+
+                /**
+                 * Properties of a Buyer.
+                 * @typedef {Object} railkv.v1.Purchases.Buyer.$Properties
+                 * @property {string|null} [caller] Buyer caller
+                 * @property {string|null} [seller] Buyer seller
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+
+                /**
+                 * Properties of a Buyer.
+                 * @memberof railkv.v1.Purchases
+                 * @interface IBuyer
+                 * @augments railkv.v1.Purchases.Buyer.$Properties
+                 * @deprecated Use railkv.v1.Purchases.Buyer.$Properties instead.
+                 */
+
+                /**
+                 * Shape of a Buyer.
+                 * @typedef {railkv.v1.Purchases.Buyer.$Properties} railkv.v1.Purchases.Buyer.$Shape
+                 */
+
+                /**
+                 * Constructs a new Buyer.
+                 * @memberof railkv.v1.Purchases
+                 * @classdesc Represents a Buyer.
+                 * @constructor
+                 * @param {railkv.v1.Purchases.Buyer.$Properties=} [properties] Properties to set
+                 * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+                 */
+                const Buyer = function (properties) {
+                    if (properties)
+                        for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                };
+
+                /**
+                 * Buyer caller.
+                 * @member {string} caller
+                 * @memberof railkv.v1.Purchases.Buyer
+                 * @instance
+                 */
+                Buyer.prototype.caller = "";
+
+                /**
+                 * Buyer seller.
+                 * @member {string} seller
+                 * @memberof railkv.v1.Purchases.Buyer
+                 * @instance
+                 */
+                Buyer.prototype.seller = "";
+
+                /**
+                 * Creates a new Buyer instance using the specified properties.
+                 * @function create
+                 * @memberof railkv.v1.Purchases.Buyer
+                 * @static
+                 * @param {railkv.v1.Purchases.Buyer.$Properties=} [properties] Properties to set
+                 * @returns {railkv.v1.Purchases.Buyer} Buyer instance
+                 * @type {{
+                 *   (properties: railkv.v1.Purchases.Buyer.$Shape): railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape;
+                 *   (properties?: railkv.v1.Purchases.Buyer.$Properties): railkv.v1.Purchases.Buyer;
+                 * }}
+                 */
+                Buyer.create = function(properties) {
+                    return new Buyer(properties);
+                };
+
+                /**
+                 * Encodes the specified Buyer message. Does not implicitly {@link railkv.v1.Purchases.Buyer.verify|verify} messages.
+                 * @function encode
+                 * @memberof railkv.v1.Purchases.Buyer
+                 * @static
+                 * @param {railkv.v1.Purchases.Buyer.$Properties} message Buyer message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Buyer.encode = function (message, writer, _depth) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $util.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    if (message.caller != null && message.caller !== "")
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.caller);
+                    if (message.seller != null && message.seller !== "")
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.seller);
+                    if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                        for (let i = 0; i < message.$unknowns.length; ++i)
+                            writer.raw(message.$unknowns[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Buyer message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof railkv.v1.Purchases.Buyer
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {railkv.v1.Purchases.Buyer & railkv.v1.Purchases.Buyer.$Shape} Buyer
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Buyer.decode = function (reader, length, _end, _depth, _target) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (_depth === $undefined)
+                        _depth = 0;
+                    if (_depth > $Reader.recursionLimit)
+                        throw $Error("max depth exceeded");
+                    let end, message, value;
+                    if (length === $undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw $RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = _target || new $root.railkv.v1.Purchases.Buyer();
+                    while (reader.pos < end) {
+                        let start = reader.pos;
+                        let tag = reader.tag();
+                        if (tag === _end) {
+                            _end = $undefined;
+                            break;
+                        }
+                        let wireType = tag & 7;
+                        switch (tag >>>= 3) {
+                        case 1: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.caller = value;
+                                else
+                                    delete message.caller;
+                                continue;
+                            }
+                        case 2: {
+                                if (wireType !== 2)
+                                    break;
+                                if ((value = reader.stringVerify()).length)
+                                    message.seller = value;
+                                else
+                                    delete message.seller;
+                                continue;
+                            }
+                        }
+                        reader.skipType(wireType, _depth, tag);
+                        if (!reader.discardUnknown) {
+                            $util.makeProp(message, "$unknowns", false);
+                            (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                        }
+                    }
+                    if (length !== $undefined) {
+                        if (reader.pos !== end)
+                            throw $RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    if (_end !== $undefined)
+                        throw $Error("missing end group");
+                    return message;
+                };
+
+                return Buyer;
+            })();
+
+            return Purchases;
+        })();
+
         v1.KvGetRequest = (function() {
 
             /**
@@ -53327,6 +54113,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [price] PlacedOrder price
              * @property {number|null} [payByMs] PlacedOrder payByMs
              * @property {railkv.v1.PaymentWay.$Properties|null} [payment] PlacedOrder payment
+             * @property {Array.<railkv.v1.TicketBarcode.$Properties>|null} [barcodes] PlacedOrder barcodes
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -53352,6 +54139,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const PlacedOrder = function (properties) {
+                this.barcodes = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -53389,6 +54177,14 @@ export const railkv = $root.railkv = (() => {
              * @instance
              */
             PlacedOrder.prototype.payment = null;
+
+            /**
+             * PlacedOrder barcodes.
+             * @member {Array.<railkv.v1.TicketBarcode.$Properties>} barcodes
+             * @memberof railkv.v1.PlacedOrder
+             * @instance
+             */
+            PlacedOrder.prototype.barcodes = $util.emptyArray;
 
             /**
              * Creates a new PlacedOrder instance using the specified properties.
@@ -53430,6 +54226,9 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.payByMs);
                 if (message.payment != null)
                     $root.railkv.v1.PaymentWay.encode(message.payment, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.barcodes != null && message.barcodes.length)
+                    for (let i = 0; i < message.barcodes.length; ++i)
+                        $root.railkv.v1.TicketBarcode.encode(message.barcodes[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -53504,6 +54303,14 @@ export const railkv = $root.railkv = (() => {
                             message.payment = $root.railkv.v1.PaymentWay.decode(reader, reader.size(), $undefined, _depth + 1, message.payment);
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.barcodes && message.barcodes.length))
+                                message.barcodes = [];
+                            message.barcodes.push($root.railkv.v1.TicketBarcode.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -53524,6 +54331,178 @@ export const railkv = $root.railkv = (() => {
             return PlacedOrder;
         })();
 
+        v1.TicketBarcode = (function() {
+
+            /**
+             * Properties of a TicketBarcode.
+             * @typedef {Object} railkv.v1.TicketBarcode.$Properties
+             * @property {string|null} [passengerId] TicketBarcode passengerId
+             * @property {string|null} [code] TicketBarcode code
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a TicketBarcode.
+             * @memberof railkv.v1
+             * @interface ITicketBarcode
+             * @augments railkv.v1.TicketBarcode.$Properties
+             * @deprecated Use railkv.v1.TicketBarcode.$Properties instead.
+             */
+
+            /**
+             * Shape of a TicketBarcode.
+             * @typedef {railkv.v1.TicketBarcode.$Properties} railkv.v1.TicketBarcode.$Shape
+             */
+
+            /**
+             * Constructs a new TicketBarcode.
+             * @memberof railkv.v1
+             * @classdesc Represents a TicketBarcode.
+             * @constructor
+             * @param {railkv.v1.TicketBarcode.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const TicketBarcode = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * TicketBarcode passengerId.
+             * @member {string} passengerId
+             * @memberof railkv.v1.TicketBarcode
+             * @instance
+             */
+            TicketBarcode.prototype.passengerId = "";
+
+            /**
+             * TicketBarcode code.
+             * @member {string} code
+             * @memberof railkv.v1.TicketBarcode
+             * @instance
+             */
+            TicketBarcode.prototype.code = "";
+
+            /**
+             * Creates a new TicketBarcode instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.TicketBarcode
+             * @static
+             * @param {railkv.v1.TicketBarcode.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.TicketBarcode} TicketBarcode instance
+             * @type {{
+             *   (properties: railkv.v1.TicketBarcode.$Shape): railkv.v1.TicketBarcode & railkv.v1.TicketBarcode.$Shape;
+             *   (properties?: railkv.v1.TicketBarcode.$Properties): railkv.v1.TicketBarcode;
+             * }}
+             */
+            TicketBarcode.create = function(properties) {
+                return new TicketBarcode(properties);
+            };
+
+            /**
+             * Encodes the specified TicketBarcode message. Does not implicitly {@link railkv.v1.TicketBarcode.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.TicketBarcode
+             * @static
+             * @param {railkv.v1.TicketBarcode.$Properties} message TicketBarcode message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            TicketBarcode.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.passengerId != null && message.passengerId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.passengerId);
+                if (message.code != null && message.code !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.code);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a TicketBarcode message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.TicketBarcode
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.TicketBarcode & railkv.v1.TicketBarcode.$Shape} TicketBarcode
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            TicketBarcode.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.TicketBarcode();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.passengerId = value;
+                            else
+                                delete message.passengerId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.code = value;
+                            else
+                                delete message.code;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TicketBarcode;
+        })();
+
         v1.GetPlacedRequest = (function() {
 
             /**
@@ -53531,6 +54510,7 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.GetPlacedRequest.$Properties
              * @property {string|null} [reference] GetPlacedRequest reference
              * @property {string|null} [buyer] GetPlacedRequest buyer
+             * @property {boolean|null} [barcodes] GetPlacedRequest barcodes
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -53579,6 +54559,14 @@ export const railkv = $root.railkv = (() => {
             GetPlacedRequest.prototype.buyer = "";
 
             /**
+             * GetPlacedRequest barcodes.
+             * @member {boolean} barcodes
+             * @memberof railkv.v1.GetPlacedRequest
+             * @instance
+             */
+            GetPlacedRequest.prototype.barcodes = false;
+
+            /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetPlacedRequest
@@ -53614,6 +54602,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
                 if (message.buyer != null && message.buyer !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
+                if (message.barcodes != null && message.barcodes !== false)
+                    writer.uint32(/* id 10, wireType 0 =*/80).bool(message.barcodes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -53674,6 +54664,15 @@ export const railkv = $root.railkv = (() => {
                                 message.buyer = value;
                             else
                                 delete message.buyer;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.barcodes = value;
+                            else
+                                delete message.barcodes;
                             continue;
                         }
                     }
@@ -62463,6 +63462,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.Untold.$Properties>|null} [untold] OrderRow untold
              * @property {railkv.v1.AmendedOrderRow.$Properties|null} [amended] OrderRow amended
              * @property {Array.<railkv.v1.ChoiceRow.$Properties>|null} [choices] OrderRow choices
+             * @property {Array.<railkv.v1.CheckRow.$Properties>|null} [checks] OrderRow checks
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -62493,6 +63493,7 @@ export const railkv = $root.railkv = (() => {
                 this.changes = [];
                 this.untold = [];
                 this.choices = [];
+                this.checks = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -62612,6 +63613,14 @@ export const railkv = $root.railkv = (() => {
             OrderRow.prototype.choices = $util.emptyArray;
 
             /**
+             * OrderRow checks.
+             * @member {Array.<railkv.v1.CheckRow.$Properties>} checks
+             * @memberof railkv.v1.OrderRow
+             * @instance
+             */
+            OrderRow.prototype.checks = $util.emptyArray;
+
+            /**
              * Creates a new OrderRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.OrderRow
@@ -62672,6 +63681,9 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Untold.encode(message.untold[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.amended != null)
                     $root.railkv.v1.AmendedOrderRow.encode(message.amended, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
+                if (message.checks != null && message.checks.length)
+                    for (let i = 0; i < message.checks.length; ++i)
+                        $root.railkv.v1.CheckRow.encode(message.checks[i], writer.uint32(/* id 29, wireType 2 =*/234).fork(), _depth + 1).ldelim();
                 if (message.choices != null && message.choices.length)
                     for (let i = 0; i < message.choices.length; ++i)
                         $root.railkv.v1.ChoiceRow.encode(message.choices[i], writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
@@ -62838,6 +63850,14 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.choices && message.choices.length))
                                 message.choices = [];
                             message.choices.push($root.railkv.v1.ChoiceRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 29: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.checks && message.checks.length))
+                                message.checks = [];
+                            message.checks.push($root.railkv.v1.CheckRow.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }
@@ -63030,6 +64050,198 @@ export const railkv = $root.railkv = (() => {
             };
 
             return ChoiceRow;
+        })();
+
+        v1.CheckRow = (function() {
+
+            /**
+             * Properties of a CheckRow.
+             * @typedef {Object} railkv.v1.CheckRow.$Properties
+             * @property {number|null} [ticket] CheckRow ticket
+             * @property {number|null} [atMs] CheckRow atMs
+             * @property {string|null} [by] CheckRow by
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CheckRow.
+             * @memberof railkv.v1
+             * @interface ICheckRow
+             * @augments railkv.v1.CheckRow.$Properties
+             * @deprecated Use railkv.v1.CheckRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a CheckRow.
+             * @typedef {railkv.v1.CheckRow.$Properties} railkv.v1.CheckRow.$Shape
+             */
+
+            /**
+             * Constructs a new CheckRow.
+             * @memberof railkv.v1
+             * @classdesc Represents a CheckRow.
+             * @constructor
+             * @param {railkv.v1.CheckRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CheckRow = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CheckRow ticket.
+             * @member {number} ticket
+             * @memberof railkv.v1.CheckRow
+             * @instance
+             */
+            CheckRow.prototype.ticket = 0;
+
+            /**
+             * CheckRow atMs.
+             * @member {number} atMs
+             * @memberof railkv.v1.CheckRow
+             * @instance
+             */
+            CheckRow.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CheckRow by.
+             * @member {string} by
+             * @memberof railkv.v1.CheckRow
+             * @instance
+             */
+            CheckRow.prototype.by = "";
+
+            /**
+             * Creates a new CheckRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.CheckRow
+             * @static
+             * @param {railkv.v1.CheckRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.CheckRow} CheckRow instance
+             * @type {{
+             *   (properties: railkv.v1.CheckRow.$Shape): railkv.v1.CheckRow & railkv.v1.CheckRow.$Shape;
+             *   (properties?: railkv.v1.CheckRow.$Properties): railkv.v1.CheckRow;
+             * }}
+             */
+            CheckRow.create = function(properties) {
+                return new CheckRow(properties);
+            };
+
+            /**
+             * Encodes the specified CheckRow message. Does not implicitly {@link railkv.v1.CheckRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.CheckRow
+             * @static
+             * @param {railkv.v1.CheckRow.$Properties} message CheckRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CheckRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ticket != null && message.ticket !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.ticket);
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.atMs);
+                if (message.by != null && message.by !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.by);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CheckRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.CheckRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.CheckRow & railkv.v1.CheckRow.$Shape} CheckRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CheckRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.CheckRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.ticket = value;
+                            else
+                                delete message.ticket;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.by = value;
+                            else
+                                delete message.by;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CheckRow;
         })();
 
         v1.AmendedOrderRow = (function() {

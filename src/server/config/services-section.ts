@@ -76,6 +76,7 @@ export const servicesSchema = z.strictObject({
   key: file("the certificate's private key").optional(),
   fares: file('files with fares').optional(),
   rules: file('the rules for orders').optional(),
+  barcodeKeyFrom: secretSource('the private key that signs barcodes').optional(),
   bank: z
     .strictObject({
       address: webAddress('the address of the sandbox bank'),

@@ -1,5 +1,6 @@
 /** Wires the order, payment and notification services to their dependencies according to the configuration. */
 import { fail } from '../../env/invariant.js';
+import type { BarcodeSigner } from '../../proto/barcode.js';
 import { Contacts } from '../contacts.js';
 import { httpSend } from '../http/http-client.js';
 import { FareRecorder } from '../orders/fare-recorder.js';
@@ -24,6 +25,8 @@ export interface ServicesSettings {
   /** The providers other than the sandbox bank. */
   readonly providers: readonly PaymentProvider[];
   readonly notifications: NotificationsOptions;
+  /** Undefined if tickets get no barcodes. */
+  readonly barcodes?: BarcodeSigner | undefined;
 }
 
 export interface BankSettings {
@@ -41,6 +44,7 @@ export function factoriesOf({
   bank,
   providers,
   notifications,
+  barcodes,
 }: ServicesSettings): ServiceFactories {
   return {
     payments: ({ railkv, clusterId, env, http }) => {
@@ -62,6 +66,7 @@ export function factoriesOf({
         railkv,
         payments,
         contacts: new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks)),
+        barcodes,
         sendsMail: notifications.mail !== undefined,
         tariff: tariff ?? fail('the order service needs fares'),
         clock: env.clock,

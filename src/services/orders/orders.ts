@@ -6,12 +6,14 @@ import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
+import type { BarcodeSigner } from '../../proto/barcode.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { placedOrder } from '../order-message.js';
 import type { ChecksPrices, Fault, HasFaults, OrdersService, PaymentsService, Worker } from '../services.js';
+import { barcodesOf } from './barcodes.js';
 import { BuyerOrders } from './buyer-orders.js';
 import { eraseBuyer } from './erasure.js';
 import { FareWatch } from './fare-watch.js';
@@ -34,6 +36,8 @@ export interface OrdersOptions {
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
   /** Whether the services have a mail server. */
   readonly sendsMail: boolean;
+  /** Signs the barcodes of tickets. Without it, tickets have none. */
+  readonly barcodes?: BarcodeSigner | undefined;
   /** Returns the current fares and rules. It is called for each request, because the files can be reloaded. */
   readonly tariff: () => Tariff;
   readonly clock: Clock;
@@ -124,6 +128,17 @@ export class Orders implements OrdersService, HasFaults, Worker {
   }
 
   async get(
+    caller: Caller,
+    request: pb.GetPlacedRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.PlacedOrder.$Properties> {
+    const placed = await this.#current(caller, request, deadlineMs);
+    const signer = this.options.barcodes;
+    if (!request.barcodes || signer === undefined) return placed;
+    return { ...placed, barcodes: barcodesOf(placed, buyerOf(caller, request), signer) };
+  }
+
+  async #current(
     caller: Caller,
     request: pb.GetPlacedRequest.$Properties,
     deadlineMs: number,

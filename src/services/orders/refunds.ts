@@ -103,6 +103,7 @@ export class Refunds {
 
   #quote(returned: TicketReturn, page: Page | undefined): Quote {
     const { order, asked, rules } = returned;
+    refuseChecked(order, asked);
     const terms = termsOf(returned);
     const nowMs = this.clock.wallMs();
     const today = dateIn(rules.timezone, nowMs);
@@ -122,4 +123,18 @@ export class Refunds {
     const isLate = order.money === undefined || this.clock.wallMs() >= freeUntil(order, termsOf(returned));
     return isLate ? undefined : await this.listed.newest(buyer, call);
   }
+}
+
+/** @throws RailkvError ALREADY_CHECKED if staff have checked one of the tickets, because its passenger may be on the train. */
+function refuseChecked(order: Order, asked: readonly string[]): void {
+  const sold = soldTickets(order, asked);
+  const used = order.tickets.find(({ passengerId, checked }) => checked && sold.includes(passengerId));
+  if (used === undefined) return;
+  throw new RailkvError(
+    'ALREADY_CHECKED',
+    `the ticket of ${used.passengerId} has been checked, so only an operator can refund it`,
+    {
+      metadata: { passenger: used.passengerId },
+    },
+  );
 }

@@ -123,7 +123,7 @@ export function refusal(
 /** The result of a command: an answer that still lacks its request id and log position. */
 export type Result = Pick<
   pb.Answer.$Properties,
-  'refusal' | 'unrecorded' | 'order' | 'kv' | 'asked' | 'planVersion'
+  'refusal' | 'unrecorded' | 'order' | 'kv' | 'asked' | 'planVersion' | 'isFirstCheck'
 >;
 
 export function refuse(reason: RefusalReason, metadata?: Record<string, string>): Result {

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
 import { addCertAuthorities } from './authorities.js';
+import { addCertBarcode } from './barcode.js';
 import { addCertClient, addCertNode } from './certificates.js';
 import { addCertShow } from './show.js';
 import { addCertToken } from './token.js';
@@ -17,5 +18,6 @@ export function addCert(parent: Command, cli: Cli): void {
   addCertNode(cert, cli);
   addCertClient(cert, cli);
   addCertToken(cert, cli);
+  addCertBarcode(cert, cli);
   addCertShow(cert, cli);
 }

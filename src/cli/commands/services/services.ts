@@ -57,6 +57,10 @@ export function addServices(parent: Command, cli: Cli): void {
       '--rules <file>',
       "payment deadline, purchase limits and refund fees (default: those of China's 12306)",
     )
+    .option(
+      '--barcode-key-from <source>',
+      'file with the key that signs barcodes (railkv cert barcode), or env:NAME',
+    )
     .option('--bank <url>', 'URL of the sandbox bank, as printed by railkv payments sandbox')
     .option('--bank-secret <file>', "file with the bank's secret")
     .option(

@@ -1,6 +1,7 @@
 /** Resolves the settings of a services process. Command-line options override the `services` section of the cluster file. */
 import { dirname, resolve } from 'node:path';
 import { isWildcardHost, parseAddress } from '../../../edge/address.js';
+import type { BarcodeSigner } from '../../../proto/barcode.js';
 import { addressProblem } from '../../../server/config/field-schemas.js';
 import type { ConfiguredServices } from '../../../server/config/services-section.js';
 import { servicesSchema } from '../../../server/config/services-section.js';
@@ -11,6 +12,7 @@ import type { BankSettings } from '../../../services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../services/main/run-services.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { barcodeSignerOf } from './barcode-settings.js';
 import { type NotificationValues, notificationsOf } from './notification-settings.js';
 import { providersOf, webhookListenerOf } from './payment-settings.js';
 import type { SecretSources } from './secrets.js';
@@ -23,6 +25,7 @@ export interface ServicesValues extends NotificationValues {
   readonly http?: string;
   readonly fares?: string;
   readonly rules?: string;
+  readonly barcodeKeyFrom?: string;
   readonly bank?: string;
   readonly bankSecret?: string;
   readonly console?: true;
@@ -39,6 +42,7 @@ export interface ServicesSettings {
   readonly cert: string | undefined;
   readonly key: string | undefined;
   readonly tariff: { readonly fares: string; readonly rules: string | undefined } | undefined;
+  readonly barcodes: BarcodeSigner | undefined;
   /** The name of the provider that takes new payments. */
   readonly provider: string;
   readonly bank: BankSettings | undefined;
@@ -88,6 +92,9 @@ export function settingsOf(
     cert: place(section.cert),
     key: place(section.key),
     tariff: fares === undefined ? undefined : { fares, rules: values.rules ?? place(section.rules) },
+    barcodes: only.has('orders')
+      ? barcodeSignerOf(values.barcodeKeyFrom, section.barcodeKeyFrom, { env, place })
+      : undefined,
     provider,
     bank: charges && hasBank ? bankOf(values, section, place) : undefined,
     providers: charges ? providersOf(section.payments, { env, place }) : {},

@@ -25,6 +25,7 @@ import { getOutcome, recordAnswer, recordedAnswer } from './outcomes.js';
 import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
 import { purchase } from './purchase.js';
 import { setRunning } from './set-running.js';
+import { checked } from './ticket-checks.js';
 
 /** The run or key store that records a command's request id, and a function that gives the row key for a request id. */
 type Home =
@@ -166,6 +167,7 @@ function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Proper
   if (command.refund) return refund(at, run, command.refund);
   if (command.publish) return publish(at, run, command.publish);
   if (command.amend) return amend(at, run, command.amend);
+  if (command.checked) return checked(at, run, command.checked);
   if (command.setRunning) return setRunning(at, run, command.setRunning);
   if (command.setBlock) return setBlock(at, run, command.setBlock);
   if (!command.setSale) fail('unknown kind of command on a run');

@@ -21,6 +21,7 @@ import {
 } from '../limits.js';
 import type { CommandHash } from '../requests/command-hash.js';
 import { setBlockProblem } from './block-commands.js';
+import { checkedProblem } from './check-rules.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { priceProblem, reportProblem, undecodableTermsProblem } from './ledger-rules.js';
 import { amendProblem, runningProblem, saleProblem } from './life-cycle-rules.js';
@@ -138,6 +139,7 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
   }
   if (command.setSale) return runProblem('run', command.setSale.run) ?? saleProblem(command.setSale.sale);
   if (command.amend) return amendProblem(command.amend);
+  if (command.checked) return checkedProblem(command.checked);
   if (command.setRunning) return runningProblem(command.setRunning);
   if (command.seal ?? command.retire) return runProblem('run', commandRun(command));
   if (command.setBlock) return setBlockProblem(command.setBlock);

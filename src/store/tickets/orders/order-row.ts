@@ -15,7 +15,7 @@ import {
   OWED,
   UNPAID,
 } from './money.js';
-import { type AmendedOrder, addsUp, type Choice, isTicketStatus, type Order } from './order.js';
+import { type AmendedOrder, addsUp, type Check, type Choice, isTicketStatus, type Order } from './order.js';
 import { type Change, changeKind, isGivenUp, type OrderHistory } from './order-history.js';
 import { storedTerms } from './stored-terms.js';
 
@@ -40,6 +40,7 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     amended: row.amended ? decodeAmended(row.amended) : undefined,
     choices: row.choices?.length ? row.choices.map(decodeChoice) : undefined,
   };
+  if (row.checks?.length) order.checks = row.checks.map((check) => decodeCheck(check, states.length));
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
 }
@@ -56,6 +57,11 @@ const decodeAmended = (row: pb.AmendedOrderRow.$Properties): AmendedOrder => ({
   withdrawnVersion: row.withdrawnVersion ?? 0,
   delayStep: row.delayStep ?? 0,
 });
+
+function decodeCheck({ ticket, atMs, by }: pb.CheckRow.$Properties, tickets: number): Check {
+  if ((ticket ?? 0) >= tickets) throw damage('an order row with a check of a ticket that it does not have');
+  return { ticket: ticket ?? 0, atMs: atMs ?? 0, by: by ?? '' };
+}
 
 const isMoneyState = (state: number): state is MoneyState => state <= UNPAID;
 const isDebtState = (state: number): state is DebtState =>
@@ -145,6 +151,7 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   if (order.amended !== undefined)
     row.amended = { ...order.amended, boughtSeats: [...order.amended.boughtSeats] };
   if (order.choices !== undefined) row.choices = [...order.choices];
+  if (order.checks !== undefined) row.checks = [...order.checks];
   if (history === undefined) return row;
   row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion }) => ({
     kind: kind.number,

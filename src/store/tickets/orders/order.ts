@@ -46,6 +46,16 @@ export interface Order {
   amended: AmendedOrder | undefined;
   /** One for each ticket. Undefined if the purchase named neither seats nor kinds. */
   readonly choices: readonly Choice[] | undefined;
+  /** The first check of each ticket that staff have checked. Absent if there is none. */
+  checks?: readonly Check[];
+}
+
+export interface Check {
+  /** The position of the ticket in the order. */
+  readonly ticket: number;
+  readonly atMs: number;
+  /** The caller who recorded the check. */
+  readonly by: string;
 }
 
 /** What a purchase said about a passenger. A field is empty if it said nothing. */
@@ -210,6 +220,8 @@ export function describeOrder(
     described.tickets?.forEach((ticket, at) => void Object.assign(ticket, order.choices?.[at]));
   if (plan.version > 1) described.planVersion = plan.version;
   if (when === 'bought') return described;
+  if (order.checks !== undefined)
+    for (const { ticket, atMs, by } of order.checks) described.tickets![ticket]!.checked = { atMs, by };
   const delay = run.delays && journeyDelay(run.delays, order.fromStop, order.toStop);
   if (delay !== undefined) described.delay = delay;
   return {

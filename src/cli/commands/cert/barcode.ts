@@ -1,0 +1,42 @@
+/** `railkv cert barcode`: creates the key pair that signs and verifies the barcodes of tickets. */
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import {
+  BARCODE_KEY_FILE,
+  BARCODE_PUBLIC_FILE,
+  newBarcodeKey,
+  publicPemOf,
+} from '../../../local-cluster/barcode-key.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { type Cli, examples } from '../../cli.js';
+import { outputOption } from '../../options.js';
+import { DEFAULT_DIRECTORY } from './authority.js';
+import { writeNewFiles } from './secret-files.js';
+
+const NOTES = `Give barcode.key to the order service only, because it can sign any ticket. Give barcode.pub to the staff who check tickets. To change the key, create a second pair in another directory and give the staff both public keys before the service uses the new one.`;
+
+export function addCertBarcode(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('barcode')
+    .description('Create the key pair that signs the barcodes of tickets.')
+    .option('--dir <directory>', 'directory for barcode.key and barcode.pub', DEFAULT_DIRECTORY)
+    .option('--force', 'replace the files if they exist');
+  outputOption(command)
+    .addHelpText('after', examples(['railkv cert barcode', 'railkv cert barcode --dir keys/2027'], NOTES))
+    .action(({ dir, force }: { readonly dir: string; readonly force?: true }) =>
+      cli.run(command, 'reads', async () => {
+        const text = newBarcodeKey();
+        const [key, publicKey] = [join(dir, BARCODE_KEY_FILE), join(dir, BARCODE_PUBLIC_FILE)];
+        const files = [
+          { path: key, text, secret: true },
+          { path: publicKey, text: publicPemOf(text), secret: false },
+        ];
+        writeNewFiles(files, force === true);
+        return {
+          human: `  ${key}  signs barcodes; secret, 0600\n  ${publicKey}  verifies them\n`,
+          next: `railkv services --barcode-key-from ${shellWord(key)} ...`,
+          json: { key, publicKey },
+        };
+      }),
+    );
+}

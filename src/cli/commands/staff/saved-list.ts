@@ -1,0 +1,169 @@
+/**
+ * Offline ticket checks. A saved list holds a run's tickets and the public keys, so a device needs only that file. The device appends its
+ * own checks to a second file beside it, which survives when the list is saved again.
+ */
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { z } from 'zod';
+import type { ListedOrder, RunKey, SignedTicket } from '../../../client/index.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { whyUnreadable } from '../../../text/why-unreadable.js';
+import { writeNewFiles } from '../cert/secret-files.js';
+import { factsOf, NOT_FOUND, type Verdict } from './verdict.js';
+
+const FORMAT = 'railkv ticket list 1';
+/** The store keeps an ended order for a day. Half of that leaves room for a difference between the device's clock and the cluster's. */
+const CERTAINLY_LISTED_MS = 12 * 3_600_000;
+
+const instant = z.int().min(0).max(8e15);
+const listSchema = z.object({
+  format: z.literal(FORMAT),
+  run: z.object({ line: z.string(), train: z.string(), date: z.string() }),
+  savedMs: instant,
+  keys: z.string(),
+  tickets: z.record(
+    z.string(),
+    z.object({
+      passenger: z.string(),
+      coach: z.number(),
+      seat: z.string(),
+      class: z.string(),
+      kind: z.string().optional(),
+      from: z.string(),
+      to: z.string(),
+      state: z.string(),
+      checked: z.object({ atMs: instant, by: z.string().optional() }).optional(),
+    }),
+  ),
+  timezone: z.string(),
+});
+export type SavedList = z.output<typeof listSchema>;
+
+const checkSchema = z.object({ ticket: z.string(), code: z.string(), atMs: instant });
+export type OfflineCheck = z.output<typeof checkSchema>;
+
+/** Identifies a ticket. Its barcode would not do, because each key gives the ticket another. */
+const idOf = (
+  { run, buyer, orderId, createdMs }: Pick<SignedTicket, 'run' | 'buyer' | 'orderId' | 'createdMs'>,
+  ticket: number,
+): string => [run.line, run.train, run.date, buyer, orderId, createdMs, ticket].join(' ');
+
+interface ListHeader {
+  readonly run: RunKey;
+  readonly timezone: string;
+  /** When the reading of the orders began. */
+  readonly savedMs: number;
+  readonly keys: string;
+}
+
+/**
+ * Writes the list so that only its owner can read it, because it names passengers. It replaces an earlier list, but no other file.
+ * @throws CommandFailed ALREADY_EXISTS or WRITE_FAILED
+ */
+export function saveList(path: string, header: ListHeader, orders: readonly ListedOrder[]): SavedList {
+  const tickets: SavedList['tickets'] = {};
+  for (const order of orders)
+    for (const position of order.tickets.keys()) {
+      const facts = factsOf(order, position);
+      if (facts !== undefined && ['held', 'sold', 'refunded'].includes(facts.state))
+        tickets[idOf(order, position)] = facts;
+    }
+  if (existsSync(path) && parsed(listSchema, read(path)) === undefined)
+    throw new CommandFailed(
+      'ALREADY_EXISTS',
+      `${path} exists and is not a ticket list, so it was not replaced`,
+      {
+        next: 'give --save another file name',
+      },
+    );
+  const list: SavedList = { format: FORMAT, ...header, tickets };
+  writing(path, () => writeNewFiles([{ path, text: `${JSON.stringify(list)}\n`, secret: true }], true));
+  return list;
+}
+
+/** @throws UsageError if the file cannot be read or is not a list */
+export function readList(path: string): SavedList {
+  const list = parsed(listSchema, read(path));
+  if (list !== undefined) return list;
+  throw new UsageError(
+    `${path} is not a ticket list, or is corrupt`,
+    'save one while you are online: railkv check --save FILE --train NUMBER --date DATE',
+  );
+}
+
+const checksPath = (listPath: string): string => `${listPath}.checks`;
+
+/** Returns the device's checks, oldest first. A line that a crash left incomplete is skipped, because its verdict was never shown. */
+export function readChecks(listPath: string): OfflineCheck[] {
+  const path = checksPath(listPath);
+  const lines = existsSync(path) ? read(path).split('\n') : [];
+  return lines.flatMap((line) => parsed(checkSchema, line) ?? []);
+}
+
+/**
+ * Decides on a genuine barcode of the list's run. If the ticket is accepted, the check is on disk before the function returns.
+ * @throws CommandFailed WRITE_FAILED
+ */
+export function checkOffline(
+  listPath: string,
+  list: SavedList,
+  signed: SignedTicket,
+  check: Omit<OfflineCheck, 'ticket'>,
+): Verdict {
+  const ticket = idOf(signed, signed.ticket);
+  const listed = list.tickets[ticket];
+  const found = { signed, facts: listed, timezone: list.timezone };
+  if (listed?.state === 'refunded') return { verdict: 'refunded', ...found };
+  if (listed === undefined && signed.createdMs < list.savedMs - CERTAINLY_LISTED_MS)
+    return { verdict: 'not-found', why: NOT_FOUND, ...found };
+  const own = readChecks(listPath).find((each) => each.ticket === ticket);
+  const checked = listed?.checked ?? (own && { atMs: own.atMs });
+  if (checked !== undefined)
+    return {
+      ...found,
+      verdict: 'already-checked',
+      why: 'first shown on this device',
+      facts: listed && { ...listed, checked },
+    };
+  const path = checksPath(listPath);
+  // The line break comes first, so that an incomplete line does not spoil the next one.
+  writing(path, () =>
+    appendFileSync(path, `\n${JSON.stringify({ ticket, ...check })}`, { mode: 0o600, flush: true }),
+  );
+  // A ticket that was held when the list was saved has been sold since, or it would have no barcode.
+  if (listed !== undefined) return { verdict: 'valid', ...found };
+  return {
+    verdict: 'unlisted',
+    why: 'the barcode is genuine, but the ticket was sold after the list was saved',
+    ...found,
+  };
+}
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new UsageError(`cannot read ${path}: ${whyUnreadable(error)}`, 'check the name of the list');
+  }
+}
+
+function writing(path: string, write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === undefined) throw error;
+    throw new CommandFailed('WRITE_FAILED', `cannot write ${shellWord(path)} (${code})`, {
+      next: 'keep the list in a directory that you can write to and that has free space',
+    });
+  }
+}
+
+function parsed<T>(schema: z.ZodType<T>, text: string): T | undefined {
+  try {
+    return schema.safeParse(JSON.parse(text)).data;
+  } catch {
+    return undefined;
+  }
+}

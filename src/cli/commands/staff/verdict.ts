@@ -1,0 +1,98 @@
+/** The verdict of `railkv check` on one barcode, as text and as JSON. Online and offline checks share it. */
+import type { ListedOrder, SignedTicket } from '../../../client/index.js';
+import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
+import { dateIn, timeIn } from '../../../text/time-zones.js';
+import type { Invocation, Result } from '../../invocation.js';
+
+const EXIT_OF = {
+  valid: EXIT.ok,
+  unlisted: EXIT.attention,
+  'already-checked': EXIT.refused,
+  refunded: EXIT.refused,
+  'not-found': EXIT.refused,
+  'wrong-train': EXIT.refused,
+  forged: EXIT.refused,
+} as const satisfies Record<string, ExitCode>;
+
+/** What a conductor needs to know about a ticket. A saved list stores it. */
+export interface TicketFacts {
+  readonly passenger: string;
+  readonly coach: number;
+  readonly seat: string;
+  readonly class: string;
+  readonly kind?: string | undefined;
+  readonly from: string;
+  readonly to: string;
+  readonly state: string;
+  /** The first check. `by` is absent for a check in the file beside a saved list. */
+  readonly checked?: { readonly atMs: number; readonly by?: string | undefined } | undefined;
+}
+
+export interface Verdict {
+  readonly verdict: keyof typeof EXIT_OF;
+  /** The explanation, if the verdict and the facts do not suffice. */
+  readonly why?: string;
+  /** Absent if the barcode is forged. */
+  readonly signed?: SignedTicket;
+  /** Absent if the ticket was not found in the cluster or the list. */
+  readonly facts?: TicketFacts | undefined;
+  /** The time zone in which the time of an earlier check is shown. */
+  readonly timezone?: string | undefined;
+}
+
+export const NOT_FOUND = 'the barcode is genuine, but its order no longer exists, as after an earlier refund';
+
+export function factsOf(order: ListedOrder, position: number): TicketFacts | undefined {
+  const ticket = order.tickets[position];
+  if (ticket === undefined) return undefined;
+  const { passengerId: passenger, coach, seat, kind, state, checked } = ticket;
+  return {
+    passenger,
+    coach,
+    seat,
+    class: order.class,
+    kind,
+    from: order.from.name,
+    to: order.to.name,
+    state,
+    checked,
+  };
+}
+
+function whyOf({ verdict, why, facts, timezone }: Verdict, standard: string): string | undefined {
+  if (verdict !== 'already-checked' || facts?.checked === undefined) return why;
+  const { atMs, by } = facts.checked;
+  const zone = timezone ?? standard;
+  return `first shown on ${dateIn(zone, atMs)} at ${timeIn(zone, atMs)} ${by === undefined ? 'on this device' : `to ${by}`}`;
+}
+
+function ticketLine({ signed, facts }: Verdict): string | undefined {
+  if (signed === undefined) return undefined;
+  const run = `${signed.run.train}  ${signed.run.date}`;
+  if (facts === undefined) return `${run}  ${signed.fromStation} - ${signed.toStation}  ${signed.class}`;
+  const fare = facts.kind === undefined ? '' : `  ${facts.kind}`;
+  return `${run}  ${facts.from} - ${facts.to}  ${facts.class}  coach ${facts.coach} seat ${facts.seat}  ${facts.passenger}${fare}`;
+}
+
+export function verdictResult(found: Verdict, { colours, timezone }: Invocation) {
+  const { verdict, signed, facts } = found;
+  const why = whyOf(found, timezone);
+  const exitCode = EXIT_OF[verdict];
+  const paint = { [EXIT.ok]: colours.green, [EXIT.attention]: colours.yellow, [EXIT.refused]: colours.red }[
+    exitCode
+  ];
+  const line = ticketLine(found);
+  return {
+    human: `${paint(verdict)}${why === undefined ? '' : `: ${why}`}\n${line === undefined ? '' : `  ${line}\n`}`,
+    json: {
+      verdict,
+      why: why ?? null,
+      barcode: signed === undefined ? null : { ...signed, run: { ...signed.run } },
+      ticket:
+        facts === undefined
+          ? null
+          : { ...facts, checked: facts.checked === undefined ? null : { ...facts.checked } },
+    },
+    exitCode,
+  } satisfies Result;
+}

@@ -1,0 +1,12 @@
+/** Converts the response to the command Checked into a verdict. */
+import type { SignedTicket } from '../../proto/barcode.js';
+import type { pb } from '../../proto/index.js';
+import { orderFrom } from '../tickets/ticket-results.js';
+import type { CheckResult } from './staff-api.js';
+
+export function checkResultFrom(answer: pb.Answer.$Properties, { buyer, ticket }: SignedTicket): CheckResult {
+  if (answer.refusal) return { verdict: 'not-found' };
+  const order = { ...orderFrom(answer.order), buyer };
+  if (answer.isFirstCheck) return { verdict: 'valid', order };
+  return { verdict: order.tickets[ticket]?.state === 'sold' ? 'already-checked' : 'refunded', order };
+}

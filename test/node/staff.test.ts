@@ -1,0 +1,240 @@
+/** Tests passenger lists, reports, barcodes and ticket checks on three whole nodes, through the CLI, the SDK and the order service. */
+import { createPrivateKey } from 'node:crypto';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { FakeTerminal, type Ran, runWith } from '../../src/cli/testing/fakes.js';
+import { BarcodeVerifier, type Order } from '../../src/client/index.js';
+import { ensureBarcodeKey, newBarcodeKey } from '../../src/local-cluster/barcode-key.js';
+import { BarcodeSigner } from '../../src/proto/barcode.js';
+import { readRules } from '../../src/services/orders/rules.js';
+import type { Cluster } from '../sim/cluster.js';
+import { ALICE, OrderServices } from '../sim/order-services.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
+const OTHER = { ...RUN, train: 'G3' };
+const G1 = ['--train', 'G1', '--date', RUN.date];
+const FARE = 55_300;
+
+let cluster: Cluster;
+let shop: OrderServices;
+let directory: string;
+let keys: string;
+
+// Loads the commands first, because simulated time would run on during the import of a module.
+beforeAll(
+  () => Promise.all(['passengers', 'report', 'check'].map((name) => runWith([name, '--help']))),
+  60_000,
+);
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'railkv-staff-'));
+  keys = join(directory, 'barcode.pub');
+  ({ cluster } = await trainOnSale({}, 100, [RUN, OTHER]));
+  const signer = new BarcodeSigner(createPrivateKey(readFileSync(ensureBarcodeKey(directory))));
+  shop = await OrderServices.start(cluster, undefined, undefined, signer);
+});
+afterEach(async () => {
+  rmSync(directory, { recursive: true });
+  await cluster.shutDown();
+});
+
+/** Copies the methods of an API object, because the CLI's fake client takes plain objects. */
+function bound<T extends object>(api: T): Partial<T> {
+  const names = Object.getOwnPropertyNames(Object.getPrototypeOf(api));
+  return Object.fromEntries(
+    names.map((name) => [name, (Reflect.get(api, name) as () => unknown).bind(api)]),
+  ) as Partial<T>;
+}
+
+function railkv(...args: string[]): Promise<Ran> {
+  const terminal = new FakeTerminal();
+  terminal.time = shop.clock.wallMs();
+  terminal.env = { RAILKV_BARCODE_KEYS: keys };
+  const { tickets, staff } = shop.railkv;
+  return cluster.finish(runWith(args, { tickets: bound(tickets), staff: bound(staff) }, terminal));
+}
+
+const buy = (passengers: string[], from = 'VNP', to = 'AOH', train = 'G1'): Promise<Order> =>
+  shop.railkv.tickets.buy({ from, to, date: RUN.date, train, class: 'second', passengers });
+
+async function paid(key: string, ...ids: string[]): Promise<{ reference: string; codes: string[] }> {
+  const passengers = ids.map((passengerId) => ({ passengerId }));
+  const reference = (await cluster.finish(shop.place(key, { passengers }))).order?.reference ?? '';
+  expect(await codesOf(reference)).toEqual([]);
+  await cluster.finish(shop.pay(reference));
+  return { reference, codes: await codesOf(reference) };
+}
+
+async function codesOf(reference: string): Promise<string[]> {
+  const { barcodes } = await cluster.finish(shop.orders.get(ALICE, { reference, barcodes: true }, shop.byMs));
+  return (barcodes ?? []).map(({ code }) => code ?? '');
+}
+
+async function refund(reference: string, passenger: string): Promise<number> {
+  const { back } = await cluster.finish(shop.quote(reference, [passenger]));
+  await cluster.finish(shop.refund(reference, back ?? 0, [passenger]));
+  return back ?? 0;
+}
+
+async function verdict(code: string | undefined, ...how: string[]): Promise<string> {
+  const ran = await railkv('check', code ?? '', ...how, '-o', 'json');
+  return `${(JSON.parse(ran.stdout) as { verdict: string }).verdict} ${ran.code}`;
+}
+
+describe('railkv passengers', () => {
+  it('lists every ticket once and by seat, over several pages', async () => {
+    await cluster.finish(Promise.all(Array.from({ length: 300 }, (_, at) => buy([`p${at}`]))));
+    const { stdout } = await railkv('passengers', ...G1, '-o', 'json');
+    const { passengers } = JSON.parse(stdout) as { passengers: { passenger: string; seat: string }[] };
+    expect(new Set(passengers.map(({ passenger }) => passenger)).size).toBe(300);
+    const seats = passengers.map(({ seat }) => seat.padStart(4, '0'));
+    expect(seats).toEqual([...new Set(seats)].sort());
+  });
+
+  it('shows a station, finds a passenger on any train, and keeps text as text in CSV', async () => {
+    await cluster.finish(buy(['=1+1'], 'VNP', 'JNK'));
+    await cluster.finish(buy(['张三'], 'JNK', 'AOH'));
+    await cluster.finish(buy(['110101199003071234']));
+    await cluster.finish(buy(['later'], 'NKH', 'AOH'));
+    await cluster.finish(buy(['张三', 'other'], 'VNP', 'JNK', 'G3'));
+    const csv = (await railkv('passengers', ...G1, '--at', 'JNK', '-o', 'csv')).stdout;
+    expect(csv).toMatch(/^\uFEFFline,train,date,/);
+    expect(csv).toMatch(/,'=1\+1,.*,alights,/);
+    expect(csv).toMatch(/,张三,.*,boards,/);
+    expect(csv).toMatch(/,'110101199003071234,.*,stays,/);
+    expect(csv).not.toContain('later');
+    const found = await railkv('passengers', '--passenger', '张三', '--date', RUN.date);
+    expect(found.stdout.match(/^G\d/gm)).toEqual(['G3', 'G1']);
+    expect((await railkv('passengers', ...G1, '--at', 'Nowhere')).stderr).toContain(
+      'does not stop at Nowhere',
+    );
+    expect((await railkv('passengers', '--date', RUN.date)).code).toBe(2);
+  });
+});
+
+describe('railkv report', () => {
+  it('accounts for every amount, by day of travel and by day of sale', async () => {
+    shop.rules = readRules('{ refundFee: [{ before: 0m, percent: 10 }], freeRefund: off }', 'rules');
+    const { reference } = await paid('family', 'ann', 'bob');
+    const back = await refund(reference, 'bob');
+    expect(back).toBe(0.9 * FARE);
+    await cluster.finish(shop.place('unpaid'));
+    await cluster.finish(buy(['guest'], 'VNP', 'JNK', 'G3'));
+    const money = {
+      currency: 'CNY',
+      paid: 2 * FARE,
+      fares: FARE,
+      fees: FARE - back,
+      revenue: 2 * FARE - back,
+      refunds: back,
+      refundsPending: back,
+      refundsFailed: 0,
+    };
+    const totals = { orders: 2, sold: 2, unpriced: 1, held: 1, refunded: 1, money: [money] };
+    const report = await cluster.finish(shop.railkv.staff.report({ date: RUN.date }));
+    expect(report.totals).toEqual(totals);
+    expect(report.runs.map(({ segments }) => segments.map(({ sold }) => sold))).toEqual([
+      [1, 1, 1],
+      [1, 0, 0],
+    ]);
+    expect(report.runs[0]?.load).toEqual({ factor: 1 / 500, peak: 1 / 500 });
+    const bySale = async (date: string) =>
+      JSON.parse((await railkv('report', '--by', 'sale', '--date', date, '-o', 'json')).stdout) as unknown;
+    expect(await bySale('today')).toMatchObject({ totals, load: null });
+    expect(await bySale('tomorrow')).toMatchObject({ runs: [] });
+    expect((await railkv('report', '--date', RUN.date)).stdout).toContain(
+      'CNY 608.30 (fares CNY 553.00, fees CNY 55.30)',
+    );
+    expect((await railkv('report', '--date', RUN.date, '-o', 'csv')).stdout).toContain(
+      'jinghu,G1,2026-12-02,no,1,1,0,1,1,0.0020,0.0020,CNY,1106.00,553.00,55.30,608.30,497.70,497.70,0.00\r\n',
+    );
+  });
+});
+
+describe('railkv check', () => {
+  it('tells valid, twice-shown, refunded, forged and misplaced tickets apart online', async () => {
+    const { reference, codes } = await paid('family', 'ann', 'bob');
+    const [ann = '', bob] = codes;
+    await refund(reference, 'bob');
+    expect(await codesOf(reference)).toEqual([ann]);
+    expect(await verdict(ann, '--train', 'G3', '--date', RUN.date)).toBe('wrong-train 1');
+    expect(await verdict(ann, '--train', 'G1', '--date', '2026-12-03')).toBe('wrong-train 1');
+    expect(await verdict(ann, ...G1)).toBe('valid 0');
+    expect(await verdict(ann, ...G1)).toBe('already-checked 1');
+    expect(await verdict(bob, ...G1)).toBe('refunded 1');
+    const { ticket } = new BarcodeVerifier(readFileSync(keys, 'utf8')).verify(ann);
+    if (ticket === undefined) throw new Error('the barcode is not genuine');
+    expect(await verdict(new BarcodeSigner(createPrivateKey(newBarcodeKey())).sign(ticket), ...G1)).toBe(
+      'forged 1',
+    );
+    const { staff } = shop.railkv;
+    expect(await cluster.finish(staff.check({ ...ticket, createdMs: 1 }))).toEqual({ verdict: 'not-found' });
+    await expect(cluster.finish(shop.quote(reference))).rejects.toMatchObject({ reason: 'ALREADY_CHECKED' });
+  });
+
+  it('accepts a reseated ticket once, whether checks are concurrent or retried', async () => {
+    const [code = ''] = (await paid('one', 'ann')).codes;
+    const { tickets, staff } = shop.railkv;
+    const coach = { number: 9, class: 'second', rows: 2, letters: 'AB' };
+    await cluster.finish(
+      tickets.amend({ run: RUN, baseVersion: 1, reason: 'repair', removeCoaches: [1], addCoaches: [coach] }),
+    );
+    const { ticket } = new BarcodeVerifier(readFileSync(keys, 'utf8')).verify(code);
+    if (ticket === undefined) throw new Error('the barcode is not genuine');
+    const both = () =>
+      cluster.finish(Promise.all(['a', 'b'].map((requestId) => staff.check(ticket, { requestId }))));
+    const results = await both();
+    expect(results.map((each) => each.verdict).sort()).toEqual(['already-checked', 'valid']);
+    expect(results[0]?.order?.tickets[0]?.coach).toBe(9);
+    expect((await both()).map((each) => each.verdict)).toEqual(results.map((each) => each.verdict));
+  });
+
+  it('works offline from a saved list, and its upload reports what the list could not know', async () => {
+    const { reference, codes } = await paid('family', 'ann', 'bob', 'cat', 'dan', 'eve');
+    const [ann, bob, cat, dan, eve] = codes;
+    const list = join(directory, 'G1.list');
+    await refund(reference, 'bob');
+    await verdict(eve, ...G1);
+    expect((await railkv('check', '--save', list, ...G1)).stdout).toContain('4 sold, 0 held and 1 refunded');
+    expect(statSync(list).mode & 0o077).toBe(0);
+    await refund(reference, 'cat');
+    await verdict(dan, ...G1);
+    const [late] = (await paid('late', 'fay')).codes;
+    appendFileSync(`${list}.checks`, '\n{"ticket":"cut off by a cra');
+    const verdicts: string[] = [];
+    for (const code of [ann, ann, bob, cat, dan, eve, late, late, 'RK1.nonsense'])
+      verdicts.push(await verdict(code, '--list', list));
+    expect(verdicts).toEqual([
+      'valid 0',
+      'already-checked 1',
+      'refunded 1',
+      'valid 0',
+      'valid 0',
+      'already-checked 1',
+      'unlisted 5',
+      'already-checked 1',
+      'forged 1',
+    ]);
+    expect((await railkv('check', ann ?? '', '--list', list)).connectedWith).toBeUndefined();
+    for (const _ of ['upload', 'repeat']) {
+      const { stdout, code } = await railkv('check', '--upload', list, '-o', 'json');
+      const problems = [
+        { verdict: 'refunded', ticket: { passenger: 'cat' } },
+        { verdict: 'already-checked', ticket: { passenger: 'dan' } },
+      ];
+      expect([code, JSON.parse(stdout)]).toMatchObject([5, { checks: 4, problems }]);
+    }
+    expect(await verdict(late, ...G1)).toBe('already-checked 1');
+  });
+
+  it('refuses files that are not a list or keys, and overwrites none', async () => {
+    const notes = join(directory, 'notes.txt');
+    writeFileSync(notes, 'mine');
+    expect((await railkv('check', '--save', notes, ...G1)).stderr).toContain('was not replaced');
+    expect(readFileSync(notes, 'utf8')).toBe('mine');
+    expect((await railkv('check', 'RK1.x', '--list', notes)).code).toBe(2);
+    expect((await railkv('check', 'RK1.x', ...G1, '--keys', notes)).stderr).toContain('no public key');
+  });
+});
