@@ -9,13 +9,13 @@
 
 import { fail } from '../../../env/invariant.js';
 import type { RowKey } from '../../state/bucket.js';
+import { delayStep, journeyDelay } from '../delays.js';
 import { adjustmentOf, type Revision, type Withdrawal } from '../orders/adjustment.js';
 import { debtOf } from '../orders/money.js';
 import { amendedOf, HELD, isLive, orderState } from '../orders/order.js';
 import { CHANGES } from '../orders/order-history.js';
 import { transitionFor } from '../orders/order-states.js';
 import type { OrderRecord } from '../requests/request-record.js';
-import { delayStep, journeyDelay } from '../runs/delays.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { expireHold } from './holds.js';

@@ -1,7 +1,7 @@
 /** The SetRunning command, which reports how late a run is. `amendment-pass.ts` notifies the buyers. */
 import type { pb } from '../../../proto/index.js';
+import { delaysOf, reachesNewStep } from '../delays.js';
 import { type Result, refuseCancelled, refuseWith } from '../refusals.js';
-import { delaysOf, reachesNewStep } from '../runs/delays.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { runNotFound } from './purchase.js';

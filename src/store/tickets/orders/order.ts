@@ -3,9 +3,9 @@
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
+import { type Delays, journeyDelay } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
 import type { RunPlan } from '../run-plan.js';
-import { type Delays, journeyDelay } from '../runs/delays.js';
 import type { Holding } from '../seats/inventory.js';
 import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';

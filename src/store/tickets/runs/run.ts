@@ -18,6 +18,7 @@ import { indexBucketOf } from '../../state/physical-key.js';
 import type { CacheEntry } from '../../state/row-cache.js';
 import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN } from '../buckets.js';
 import { damage } from '../damage.js';
+import { type Delays, delaysFor, delaysOf } from '../delays.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS } from '../limits.js';
 import { exchangeSeats, type Revision } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
@@ -38,7 +39,6 @@ import { RunPlan } from '../run-plan.js';
 import { Blocks } from '../seats/blocks.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
-import { type Delays, delaysFor, delaysOf } from './delays.js';
 import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
 
 /** The estimated memory use of a run, without its plan, inventories and orders. */

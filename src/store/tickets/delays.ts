@@ -2,8 +2,8 @@
  * How late a run is at each stop, according to the latest report. A delay is an estimate that can shrink again, so it is not part of the
  * plan: the sale still ends at the timetabled departure, and no order ends because of a delay.
  */
-import type { pb } from '../../../proto/index.js';
-import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
+import type { pb } from '../../proto/index.js';
+import { mayAlight, mayBoard, type RunPlan } from './run-plan.js';
 
 /** A buyer is notified when the delay of the journey first reaches each of these, in seconds. An order thus gets at most four messages. */
 const DELAY_STEPS_S = [15 * 60, 30 * 60, 60 * 60, 120 * 60];
