@@ -167,7 +167,7 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
       const { createdMs, holdUntilMs = createdMs } = placed;
       if (askedMs !== undefined && placed.state === 'held' && holdUntilMs - createdMs < askedMs)
         invocation.note("the hold was shortened to the railway's payment deadline\n");
-      const isFree = placed.money === undefined;
+      const isFree = placed.state === 'sold' && placed.money === undefined;
       if (isFree) invocation.note('the tickets are free, so the order needs no payment or confirmation\n');
       if (hold !== undefined || isFree) return orderResult(placed, offer.timezone, invocation, values.buyer);
       invocation.note(`ordered ${placed.reference}\n`);
