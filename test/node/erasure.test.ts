@@ -1,5 +1,6 @@
 /** Tests the erasure of a buyer on three whole nodes: the keys, the check for unsettled orders, and the Raft logs. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { LOG_KEPT_MS_MAX } from '../../src/proto/retention.js';
@@ -131,6 +132,17 @@ describe('erasing a buyer', () => {
     );
     expect(await keys()).toEqual([]);
   });
+});
+
+it('an order of a retired run is neither listed nor unanswered, and does not block an erasure', async () => {
+  await start();
+  await place('k1');
+  vi.spyOn(shop.railkv.tickets, 'order').mockRejectedValue(new RailkvError('RUN_RETIRED', 'archived'));
+  expect(await shop.finish(shop.orders.list(ALICE, {}, shop.byMs))).toMatchObject({
+    orders: [],
+    unanswered: [],
+  });
+  expect(await erase()).toMatchObject({ listedOrders: 1, unsettled: [] });
 });
 
 describe('a conditional delete', () => {
