@@ -1,6 +1,6 @@
 /** Tests chosen seats and reduced fares through the SDK and the order service, on three whole nodes. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { pb } from '../../src/proto/index.js';
+import { pb } from '../../src/proto/index.js';
 import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
 import { readRules } from '../../src/services/orders/rules.js';
 import type { Cluster } from '../sim/cluster.js';
@@ -75,7 +75,7 @@ describe('an order with choices', () => {
     const refunded = await shop.finish(shop.refund(reference, 0, ['infant']));
     expect(refunded.order?.money?.debts).toEqual([]);
     await cluster.run(2_000);
-    expect(await servedOtherwise(cluster)).toEqual([]);
+    expect(await servedOtherwise(cluster)).toBeUndefined();
   });
 
   it('is sold immediately if it is free, and never reaches the provider', async () => {
@@ -108,9 +108,34 @@ describe('an order with choices', () => {
     };
     const { failure } = await cluster.execute(group, {
       requestId: 'r',
-      notAfterMs: cluster.time.nowMs + 60_000,
+      notAfterMs: shop.clock.wallMs() + 60_000,
       purchase,
     });
     expect(failure?.reason).toBe('VERSION_TOO_OLD');
+  });
+});
+
+describe('a quota', () => {
+  it('is sold through the order service on a journey that was sold out before, and ends by itself', async () => {
+    await start();
+    const { tickets } = shop.railkv;
+    const block = { run: RUN, class: 'second', fromStop: 0, toStop: 3 };
+    const order = (key: string) => shop.finish(shop.place(key, { keyUse: pb.KeyUse.KEY_USE_NEW }));
+    await shop.finish(tickets.block({ ...block, name: 'crew', seats: 5 }));
+    await expect(order('k1')).rejects.toMatchObject({ reason: 'SOLD_OUT' });
+    await shop.finish(tickets.unblock(RUN, 'crew'));
+    await shop.finish(
+      tickets.block({ ...block, name: 'q', seats: 5, quota: true, untilMs: shop.clock.wallMs() + 10_000 }),
+    );
+    expect((await order('k2')).order?.state).toBe('held');
+    const read = () => shop.finish(tickets.run(RUN, { read: 'linearizable' }));
+    expect(await read()).toMatchObject({
+      blocks: [{ name: 'q', sold: 1 }],
+      inventory: [{ blocked: [4, 4, 4] }],
+    });
+    await cluster.run(12_000);
+    expect((await read()).inventory).toMatchObject([{ free: [4, 4, 4], held: [1, 1, 1] }]);
+    await expect(tickets.block({ ...block, name: 'half', seats: 1.5 })).rejects.toThrow('whole number');
+    expect(await servedOtherwise(cluster)).toBeUndefined();
   });
 });

@@ -31,7 +31,7 @@ function compare(replica: Replica, reference: ReferenceModel): void {
     replica.ask(runQuestion({ run: RUN })),
   );
   expect([planVersion, adjusting]).toEqual([reference.plan.version, reference.isAdjusting]);
-  for (const { class: name, published, free, held, sold, displaced } of inventory ?? []) {
+  for (const { class: name, published, free, held, sold, blocked, displaced } of inventory ?? []) {
     const className = name ?? '';
     expect(published).toBe(reference.plan.seats(className).length);
     if (!adjusting) expect(displaced).toEqual([]);
@@ -39,14 +39,22 @@ function compare(replica: Replica, reference: ReferenceModel): void {
     expect(sold).toEqual(reference.count(className, 'sold'));
     for (const [segment, count] of (free ?? []).entries()) {
       expect(count).toBe(reference.free(className, segment, segment + 1).length);
-      expect(count + (held?.[segment] ?? 0) + (sold?.[segment] ?? 0) - (displaced?.[segment] ?? 0)).toBe(
-        published,
-      );
+      expect(
+        count +
+          (held?.[segment] ?? 0) +
+          (sold?.[segment] ?? 0) +
+          (blocked?.[segment] ?? 0) -
+          (displaced?.[segment] ?? 0),
+      ).toBe(published);
     }
     const seats = replica.run().classes.get(className);
     for (let from = 0; from < STATIONS.length - 1; from += 1)
-      for (let to = from + 1; to < STATIONS.length; to += 1)
+      for (let to = from + 1; to < STATIONS.length; to += 1) {
         expect(seats?.remaining(from, to)).toBe(reference.free(className, from, to).length);
+        expect(replica.run().seatsLeft(className, seats!, from, to)).toBe(
+          reference.available(className, from, to).length,
+        );
+      }
   }
   for (const order of reference.orders) {
     const read = readOrder(replica, order);
@@ -77,7 +85,7 @@ describe('the machine and the reference model', () => {
   it.each([
     ['whatever is sent, repeated, expired or restarted', randomEntries, 150],
     ['and on every cent, in whatever order one is paid, cancelled, given back and late', livesOfAnOrder, 300],
-    ['while the run is amended, cancelled and given sale times', livesOfARun, 200],
+    ['while the run is amended, cancelled, and given sale times and blocks', livesOfARun, 200],
   ])('agree on every answer, every seat and every order, %s', (_, lives, numRuns) => {
     fc.assert(
       fc.property(lives, (entries) => {

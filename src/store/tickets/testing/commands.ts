@@ -145,6 +145,15 @@ export function setRunning(
   };
 }
 
+export const setBlock = (
+  block: pb.Block.$Properties,
+  how: Pick<pb.SetBlock.$Properties, 'count' | 'release'> = {},
+  more: Envelope = {},
+): pb.Command.$Properties => ({
+  ...envelope(more),
+  setBlock: { run: RUN, block: { name: 'crew', class: 'second', toStop: 3, ...block }, ...how },
+});
+
 /** The stops, later by some minutes from the stop `from` on. */
 export const delayed = (minutes: number, from = 0): pb.StopTime.$Properties[] =>
   STOPS.map((stop, at) => {

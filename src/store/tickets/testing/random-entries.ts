@@ -13,6 +13,7 @@ import {
   report,
   STATIONS,
   STOPS,
+  setBlock,
   setSale,
   setSaleTimes,
   T0,
@@ -169,6 +170,37 @@ const timingSale = fc
   )
   .map(([opensMs, closesBeforeS, more]) => setSaleTimes({ opensMs, closesBeforeS }, more));
 
+const seats = fc.uniqueArray(fc.constantFrom('2-1A', '2-1B', '2-1C', '2-2A', '2-2B', '3-1A'), {
+  minLength: 1,
+  maxLength: 2,
+});
+const choosing = fc
+  .tuple(seats, stops, fc.constantFrom(0, STEP), fc.record({ requestId: id, notAfterMs }))
+  .map(([chosen, [from = 0, to = 0], holdMs, more]) => {
+    const passengers = chosen.map((seat, at) => ({
+      passengerId: `${more.requestId} ${at}`,
+      seat,
+      kind: 'child',
+    }));
+    return purchase({ passengers, from, to, holdMs }, more);
+  });
+/** A quota covers one segment. Otherwise the return of its seat would depend on the order of expiries, which the model does not keep. */
+const blocking = fc
+  .tuple(
+    fc.record({
+      name: fc.constantFrom('a', 'b', 'c'),
+      seats,
+      fromStop: fc.constantFrom(0, 1, 2),
+      quota: fc.constantFrom(true, true, false),
+      untilMs: fc.constantFrom(0, 0, T0 + STEP, T0 + 2 * STEP, FIRST_DEPARTURE_MS),
+    }),
+    fc.constantFrom(false, false, false, true),
+    envelope,
+  )
+  .map(([block, release, more]) =>
+    setBlock({ ...block, toStop: block.quota ? block.fromStop + 1 : 3 }, { release }, more),
+  );
+
 const entryOf = (each: fc.Arbitrary<RandomCommand>) =>
   fc.record({
     forwardSteps: fc.constantFrom(0, 0, 0, 1),
@@ -238,7 +270,7 @@ export const livesOfAnOrder = fc
 
 const firstOrders = fc.constantFrom('r0', 'r1', 'r2');
 
-/** Amendments and sale times among all other commands, on a run that starts with a paid order, a hold and an order without a price. */
+/** Amendments, sale times, blocks and chosen seats among all other commands, on a run that starts with a paid order, a hold and an order without a price. */
 export const livesOfARun = fc
   .tuple(
     start,
@@ -250,6 +282,8 @@ export const livesOfARun = fc
             { weight: 4, arbitrary: fc.oneof(following(firstOrders), said(firstOrders)) },
             { weight: 4, arbitrary: amending },
             { weight: 1, arbitrary: timingSale },
+            { weight: 4, arbitrary: blocking },
+            { weight: 2, arbitrary: choosing },
           )
           .map((each) => ({ caller: 'ann', command: each })),
       ),

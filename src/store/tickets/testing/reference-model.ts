@@ -4,6 +4,7 @@
  * and predicts everything else.
  */
 import type { pb } from '../../../proto/index.js';
+import { ModelBlocks } from './model-blocks.js';
 import {
   givenBack,
   isLive,
@@ -47,6 +48,7 @@ export class ReferenceModel {
   readonly #requests = new Map<string, ModelRequest>();
 
   readonly plan: ModelPlan;
+  readonly blocks = new ModelBlocks(this.seats, () => this.plan);
   /** Whether buyers are notified. */
   notes = false;
   /** The time of the amendment whose pass is pending. The run must be so small that a pass takes one entry. */
@@ -81,6 +83,7 @@ export class ReferenceModel {
       if (isPassDue) this.#adjust(order);
     }
     if (isPassDue) this.#amendedAt = undefined;
+    this.blocks.expire(this.now);
     agree(answers.length === sent.length, 'one answer a command');
     for (const [at, { caller, command }] of sent.entries()) this.#followOne(caller, command, answers[at]!);
   }
@@ -156,6 +159,7 @@ export class ReferenceModel {
       ticket.state = state;
       const owners = this.seats.get(order.class)?.get(ticket.seat) ?? [];
       for (let segment = order.from; segment < order.to; segment += 1) owners[segment] = '';
+      this.blocks.ticketEnded(order, ticket.seat, this.isAdjusting);
     }
   }
 
@@ -299,6 +303,7 @@ export class ReferenceModel {
     if (!this.published) return 'RUN_NOT_FOUND';
     if (command.setSale) return 'done';
     if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting);
+    if (command.setBlock) return this.blocks.predict(command.setBlock, this.now, this.isAdjusting);
     if (command.purchase) return this.#predictPurchase(command.purchase);
     const ref = (command.confirm ?? command.cancel ?? command.refund)?.order;
     const order = this.orders.find(({ caller: owner, id }) => owner === caller && id === ref?.orderId);
@@ -339,7 +344,15 @@ export class ReferenceModel {
     if (this.isAdjusting && this.orders.some(waits)) return 'RUN_CHANGING';
     const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
     if (passengers.some((passenger) => this.#travels(passenger))) return 'PASSENGER_HOLDS_TRAIN';
-    return this.free(wanted.class ?? '', from, to).length < passengers.length ? 'SOLD_OUT' : 'done';
+    const available = this.available(wanted.class ?? '', from, to);
+    if (available.length < passengers.length) return 'SOLD_OUT';
+    const chosen = (wanted.passengers ?? []).flatMap(({ seat }) => seat || []);
+    return this.blocks.predictSeats(wanted.class ?? '', chosen, (seat) => available.includes(seat));
+  }
+
+  /** The seats that a journey can buy. */
+  available(className: string, from: number, to: number): string[] {
+    return [...this.blocks.quotaSeats({ class: className, from, to }), ...this.free(className, from, to)];
   }
 
   #travels(passenger: string): boolean {
@@ -362,7 +375,11 @@ export class ReferenceModel {
     answer: pb.Answer.$Properties,
   ): ModelOrder | undefined {
     if (command.publish) this.published = true;
-    if (command.amend && this.plan.amend(command.amend) && this.orders.length > 0) this.#amendedAt = this.now;
+    if (command.amend && this.plan.amend(command.amend)) {
+      if (this.orders.length > 0) this.#amendedAt = this.now;
+      this.blocks.amended();
+    }
+    if (command.setBlock) this.blocks.apply(command.setBlock);
     if (command.amend) agree(answer.planVersion === this.plan.version, 'an amendment gives the new version');
     if (command.publish ?? command.amend) this.#addSeats();
     if (command.setSale?.sale) this.plan.sale = command.setSale.sale;
@@ -391,7 +408,12 @@ export class ReferenceModel {
     const id = command.requestId ?? '';
     const given = answer.order?.tickets ?? [];
     agree(given.length === wanted.passengers?.length, `${id}: one ticket a passenger`);
-    if (given.length === 1 && !wanted.passengers?.[0]?.preference)
+    const quota = this.blocks.quotaSeats({ class: className, from, to });
+    const fromQuota = given.filter((ticket) => quota.includes(seatName(ticket))).length;
+    const chosen = (wanted.passengers ?? []).flatMap(({ seat }) => seat || []);
+    if (chosen.length > 0) agree(given.map(seatName).join() === chosen.join(), `${id}: the chosen seats`);
+    else agree(fromQuota === Math.min(quota.length, given.length), `${id}: the seats of a quota first`);
+    if (given.length === 1 && chosen.length + quota.length === 0 && !wanted.passengers?.[0]?.preference)
       this.#checkFit(className, from, to, seatName(given[0]!));
     const tickets = given.map((ticket, at) => {
       const seat = seatName(ticket);
@@ -399,6 +421,7 @@ export class ReferenceModel {
         ticket.passengerId === wanted.passengers?.[at]?.passengerId,
         `${id}: tickets in the order of passengers`,
       );
+      this.blocks.sell({ class: className, from, to }, seat);
       this.#take({ caller, id, class: className, from, to }, seat);
       return { passenger: ticket.passengerId ?? '', seat, state: (wanted.holdMs ?? 0) > 0 ? 'held' : 'sold' };
     });
