@@ -26,6 +26,7 @@ const ALL = ['src', 'test', 'bench', 'examples'].map((folder) => `${folder}/**/*
 
 /** The suites that start clusters of real processes or run the fault simulator. `npm run test:slow` runs them. */
 const SLOW = [
+  'test/node/archive.test.ts',
   'test/cluster/**/*.test.ts',
   'test/security/**/*.test.ts',
   'test/sim/sim.test.ts',

@@ -289,6 +289,15 @@ describe('reconciliation', () => {
     await bankAndOrdersAgree();
   });
 
+  it('leaves the payment of an archived order to an operator, and never refunds it', async () => {
+    await paid();
+    orders.tickets.order = () => Promise.reject(new RailkvError('RUN_RETIRED', 'archived'));
+    const found = await reconciled();
+    expect(found).toMatchObject([{ reference, mended: false }]);
+    expect(found[0]?.what).toContain('--archive');
+    for await (const payment of bank.provider.list(0)) expect(payment.refunds).toEqual([]);
+  });
+
   it('reports an order that cannot be compared, and continues', async () => {
     await paid('twice');
     const other = orders.place('o2').reference;

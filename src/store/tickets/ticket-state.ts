@@ -6,7 +6,7 @@
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
+import { decodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
 import { toLatin1 } from '../latin1.js';
 import type { BucketId, PagedStore, RowKey, Rows } from '../state/bucket.js';
@@ -269,11 +269,18 @@ export class TicketState {
    */
   missingRuns(buckets: readonly BucketId[], depth: RunDepth): readonly BucketId[] {
     for (const bucket of buckets) this.refuseForeign(bucket);
-    return buckets.filter((bucket) => {
-      const run = this.runs.open(bucket, depth);
-      if (run !== undefined && this.isRetired(run)) throw new RailkvError('RUN_RETIRED', RETIRED_MESSAGE);
-      return run === undefined;
-    });
+    for (const bucket of buckets) this.#refuseRetired(bucket);
+    return buckets.filter((bucket) => this.runs.open(bucket, depth) === undefined);
+  }
+
+  /** Asks the line's index and does not open the run, because reads of retired runs would fill the cache with empty ones. */
+  #refuseRetired(bucket: BucketId): void {
+    if (this.runs.peek(bucket)?.plan !== undefined) return;
+    const [line = '', train = '', date = ''] = decodeKey(Buffer.from(bucket, 'latin1')).components;
+    if (date === '' || date > this.groupLines.retiredUntil(line)) return;
+    const index = this.#lines.get(lineBucket(line));
+    if (index !== undefined && index.trains.get(train)?.dates.has(date) !== true)
+      throw new RailkvError('RUN_RETIRED', RETIRED_MESSAGE);
   }
 
   /** A run that was never published counts as retired too if its date is, because the two cannot be told apart. */
