@@ -78,9 +78,9 @@ beforeEach(async () => {
   nowMs = EPOCH_MS;
   setTrains();
 });
-afterEach(async () => {
+afterEach(() => {
   rmSync(feed, { recursive: true });
-  await cluster.shutDown();
+  cluster.shutDown();
 });
 
 const key = (n: number, date = DATE): RunKey => ({ line: 'west', train: `ICE${n}`, date });
