@@ -63,7 +63,7 @@ async function railkv(line: string, { answer, alter }: Setup = {}) {
     const running = runCli(args, {
       ...host,
       connect: () => {
-        setImmediate(() => cluster.finish(running).catch(reject));
+        setImmediate(() => void cluster.finish(running).catch(reject));
         return host.connect();
       },
     });
