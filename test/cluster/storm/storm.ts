@@ -11,9 +11,11 @@ import { type Change, CLASS, changeOf } from './changes.js';
 
 type Say = (text: string) => void;
 
-/** All trains are on one line, so that one leader has all the work. Its trains have 1,045 seats in the class. */
+/** All trains are on one line, so that one leader has all the work. */
 const LINE = 'jinghu';
-/** An order has two passengers on average, so this many fill three quarters of a train. */
+/** Only trains with this many seats in the class are used. */
+const SEATS_MIN = 1_000;
+/** An order has two passengers on average, so this many fill at most about 80 % of a train. */
 const ORDERS_PER_TRAIN = 400;
 /** One train for each kind of change. */
 const TRAINS_MIN = 3;
@@ -59,33 +61,37 @@ export async function storm(stage: Stage, orders: number, say: Say): Promise<boo
 
 async function journeysFor(stage: Stage, orders: number): Promise<readonly SoldJourney[]> {
   const trains = Math.max(TRAINS_MIN, Math.ceil(orders / ORDERS_PER_TRAIN));
-  const all = (await stage.journeys()).filter((each) => each.trip.run.line === LINE && each.class === CLASS);
-  if (all.length < trains)
-    throw new Error(`${orders} orders need ${trains} trains, and the sample has ${all.length}`);
-  return all.slice(0, trains);
+  const found: SoldJourney[] = [];
+  for (const journey of await stage.journeys()) {
+    if (journey.trip.run.line !== LINE || journey.class !== CLASS) continue;
+    const { inventory } = await stage.railkv.tickets.run(journey.trip.run, PATIENT);
+    if (inventory.some((each) => each.class === CLASS && each.published >= SEATS_MIN)) found.push(journey);
+    if (found.length === trains) return found;
+  }
+  throw new Error(`${orders} orders need ${trains} long trains, and the sample has ${found.length}`);
 }
 
 /**
  * Applies the changes, and immediately kills the line's leader and all services. After their restart, while they work off the refunds
  * and messages, each service and the new leader are killed once more.
- * @returns the number of orders that had pending work after the first kill
+ * @returns the number of tasks that were pending after the first kill
  */
 async function changeAndKill(stage: Stage, changes: readonly Change[], say: Say): Promise<number> {
   const targets = targetsOf(stage);
   const services = targets.filter(({ name }) => stage.services.some((each) => each.name === name));
-  const pendingOrders = async (): Promise<number> =>
+  const pendingTasks = async (): Promise<number> =>
     (await stage.railkv.ledger.owed({ limit: 1, timeoutMs: PATIENT.timeoutMs })).waiting;
   const leader = await leaderOf(stage, targets);
   await Promise.all(changes.map((change) => change.apply()));
   await Promise.all([leader, ...services].map((each) => each.kill()));
   await leader.start();
-  const pending = await pendingOrders();
-  say(`kill -9 the leader ${leader.name} and all services: ${pending} orders wait for a refund or a message`);
+  const pending = await pendingTasks();
+  say(`kill -9 the leader ${leader.name} and all services: ${pending} refund and message tasks are pending`);
   await Promise.all(services.map((each) => each.start()));
   for (const next of [...services, undefined]) {
     await sleep(UP_MS);
     const target = next ?? (await leaderOf(stage, targets));
-    say(`kill -9 ${target.name}: ${await pendingOrders()} orders wait`);
+    say(`kill -9 ${target.name}: ${await pendingTasks()} tasks are pending`);
     await target.kill();
     await target.start();
   }
