@@ -1,0 +1,64 @@
+/** Tests one poll of `timetable follow --realtime`, from the files of both feeds to the printed line. */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import bindings from 'gtfs-realtime-bindings';
+import { expect, it } from 'vitest';
+import type { DelayReport, RunKey } from '../../../client/index.js';
+import { planOf, writeFeed } from '../../../timetable/testing/feeds.js';
+import type { Invocation } from '../../invocation.js';
+import { followRealtime } from './follow-realtime.js';
+
+/** The night train that started on 1 December is still on its way. */
+const NOW_MS = Date.parse('2026-12-02T00:30Z');
+
+async function pollOnce(feedMs: number) {
+  const header = { gtfsRealtimeVersion: '2.0', timestamp: feedMs / 1000 };
+  const entity = [{ id: '1', tripUpdate: { trip: { tripId: 't2', startDate: '20261201' }, delay: 1200 } }];
+  const path = writeFeed({
+    'layout.yaml':
+      'layouts: { one: { coaches: [{ coach: 1, class: second, rows: 3, letters: AB, windows: A, aisles: B }] } }\nrules: [{ layout: one }]\n',
+    'updates.pb': bindings.transit_realtime.FeedMessage.encode({ header, entity }).finish(),
+  });
+  const runs = [...(await planOf({})).runs()];
+  const reports: string[] = [];
+  const tickets = {
+    run: ({ train, date }: RunKey) =>
+      Promise.resolve(runs.find(({ run }) => run.train === train && run.date === date)),
+    setDelays: ({ train, date }: RunKey, { stops }: DelayReport) =>
+      reports.push(`${train} ${date} ${stops[1]?.arrivalS}`),
+  };
+  const stop = new AbortController();
+  let printed = '';
+  const out = (text: string): void => {
+    printed += text;
+    stop.abort();
+  };
+  const invocation = {
+    json: false,
+    terminal: { now: () => NOW_MS, out },
+    client: () => Promise.resolve({ tickets }),
+  };
+  const source = (nowMs: number) => ({
+    path,
+    from: 'today',
+    days: 15,
+    layout: join(path, 'layout.yaml'),
+    nowMs,
+  });
+  const options = { location: join(path, 'updates.pb'), source, everyMs: 3_600_000, signal: stop.signal };
+  await followRealtime(options, invocation as unknown as Invocation);
+  rmSync(path, { recursive: true });
+  return { printed, reports };
+}
+
+it('delays a train that started before the sale window', async () => {
+  const { printed, reports } = await pollOnce(NOW_MS);
+  expect(printed).toContain('realtime: 1 trip update, 0 without a run; 1 run with new delays');
+  expect(reports).toEqual(['ICE3/ICE5 2026-12-01 1200']);
+});
+
+it('reports a stale feed, and changes nothing', async () => {
+  const { printed, reports } = await pollOnce(NOW_MS - 3_600_000);
+  expect(printed).toContain('realtime: the realtime feed is ignored');
+  expect(reports).toEqual([]);
+});
