@@ -36,7 +36,14 @@ export function addArchive(parent: Command, cli: Cli): void {
   clusterOptions(command)
     .addHelpText(
       'after',
-      `\nA run stays in the store while it has a pending payment, refund or notification, and for 30 days after its\nlast refund. The command can be interrupted and repeated at any time. It needs the role operator.\n${examples(['railkv archive /srv/railkv-archive --dry-run', 'railkv archive /srv/railkv-archive --keep 35d', 'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive'])}`,
+      examples(
+        [
+          'railkv archive /srv/railkv-archive --dry-run',
+          'railkv archive /srv/railkv-archive --keep 35d',
+          'railkv order jinghu/G1/2026-12-01/4711 --archive /srv/railkv-archive',
+        ],
+        'A run stays in the store while it has a pending payment, refund or notification, and for 30 days after its last refund. The command can be interrupted and repeated at any time. It needs the role operator.',
+      ),
     )
     .action((directory: string, values: ArchiveValues) =>
       cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
