@@ -113,6 +113,11 @@ export const report = (orderId: string, body: ReportBody): pb.Command.$Propertie
   return { notAfterMs: T0 + 10 * MINUTE, [kind ?? '']: { order: { run: RUN, orderId }, ...said } };
 };
 
+export const check = (checked: pb.Checked.$Properties, more: Envelope = {}): pb.Command.$Properties => ({
+  ...envelope(more),
+  checked: { run: RUN, ...checked },
+});
+
 export const setSale = (open: boolean, more: Envelope = {}): pb.Command.$Properties => ({
   ...envelope(more),
   setSale: { run: RUN, open },

@@ -18,8 +18,9 @@ export interface ModelOrder {
   readonly class: string;
   readonly from: number;
   readonly to: number;
+  readonly createdMs: number;
   readonly deadline: number;
-  readonly tickets: { readonly passenger: string; seat: string; state: string }[];
+  readonly tickets: { readonly passenger: string; seat: string; state: string; isChecked?: boolean }[];
   /** When the last of its tickets so far ended. */
   endedAt: number;
   readonly money: ModelMoney;
@@ -75,4 +76,26 @@ export function predictRefund(order: ModelOrder, refund: pb.Refund.$Properties):
   if ((owed ?? 0) > paidFor(order, refund)) return 'REFUND_TOO_HIGH';
   if (order.money.fares.length > 0 && typeof owed !== 'number') return 'QUOTE_REQUIRED';
   return 'done';
+}
+
+/** The order that a command with a request id is about. A check names the buyer itself. */
+export function orderOf(
+  orders: readonly ModelOrder[],
+  caller: string,
+  command: pb.Command.$Properties,
+): ModelOrder | undefined {
+  const { checked } = command;
+  const orderId = (checked ?? (command.confirm ?? command.cancel ?? command.refund)?.order)?.orderId;
+  return orders.find(({ caller: owner, id }) => owner === (checked?.buyer ?? caller) && id === orderId);
+}
+
+export const predictCheck = ({ createdMs, tickets }: ModelOrder, check: pb.Checked.$Properties): string =>
+  createdMs === check.createdMs && (check.ticket ?? 0) < tickets.length ? 'done' : 'ORDER_NOT_FOUND';
+
+/** Records a check. @returns whether it is the first check of a sold ticket */
+export function noteCheck({ tickets }: ModelOrder, check: pb.Checked.$Properties): boolean {
+  const ticket = tickets[check.ticket ?? 0];
+  if (ticket?.state !== 'sold' || ticket.isChecked) return false;
+  ticket.isChecked = true;
+  return true;
 }

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import type { pb } from '../../../proto/index.js';
 import {
   amend,
+  check,
   delayed,
   flatFee,
   follow,
@@ -270,6 +271,10 @@ export const livesOfAnOrder = fc
 
 const firstOrders = fc.constantFrom('r0', 'r1', 'r2');
 
+const checking = fc
+  .tuple(firstOrders, start, fc.constantFrom(0, 0, 1), envelope)
+  .map(([orderId, createdMs, ticket, more]) => check({ buyer: 'ann', orderId, createdMs, ticket }, more));
+
 /** Amendments, sale times, blocks and chosen seats among all other commands, on a run that starts with a paid order, a hold and an order without a price. */
 export const livesOfARun = fc
   .tuple(
@@ -281,6 +286,7 @@ export const livesOfARun = fc
             { weight: 4, arbitrary: command },
             { weight: 4, arbitrary: fc.oneof(following(firstOrders), said(firstOrders)) },
             { weight: 4, arbitrary: amending },
+            { weight: 2, arbitrary: checking },
             { weight: 1, arbitrary: timingSale },
             { weight: 4, arbitrary: blocking },
             { weight: 2, arbitrary: choosing },

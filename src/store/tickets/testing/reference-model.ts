@@ -10,7 +10,10 @@ import {
   isLive,
   type ModelMoney,
   type ModelOrder,
+  noteCheck,
+  orderOf,
   paidFor,
+  predictCheck,
   predictEnd,
   predictRefund,
   sum,
@@ -305,10 +308,10 @@ export class ReferenceModel {
     if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting);
     if (command.setBlock) return this.blocks.predict(command.setBlock, this.now, this.isAdjusting);
     if (command.purchase) return this.#predictPurchase(command.purchase);
-    const ref = (command.confirm ?? command.cancel ?? command.refund)?.order;
-    const order = this.orders.find(({ caller: owner, id }) => owner === caller && id === ref?.orderId);
+    const order = orderOf(this.orders, caller, command);
     if (order === undefined) return 'ORDER_NOT_FOUND';
     this.#adjust(order);
+    if (command.checked) return predictCheck(order, command.checked);
     if (command.refund) return predictRefund(order, command.refund);
     const end = predictEnd(order);
     if (end !== 'done' || !command.confirm) return end;
@@ -385,9 +388,10 @@ export class ReferenceModel {
     if (command.setSale?.sale) this.plan.sale = command.setSale.sale;
     else if (command.setSale) this.open = command.setSale.open ?? false;
     if (command.purchase) return this.#buy(caller, command, command.purchase, answer);
-    const ref = (command.confirm ?? command.cancel ?? command.refund)?.order;
-    const order = this.orders.find(({ caller: owner, id }) => owner === caller && id === ref?.orderId);
+    const order = orderOf(this.orders, caller, command);
     if (order === undefined) return undefined;
+    if (command.checked)
+      agree(noteCheck(order, command.checked) === !!answer.isFirstCheck, 'a sold ticket has one first check');
     if (command.confirm) for (const ticket of order.tickets) ticket.state = 'sold';
     if (command.cancel) this.#cancel(order);
     if (command.refund) {
@@ -437,6 +441,7 @@ export class ReferenceModel {
       class: className,
       from,
       to,
+      createdMs: this.now,
       deadline,
       tickets,
       endedAt: 0,
