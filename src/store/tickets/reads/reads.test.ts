@@ -170,6 +170,7 @@ describe('a run', () => {
     expect(getRun(replica, request).inventory?.[0]).toEqual({
       class: 'second',
       displaced: [],
+      blocked: [],
       published: 5,
       free: [3, 2, 4],
       held: [0, 1, 1],
