@@ -37,7 +37,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   rmSync(directory, { recursive: true });
-  await cluster.shutDown();
+  cluster.shutDown();
 });
 
 /** Copies the methods of an API object, because the CLI's fake client takes plain objects. */
