@@ -182,7 +182,7 @@ export interface TicketsApi {
   /**
    * Takes free seats off general sale, or keeps them as a quota for passengers who board at one stop. `run` lists the blocks.
    * @throws RailkvError BLOCK_EXISTS, SEAT_TAKEN, SEAT_NOT_FOUND, SOLD_OUT, CLASS_NOT_FOUND, RUN_NOT_FOUND, RUN_CHANGING, RUN_CANCELLED, or
-   *   VERSION_TOO_OLD below cluster level 16.
+   *   VERSION_TOO_OLD until every node supports blocks (cluster level 16).
    */
   block(request: BlockRequest, options?: CommandOptions): Promise<void>;
 
@@ -246,15 +246,15 @@ export interface TicketsApi {
 
   /**
    * Changes the stops or coaches of a published run. The new plan applies immediately. The run's orders are adjusted in the following
-   * seconds: each keeps or gets a valid seat, or is withdrawn with a refund of the whole fare, and its buyer is notified. `run` shows the
-   * progress in `adjusting` and `effects`. Refunds cannot be undone, so call `previewAmend` first.
+   * seconds: each order keeps or gets valid seats, or else is withdrawn (ended, with a refund of the whole fare). Its buyer is notified.
+   * `run` shows the progress in `adjusting` and `effects`. Refunds cannot be undone, so call `previewAmend` first.
    * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, COACH_NOT_FOUND, INVALID_AMENDMENT, RUN_CHANGING, RUN_CANCELLED, or VERSION_TOO_OLD if
    *   a node or a connected notification service is too old.
    */
   amend(amendment: Amendment, options?: CommandOptions): Promise<Amended>;
 
   /**
-   * Cancels a run permanently. All its held and sold orders are withdrawn, as described for `amend`, even if the train has departed.
+   * Cancels a run permanently. All its held and sold orders end, with a refund of the whole fare, even if the train has departed.
    * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED or VERSION_TOO_OLD.
    */
   cancelRun(cancellation: Cancellation, options?: CommandOptions): Promise<Amended>;
@@ -267,8 +267,8 @@ export interface TicketsApi {
   seal(run: RunKey, options?: CallOptions): Promise<void>;
 
   /**
-   * Permanently deletes a sealed run and its orders. Save `run` and `staff.orders` first, as `railkv archive` does. The call is idempotent,
-   * and needs the role `operator`.
+   * Permanently deletes a run that `seal` has frozen, and its orders. Save the results of `run` and `staff.orders` first, as `railkv
+   * archive` does. The call is idempotent, and needs the role `operator`.
    * @throws RailkvError RUN_IN_USE if the run is not sealed, RUN_NOT_FOUND or VERSION_TOO_OLD.
    */
   retire(run: RunKey, options?: CallOptions): Promise<void>;
@@ -308,7 +308,7 @@ export interface KvApi {
 
   /**
    * Atomically deletes the key if its current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
-   * @throws RailkvError VERSION_TOO_OLD below cluster level 16.
+   * @throws RailkvError VERSION_TOO_OLD until every node supports this call (cluster level 16).
    */
   compareAndDelete(key: string, expected: KvInput, options?: CommandOptions): Promise<KvSwapped>;
 

@@ -6,7 +6,7 @@ import type { Order } from './types/ticket-types.js';
 /** Matches the ISO 4217 entries that are not currencies, such as precious metals and test codes. */
 const NO_MONEY = /^zz/i;
 
-/** Units of account, which the list gives no decimal places because they have no smallest unit. */
+/** Units of account. The ISO 4217 list gives them no decimal places, because they have no smallest unit. */
 const UNITS_OF_ACCOUNT: ReadonlySet<string> = new Set(['XDR', 'XSU', 'XUA']);
 /** The decimal places of currencies that ISO 4217 has added since `CURRENCY_LIST_DATE`. */
 const ADDED: ReadonlyMap<string, number> = new Map([['XCG', 2]]);

@@ -25,7 +25,8 @@ export interface SaleSearch {
 }
 
 /**
- * Returns the blocker of the run that came closest to a sale. Returns undefined if a run can be bought, or if the search gave up.
+ * Of the reasons that the runs cannot be bought, returns the one that is last in `BLOCKERS`. Returns undefined if a run can be bought, or
+ * if the search gave up.
  * @throws RailkvError if a read fails.
  */
 export async function findBlocker(client: RailkvClient, search: SaleSearch): Promise<Blocker | undefined> {
@@ -73,7 +74,7 @@ function tripsOnSale(detail: RunDetail, nowMs: number): Trip[] | Blocker {
     .slice(0, JOURNEYS_MAX);
 }
 
-/** Returns true also if the list of journeys was cut off, because one of the others may have a fare. */
+/** Whether any journey has a fare. Also true if the list was cut off at `JOURNEYS_MAX`, because an omitted journey may have one. */
 async function mayHaveFare(
   client: RailkvClient,
   trips: readonly Trip[],

@@ -39,8 +39,8 @@ const MONEY_LATE_MS = 15 * 60_000;
 /** A notification that is pending for this long is a problem, because the first two attempts are made within seconds. */
 const MESSAGES_LATE_MS = 5 * 60_000;
 /**
- * A given-up notification stops being a problem at this age, because it stays listed for months and a wrong address may never be
- * corrected. The age exceeds the three days of retries.
+ * A given-up notification is no longer reported as a problem at this age, because it stays listed for months and a wrong address may never
+ * be corrected. This age is longer than the three days for which delivery is retried.
  */
 const GIVEN_UP_RECENT_MS = 7 * DAY_MS;
 

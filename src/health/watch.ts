@@ -48,7 +48,7 @@ export async function watchServices(options: WatchOptions): Promise<void> {
   }
 }
 
-/** Returns undefined while no service process is connected, because its faults have not ended but are unknown. */
+/** Returns undefined while no service process is connected, because it is then unknown whether the services' faults have ended. */
 async function problemsNow(client: RailkvClient): Promise<Problem[] | undefined> {
   const view = await viewCluster(client, {}, { groups: false });
   if (view.cluster.services.length === 0) return undefined;
@@ -90,5 +90,8 @@ class Changes {
   }
 }
 
-/** The message about a rejected file changes only when the file does, so it is shown again. Other messages contain counts and ages. */
+/**
+ * Identifies a problem across polls. A rejected file is identified by its message, which changes only with the file, so each rejected
+ * version is reported. Other problems are identified by their kind, because their messages contain changing counts and ages.
+ */
 const keyOf = ({ kind, message }: Problem): string => (kind.endsWith('-rejected') ? message : kind);

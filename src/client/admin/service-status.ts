@@ -6,8 +6,8 @@ import type { Deadline } from '../retry/deadline.js';
 import type { ServiceStatus } from '../routing/cluster-types.js';
 
 /**
- * A process of an older version lacks the status call. Its services are found by sending each a request that reads nothing and
- * changes nothing, because only a service that the process does not run responds with NOT_IMPLEMENTED.
+ * A process of an older version lacks the status call. It is probed instead with one request per service that reads and changes nothing.
+ * The response is NOT_IMPLEMENTED only if the process does not run that service.
  */
 export async function serviceStatus(
   { transport, metadata }: ClientContext,

@@ -48,7 +48,7 @@ export class Command implements CommandIdentity {
      * earlier attempt cannot succeed afterwards.
      */
     readonly needsRecord: boolean,
-    /** What the command declares for the audit log. Undefined for a routine command. */
+    /** The details that the node writes to its audit log for this command. Undefined for a routine command. */
     readonly declared: { readonly noPrice: boolean; readonly auditReason: string } | undefined,
   ) {}
 

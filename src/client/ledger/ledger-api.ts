@@ -79,7 +79,7 @@ export interface Price {
   readonly fares: readonly number[];
   /** The ISO 4217 currency code, such as `CNY`. */
   readonly currency: string;
-  /** The refund terms that the order keeps. Below cluster level 15 they are not stored. */
+  /** The refund terms to store with the order. They are stored only once every node supports them (cluster level 15). */
   readonly refundTerms?: RefundTerms;
 }
 

@@ -46,8 +46,8 @@ export interface MessagesApi {
   resend(id: string, options?: CallOptions & BuyerOption): Promise<OrderMessage>;
 
   /**
-   * Resends every notification that was given up, oldest order first, and yields the result of each. A notification is sent only on
-   * the channels that failed. `timeoutMs` applies to each one. After an error, call it again to resend the rest.
+   * Resends every notification whose delivery was given up, oldest order first, and yields the result of each. A notification is sent only
+   * on the channels that failed. `timeoutMs` applies to each notification. After an error, call this method again to resend the rest.
    * @throws RailkvError UNREACHABLE after the last result, if a node did not list its notifications.
    */
   resendGivenUp(options?: CallOptions): AsyncIterable<OrderMessage>;

@@ -98,7 +98,7 @@ export interface OrdersApi {
 export interface EraseBuyerOptions extends CallOptions {
   /** Only reports what would be erased. */
   readonly dryRun?: boolean;
-  /** Erases the buyer although an order is unsettled. Refunds are still paid, but the buyer is not notified. */
+  /** Erases the buyer even if an order is unsettled (see `UnsettledOrder`). Refunds are still paid, but the buyer is not notified. */
   readonly force?: boolean;
 }
 
@@ -116,11 +116,11 @@ export interface BuyerErasure {
   readonly unsettled: readonly UnsettledOrder[];
 }
 
-/** An order for which its buyer may still have to be reached. */
+/** An order about which the railway may still need to contact the buyer. */
 export interface UnsettledOrder {
   /** The order's reference. */
   readonly reference: string;
-  /** What the order awaits, or `unreadable` if its line is unavailable. */
+  /** The event that the order is waiting for, or `unreadable` if the order could not be read because its railway line is unavailable. */
   readonly cause: 'refund' | 'payment' | 'notification' | 'journey' | 'unreadable';
 }
 

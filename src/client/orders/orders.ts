@@ -106,7 +106,7 @@ export class Orders implements OrdersApi {
       if (isGiven) this.#keys.settle(key);
       return placed;
     } catch (error) {
-      // The rejection by a service that is too old proves nothing about an earlier attempt at another service.
+      // A service that is too old rejects the purchase, but an earlier attempt at another service may still have placed the order.
       const isTooOld = hasChoices(purchase) && foundNoPurchase(error);
       if (error instanceof RailkvError && (isTooOld ? !maybeDone : isCertain(error, maybeDone))) {
         if (isTooOld) throw serviceTooOld(error);
@@ -206,7 +206,10 @@ export class Orders implements OrdersApi {
     return contactFrom(await this.services.ask(ORDERS.setContact, message, options));
   }
 
-  /** The contact is read first, because a service of release 1eea501 ignores the `keep` fields and stores the values that it gets. */
+  /**
+   * Reads the stored contact first and sends its values for the omitted fields, because a service of release 1eea501 ignores `keepEmail`
+   * and `keepWebhook` and stores the values that it receives.
+   */
   async updateContact(
     { email, webhook, secret = '', language = '' }: OrderContact,
     options: CallOptions & BuyerOption = {},
@@ -263,7 +266,7 @@ export class Orders implements OrdersApi {
   }
 }
 
-/** Whether the service found no purchase in a request, as happens if it does not know `purchase_with_choices`. */
+/** Whether the error says that the request had no purchase. A service that does not know `purchase_with_choices` responds that way. */
 const foundNoPurchase = (error: unknown): boolean =>
   error instanceof RailkvError &&
   error.reason === 'INVALID_REQUEST' &&

@@ -12,7 +12,9 @@ import type { ManyRunsOptions, ReportPeriod, RunReport, SalesReport } from './re
 import { loadOf, SalesTally, segmentsOf } from './sales-tally.js';
 import type { ListedOrder, StaffApi } from './staff-api.js';
 
-/** How many runs or lines are read concurrently. It is low, because the nodes load each run from disk while they sell. */
+/**
+ * How many runs or lines are read concurrently. The limit is low, because the nodes must load each run from disk while they serve sales.
+ */
 const CONCURRENCY = 8;
 
 export class ManyRuns {

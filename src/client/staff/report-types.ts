@@ -48,7 +48,7 @@ export interface SalesTotals {
   readonly unpriced: number;
   /** The tickets that are held now. */
   readonly held: number;
-  /** The tickets that were sold and then refunded or withdrawn. */
+  /** The tickets that were sold and then refunded, including those that an amendment of the run ended. */
   readonly refunded: number;
   /** The money in each currency, sorted by currency. */
   readonly money: readonly MoneyTotals[];
@@ -82,7 +82,7 @@ export interface RunReport extends SalesTotals {
   readonly run: RunKey;
   /** True if the run is cancelled. */
   readonly cancelled: boolean;
-  /** The segments on which passengers can travel. Empty in a report by time of placing. */
+  /** The segments on which passengers can travel. Empty if the report selects orders by `placedFromMs`. */
   readonly segments: readonly SegmentLoad[];
   /** Absent if `segments` is empty. */
   readonly load?: Load;
@@ -90,7 +90,7 @@ export interface RunReport extends SalesTotals {
 
 /** The result of `staff.report`. */
 export interface SalesReport {
-  /** The runs, sorted by line, train and date. A report by time of placing has only the runs with such orders. */
+  /** The runs, sorted by line, train and date. A report that selects orders by `placedFromMs` omits the runs without a selected order. */
   readonly runs: readonly RunReport[];
   /** The sums over all runs. */
   readonly totals: SalesTotals;

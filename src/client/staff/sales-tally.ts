@@ -30,7 +30,7 @@ export class SalesTally {
     if (money.paid > 0) this.#in(money.currency).paid += money.paid;
     for (const { amount, currency = money.currency, state: refund } of money.debts) {
       const amounts = this.#in(currency);
-      // `money.paid` leaves out a payment in another currency. Such a payment buys nothing, so its refund has its whole amount.
+      // `money.paid` omits a payment in another currency. Such a payment is refunded in full, so the refund shows how much was paid.
       if (currency !== money.currency) amounts.paid += amount;
       amounts.refunds += amount;
       if (refund === 'owed') amounts.refundsPending += amount;

@@ -16,7 +16,7 @@ export interface CheckResult {
   /**
    * - `valid`: the ticket is sold, and this is its first check.
    * - `already-checked`: the ticket is sold, and its `checked` field describes the earlier check.
-   * - `refunded`: the ticket was refunded, or withdrawn by an amendment.
+   * - `refunded`: the ticket was refunded, or an amendment of the run ended its order.
    * - `not-found`: the store has no such order. It deletes an order some time after all its tickets were refunded.
    */
   readonly verdict: 'valid' | 'already-checked' | 'refunded' | 'not-found';

@@ -47,7 +47,8 @@ export class OrderCommands {
     price: Pick<pb.Purchase.$Properties, 'fares' | 'currency' | 'refundTerms'> = {},
   ): Promise<Order> {
     const passengers = request.passengers.map(passengerOf);
-    // A request id may belong to a stored order, whose ids stay valid. Only the leader can tell.
+    // Reject passenger ids with pasting artefacts, such as invisible characters. With a request id, leave the check to the leader, because
+    // the call may be the retry of a stored order, whose passenger ids stay valid.
     const spoiled = request.requestId === undefined ? spoiledPassenger(passengers) : undefined;
     if (spoiled !== undefined) throw spoiled;
     const deadline = this.context.commandDeadline(request);
@@ -64,7 +65,7 @@ export class OrderCommands {
       holdMs,
       ...price,
     };
-    // An older node would ignore the choices, and sell other seats.
+    // An older node would ignore the chosen seats and passenger kinds, and sell other seats.
     if (hasChoices(purchase))
       await this.placement.requireLevel(LEVEL_OF.lifeCycle, 'the purchase names seats or kinds', deadline);
     const wanted = request.failIfRepeated === true ? NEW_ORDER : ORDER;

@@ -10,8 +10,8 @@ export interface Amendment {
   /** The reason that passengers are given (1 to 200 characters). */
   readonly reason: string;
   /**
-   * The new timetable. To drop a stop or to end short, leave stops out, or set their `boarding` and `alighting` to `none`. A dropped
-   * stop keeps its index. Stations can be added or reordered only while the run has no orders.
+   * The new timetable. To drop a stop or to end the run early, leave stops out, or set their `boarding` and `alighting` to `none`. A
+   * dropped stop keeps its index. Stations can be added or reordered only while the run has no orders.
    */
   readonly stops?: readonly StopTime[];
   /** The numbers of the coaches to remove. */

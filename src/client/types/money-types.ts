@@ -18,8 +18,8 @@ export interface OrderMoney {
   /** The order's refund records: pending, completed and failed. */
   readonly debts: readonly RefundRecord[];
   /**
-   * The refund terms under which the order was sold. Absent if it was sold by an older order service or below cluster level 15. The
-   * order service's current rules then apply.
+   * The refund terms under which the order was sold. Absent if it was sold by an older order service, or before every node supported
+   * stored terms (cluster level 15). The order service's current rules then apply.
    */
   readonly refundTerms?: RefundTerms;
 }

@@ -236,7 +236,7 @@ export interface Order {
   readonly planVersion?: number;
   /** If an amendment of the run ended the order, the reason of that amendment. The order is then `cancelled` or `refunded`. */
   readonly withdrawn?: string;
-  /** The times at which the order was bought. Present only if an amendment has changed one of them. */
+  /** The departure and arrival times that applied when the order was bought. Present only if an amendment has changed one of them. */
   readonly boughtTimes?: { readonly departureMs: number; readonly arrivalMs: number };
   /** Present if the journey is late. `departureMs` and `arrivalMs` remain the times of the timetable. */
   readonly delay?: JourneyDelay;
@@ -330,8 +330,8 @@ export interface ClassInventory {
   /** The number of seats of blocks and quotas on each segment. Absent if there are none. */
   readonly blocked?: readonly number[];
   /**
-   * The held and sold tickets on each segment whose seats an amendment has removed. They count in addition to `published` until they
-   * are moved or withdrawn. Absent if there are none.
+   * The number of held and sold tickets on each segment whose seats an amendment has removed. They count in addition to `published` until
+   * they get other seats or the amendment ends their orders. Absent if there are none.
    */
   readonly displaced?: readonly number[];
 }
@@ -340,7 +340,10 @@ export interface ClassInventory {
 export interface RunDetail extends RunPlan {
   /** The blocks and quotas, oldest first. Absent if there are none. */
   readonly blocks?: readonly SeatBlock[];
-  /** False if the sale was closed with `setSale` or the run is cancelled. It does not take `sale` into account. */
+  /**
+   * False if the sale was closed with `setSale` or the run is cancelled. The opening and closing times in the field `sale` do not affect
+   * it, so it can be true while tickets are not on sale.
+   */
   readonly open: boolean;
   /** The version of the run's plan. */
   readonly planVersion: number;
@@ -380,7 +383,10 @@ export interface RunSummary {
   readonly toTimezone?: string;
   /** The number of intermediate stops at which boarding or alighting is not allowed. Absent if there are none. */
   readonly closedStops?: number;
-  /** The result of `planHash` for the present plan. Absent for an unamended run that was published below cluster level 16. */
+  /**
+   * The result of `planHash` for the present plan. Absent if the run was never amended and was published before all nodes supported plan
+   * hashes (cluster level 16).
+   */
   readonly planHash?: string;
   /** The result of `planHash` for the plan as it was published. Absent if the run has never been amended. */
   readonly publishedHash?: string;

@@ -63,8 +63,9 @@ export class NodeTicketsService implements TicketsService {
   }
 
   /**
-   * Refuses a purchase with a spoiled passenger id, unless it is the retry of an order that an earlier version accepted. Such a retry
-   * must get the stored answer, because its caller would otherwise conclude that the order does not exist.
+   * Refuses a purchase whose passenger id has pasting artefacts, such as invisible characters, unless it is the retry of an order that an
+   * earlier version accepted. Such a retry must get the stored answer, because its caller would otherwise conclude that the order does not
+   * exist.
    */
   async #refuseUnlessStored(
     { spoiled: _, ...unchecked }: Submission,

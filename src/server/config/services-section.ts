@@ -47,7 +47,10 @@ export const senderProblem = (text: string): string | undefined =>
 
 const CONNECTIONS = 'must be a number of connections from 1 to 100';
 
-/** Between braces, YAML splits an unquoted address at a comma. The error about the unknown key would then print part of the password. */
+/**
+ * Detects an unquoted address that YAML has split at a comma, as it does between braces. The rest of the address becomes an unknown YAML
+ * key, and the usual error about that key would print part of the password.
+ */
 const withoutSplitAddress = (value: unknown, context: z.RefinementCtx): unknown => {
   if (Object.keys(value ?? {}).some((key) => key.includes('@')))
     context.addIssue('has a value with a comma: put the value in quotes');

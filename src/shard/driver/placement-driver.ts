@@ -38,7 +38,7 @@ export interface DriverTurn {
 const ORDER_AGAIN_MS = 2_000;
 /** The minimum interval between updates of an operator that change only its progress text. */
 const TEXT_UPDATE_MS = 5_000;
-/** How long the cancellation of an operator is repeated to the group's leader. */
+/** How long the driver keeps notifying a group's leader that an operator (a placement operation, such as a replica move) is cancelled. */
 const CANCEL_MS = 20_000;
 const MINUTE_MS = 60_000;
 

@@ -47,7 +47,10 @@ export function journeyDelay(
   return { departureS, arrivalS, asOfMs: delays.asOfMs, reason: delays.reason };
 }
 
-/** Carries a report over to an amended plan. New times replace it, because its delays were counted from the old times. */
+/**
+ * Carries a delay report over to an amended plan. If the amendment changes the times, the delays are cleared, because they were counted
+ * from the old times.
+ */
 export function delaysFor(delays: Delays, before: RunPlan, after: RunPlan): Delays {
   const keepsTimes =
     !after.cancelled &&

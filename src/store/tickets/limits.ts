@@ -46,7 +46,7 @@ export const ORDER_CHANGES_MAX = 100;
 // --- sale times and amendments (format) ---
 /** The latest opening time of a sale, which is the start of the year 10000. */
 export const OPENS_MS_MAX = 253_402_300_800_000;
-/** The most amendments of one run. It can still be cancelled after that many. */
+/** The most amendments that one run can have. A run that has reached the limit can still be cancelled. */
 export const AMENDMENTS_MAX = 16;
 export const AMENDMENT_REASON_LENGTH_MAX = 200;
 /** The most seats that a run can ever have had, including those that amendments removed. */
@@ -57,7 +57,9 @@ export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;
 export const ENTRY_EXPIRES_MAX = 256;
 /** The most orders that the passes of amendments examine in one entry. */
 export const ENTRY_ADJUSTS_MAX = 256;
-/** The most rows of retired and unpublished runs that one entry deletes. They hold up to 16 orders each, and none is read. */
+/**
+ * The most rows of retired and unpublished runs that one entry deletes. A row holds up to 16 orders, and is deleted without being read.
+ */
 export const ENTRY_ROW_DELETES_MAX = 1_024;
 /** The most runs in which one entry expires holds or adjusts orders. It bounds what has to be loaded for the entry. */
 export const ENTRY_DUE_RUNS_MAX = 16;

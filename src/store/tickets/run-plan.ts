@@ -117,7 +117,7 @@ export class RunPlan {
   readonly version: number;
   readonly stops: readonly Stop[];
   readonly coaches: readonly pb.Coach.$Properties[];
-  /** By class, in the order in which the coaches first named them. */
+  /** The seat layout of each class, in the order in which the classes first appear in the list of coaches. */
   readonly layouts: ReadonlyMap<string, SeatLayout>;
   readonly dayStartMs: number;
   readonly timezone: string;

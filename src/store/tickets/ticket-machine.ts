@@ -177,7 +177,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     this.parts.cache.close();
   }
 
-  /** When a hold ends or a pass continues next. Undefined if there is neither, or until the group's rows and line indexes are loaded. */
+  /**
+   * The next time at which a hold expires or a pass over a run's orders continues (see `amendment-pass.ts`). Undefined if there is no such
+   * work, or until the group's rows and line indexes are loaded.
+   */
   nextDeadlineMs(): number | undefined {
     return this.state.dueRuns.first()?.atMs;
   }
@@ -191,9 +194,9 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
   }
 
   /**
-   * The leader's fast path: returns an unrecorded SOLD_OUT or NOT_YET_ON_SALE answer from memory, or undefined if the command must go through the
-   * log. The caller must ensure that its leadership is confirmed, that this is the command's first attempt, and that no copy of
-   * it is in flight.
+   * The leader's fast path: returns an unrecorded SOLD_OUT or NOT_YET_ON_SALE answer from memory, or undefined if the command must go
+   * through the log. The caller must ensure that its leadership is confirmed, that this is the command's first attempt, and that no copy
+   * of it is in flight.
    * @param command must be valid
    * @param nowMs the leader's wall clock
    */

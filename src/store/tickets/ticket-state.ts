@@ -273,7 +273,10 @@ export class TicketState {
     return buckets.filter((bucket) => this.runs.open(bucket, depth) === undefined);
   }
 
-  /** Asks the line's index and does not open the run, because reads of retired runs would fill the cache with empty ones. */
+  /**
+   * Throws RUN_RETIRED for a retired run. It checks the line's index instead of opening the run, because reads of retired runs would
+   * otherwise fill the cache with empty runs.
+   */
   #refuseRetired(bucket: BucketId): void {
     if (this.runs.peek(bucket)?.plan !== undefined) return;
     const [line = '', train = '', date = ''] = decodeKey(Buffer.from(bucket, 'latin1')).components;
@@ -283,7 +286,10 @@ export class TicketState {
       throw new RailkvError('RUN_RETIRED', RETIRED_MESSAGE);
   }
 
-  /** A run that was never published counts as retired too if its date is, because the two cannot be told apart. */
+  /**
+   * A run that was never published also counts as retired if its date is not after the line's `retiredUntil`, because the two cases cannot
+   * be told apart.
+   */
   isRetired({ plan, line, date }: Run): boolean {
     return plan === undefined && date <= this.groupLines.retiredUntil(line);
   }
@@ -399,8 +405,8 @@ export class TicketState {
   }
 
   /**
-   * Updates the run's earliest deadline. Call it after its holds, its blocks or its pass have changed, or if the run is due but none of its holds is.
-   * A pass is due one millisecond from now, which puts it behind all work that is already due.
+   * Updates the run's earliest deadline. Call it after its holds, its blocks or its pass over the orders have changed, or if the run is
+   * due but none of its holds is. A pass is due one millisecond from now, which puts it behind all work that is already due.
    */
   noteDue(run: Run): void {
     if (run.restartFutureHolds(this.timeMs)) this.runs.touch(run);

@@ -8,7 +8,7 @@ import { RailkvError } from '../../../proto/errors.js';
 const ANSWER_MS = 15_000;
 
 export type PagePaymentResult =
-  /** The bank accepted the card, or did not respond. */
+  /** The card was submitted and no decline came back. Either the bank accepted it, or no response arrived and the outcome is unknown. */
   | { readonly outcome: 'taken' }
   | { readonly outcome: 'declined'; readonly why: string }
   /** The page does not belong to the sandbox bank, so the buyer has to open it in a browser. */

@@ -131,7 +131,7 @@ export class Gates {
     );
   }
 
-  /** Rejects an amendment while a notification service is connected that does not know its messages and would give them up. */
+  /** Rejects an amendment while a connected notification service is too old to know amendment notifications, and would give them up. */
   amendBlocker(): RailkvError | undefined {
     const [old] = this.node.outbox.followers.notifiersBelow(LEVEL_OF.lifeCycle);
     if (old === undefined) return undefined;

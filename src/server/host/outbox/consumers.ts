@@ -27,7 +27,7 @@ const CREDIT_MAX = 1_000;
 export class Consumer {
   credit = 0;
   leaving = false;
-  /** The highest cluster level that the consumer's program supports, or 0 if it is too old to say. */
+  /** The highest cluster level (feature version) that the consumer's program supports, or 0 if the program is too old to report it. */
   level = 0;
   readonly #inFlight = new Map<number, InFlightTask>();
   #lastNumber = 0;
@@ -103,7 +103,7 @@ export class Consumers {
     return [...new Set([...this.all].map(({ address }) => address))].filter((each) => each !== '').sort();
   }
 
-  /** The addresses or names of the consumers of notifications whose program does not support a cluster level. */
+  /** The addresses or names of the notification consumers whose program does not support the given cluster level. */
   notifiersBelow(level: number): string[] {
     return [...this.all]
       .filter((consumer) => consumer.subscribesTo('messages') && consumer.level < level)

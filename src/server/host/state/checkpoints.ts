@@ -19,11 +19,11 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 /** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
 const TRUNCATE_ENTRIES_MIN = 128;
 /**
- * The entries that are applied at one moment are truncated this much later. An entry waits for at most two such periods, and the
+ * The log is truncated up to a noted applied index once the note is this old. An entry therefore stays for at most two such periods. The
  * rest of `LOG_KEPT_MS_MAX` is a margin for slow checkpoints and snapshot transfers.
  */
 const LOG_AGE_MS = LOG_KEPT_MS_MAX / 4;
-/** How many logs one sweep truncates for their age. Without a limit, all groups of a node would do so in the same second. */
+/** The most logs that one sweep truncates because of their age. Without a limit, a node would truncate all its logs in the same second. */
 const AGED_LOGS_MAX = 64;
 
 export class Checkpoints {

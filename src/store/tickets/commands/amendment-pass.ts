@@ -34,7 +34,8 @@ export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
 }
 
 /**
- * Handles the orders of the next rows, and ends the pass if none is left. An amendment goes first, because it may end the orders.
+ * Processes the orders in the next rows, and ends the pass if no row is left. The pass of an amendment runs before the pass of a delay,
+ * because the amendment may end the orders.
  * @param ordersMax how many orders it may examine
  * @returns how many it examined
  */
@@ -104,7 +105,7 @@ function withdraw(at: Applying, run: Run, record: OrderRecord, { tickets, refund
   amendedOf(order).withdrawnVersion = planVersion;
   if (money !== undefined && refund > 0)
     money.debts.push(debtOf(money.payment, refund, money.currency, at.nowMs, false));
-  // Event rows exist only to match the rows of versions that cannot amend, so a withdrawal writes none.
+  // Event rows are written only to keep the same rows as older versions. Those cannot amend a run, so a withdrawal writes none.
   const withoutEvents = { ...at, events: undefined };
   const details = { tickets, amount: refund, planVersion };
   applyStep(withoutEvents, run, record, { ...step, change: CHANGES.withdrawn }, details);

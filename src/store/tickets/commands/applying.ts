@@ -16,7 +16,7 @@ export interface Applying {
   readonly keepsOutcomes: boolean;
   /** Whether several new orders of a run are stored in one row. In entries of older formats each order gets its own row. */
   readonly sharesRows: boolean;
-  /** Whether a hold whose train has left can neither be confirmed nor begin a payment. In entries of older formats it can. */
+  /** True if a hold can no longer be confirmed or begin a payment once its train has left. False for entries of older formats. */
   readonly refusesDepartedHolds: boolean;
   /** Whether a caller on this node waits for the answers. */
   readonly needsAnswers: boolean;

@@ -53,7 +53,7 @@ export class CommandEntry {
   ): void {
     const { format, rangeVersion } = this;
     const purchases = this.#purchases;
-    // The columns have no room for chosen seats and kinds.
+    // The columnar encoding has no fields for chosen seats and passenger kinds.
     if (
       purchase?.purchase &&
       !hasChoices(purchase.purchase) &&

@@ -1,4 +1,7 @@
-/** The work that every log entry does before its commands: it expires holds and blocks, adjusts orders to amendments and deletes retired runs. */
+/**
+ * The work that every log entry does before its commands: it expires holds and blocks, adjusts orders to amendments and deletes retired
+ * runs.
+ */
 import { fail } from '../../../env/invariant.js';
 import {
   ENTRY_ADJUSTS_MAX,

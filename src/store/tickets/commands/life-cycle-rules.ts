@@ -23,7 +23,7 @@ export function isOfLifeCycle(command: pb.Command.$Properties): boolean {
   return lifeCycleBodyOf(command) !== undefined || !!(command.publish ?? command.setSale)?.sale;
 }
 
-/** Removes the fields that older versions do not know, so that the command reads as it does there. */
+/** Removes the fields that older versions do not know, so that this version interprets the command as they do. */
 export function dropLifeCycle(command: pb.Command.$Properties): void {
   for (const passenger of command.purchase?.passengers ?? [])
     Object.assign(passenger, { seat: '', kind: '' });

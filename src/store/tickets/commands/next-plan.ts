@@ -56,7 +56,10 @@ function nextStops(run: Run, plan: RunPlan, given: Stop[]): Stop[] | Result {
   );
 }
 
-/** The earliest index in `stops` of each of `kept`, in order. Undefined if `kept` has other stations or another order. */
+/**
+ * Matches the stops of `kept`, in order, to their earliest indexes in `stops`. Returns undefined if `kept` has a station that `stops`
+ * lacks, or lists the stations in a different order.
+ */
 function indexesIn(stops: readonly Stop[], kept: readonly Stop[]): number[] | undefined {
   const indexes: number[] = [];
   for (const [index, { station }] of stops.entries())
@@ -101,7 +104,7 @@ function nextCoaches(plan: RunPlan, amend: pb.Amend.$Properties): pb.Coach.$Prop
   return problem === undefined ? coaches : invalid(`the run's ${problem.field} ${problem.message}`);
 }
 
-/** Seats and classes that were removed still count, because they keep their positions. */
+/** Refuses a plan that exceeds the limits of a run. Removed seats and classes still count, because they keep their positions. */
 function refuseLimits({ version, layouts }: RunPlan): Result | undefined {
   const instead = 'cancel it and publish another train';
   if (version > AMENDMENTS_MAX + 1)

@@ -36,7 +36,7 @@ export function show(run: Run, record: OrderRecord): Result {
   return { order: describeOrder(run, record.requestId, record.outcome.order, plan, 'now') };
 }
 
-/** Whether a hold must not become a sale, because its train has left the boarding stop. Money that arrives is accepted regardless. */
+/** Whether a hold must not become a sale, because its train has left the boarding stop. A payment that arrives is still accepted. */
 export function isDepartedHold(at: Applying, run: Run, order: Order): boolean {
   if (!at.refusesDepartedHolds || order.states[0] !== HELD) return false;
   return at.nowMs >= (run.plan ?? fail('an order of a run without a plan')).departureMs(order.fromStop);

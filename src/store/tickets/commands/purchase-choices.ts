@@ -1,4 +1,4 @@
-/** Validates the seats and kinds that the passengers of a purchase name, and finds the seats for a purchase. */
+/** Validates the chosen seats and passenger kinds (such as `child`) of a purchase, and finds the seats for a purchase. */
 import type { pb } from '../../../proto/index.js';
 import { PASSENGER_KIND, PASSENGER_KIND_SHAPE, parseSeatName } from '../../../proto/passenger-choices.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
@@ -28,7 +28,7 @@ const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
 
 /**
  * Returns a seat for each passenger without taking it, or a refusal.
- * @param quota the seats of quotas that the journey can have, which are used before the free ones
+ * @param quota the quota seats that this journey may use. They are assigned before the seats on general sale.
  */
 export function seatsFor(
   inventory: Inventory,

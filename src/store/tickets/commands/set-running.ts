@@ -6,7 +6,7 @@ import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { runNotFound } from './purchase.js';
 
-/** How far the time of a report may be ahead of the group's. A report from further ahead would block the correct ones after it. */
+/** The most that a report's time may be ahead of the group's time. A report dated further ahead would block later, correct reports. */
 const REPORT_AHEAD_MS_MAX = 5 * 60_000;
 
 const invalid = (field: string, message: string): Result =>

@@ -1,6 +1,6 @@
 /**
- * The command Checked, with which staff record that a ticket was shown. Only the first check of a sold ticket is stored, so a second one
- * finds it in the order. The command names the buyer itself, because its caller is a conductor who may not act for buyers.
+ * The command Checked, with which staff record that a ticket was shown. Only the first check of a sold ticket is stored, so a later check
+ * finds the first one in the order. The command has its own buyer field, because its caller is a conductor who may not act for buyers.
  */
 import type { pb } from '../../../proto/index.js';
 import { SOLD } from '../orders/order.js';

@@ -1,6 +1,6 @@
 /**
- * The group's runs that have holds or orders to adjust, ordered by their earliest deadline and then by key, whether they are in memory or not. The
- * leader uses it to know when to propose an entry, and an entry uses it to find the holds to expire.
+ * The group's runs that have holds or orders to adjust, whether the runs are in memory or not. They are sorted by their earliest deadline
+ * and then by key. The leader uses this list to know when to propose an entry, and an entry uses it to find the holds to expire.
  */
 import type { BucketId } from '../../state/bucket.js';
 import { type Due, dueHeap } from '../heap.js';

@@ -58,7 +58,7 @@ export interface Check {
   readonly by: string;
 }
 
-/** What a purchase said about a passenger. A field is empty if it said nothing. */
+/** The seat and the passenger kind that a purchase named for one passenger. A field is empty if the purchase did not name it. */
 export interface Choice {
   readonly kind: string;
   readonly chosenSeat: string;
@@ -72,7 +72,7 @@ export const choiceOf = ({ kind, seat }: pb.Passenger.$Properties): Choice => ({
 /** How an order relates to the versions of its run's plan. */
 export interface AmendedOrder {
   readonly boughtVersion: number;
-  /** The version whose times the buyer was last given. */
+  /** The plan version whose departure and arrival times the buyer was last given. */
   timedVersion: number;
   /** The seats that were bought. Empty if no ticket has been moved. */
   boughtSeats: readonly number[];

@@ -17,7 +17,7 @@ import { bucketOf, missingOrder } from './reads.js';
 
 /** A page ends with the row that brings it to this many orders, so that a list does not hold up sales. */
 export const PAGE_ORDERS = 256;
-/** The most rows that one page reads. It matters for a run with many rows that hold other request records than orders. */
+/** The most rows that one page reads. The limit matters if many rows of a run hold request records that are not orders. */
 const PAGE_ROWS_MAX = 1024;
 
 /** @throws RailkvError INVALID_REQUEST, EPOCH_STALE */
@@ -62,7 +62,7 @@ function pageOfPassenger(table: RequestTable, passengerId: string): Page {
   return { records: record === undefined ? [] : [record], next: '' };
 }
 
-/** `RequestTable.orderRowsAfter` would not do, because it skips the ended orders that have a row of their own. */
+/** Does not use `RequestTable.orderRowsAfter`, because that method skips the ended orders that have a row of their own. */
 function pageAfter(table: RequestTable, cursor: RowKey): Page {
   const rows = table
     .rowsWith(() => true)

@@ -77,8 +77,8 @@ export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
 }
 
 /**
- * The `max` oldest tasks of a kind in an open run, from `fromMs` on. A row records only the time of its oldest task, so the rows
- * that begin before `fromMs` are read, and the first `max` of the others.
+ * The `max` oldest tasks of a kind in an open run, from `fromMs` on. A row's summary has only the time of its oldest task. The function
+ * therefore reads every row whose oldest task is before `fromMs`, and the first `max` of the other rows.
  */
 export function owedOfRun(run: Run, kind: OwedKind, max: number, fromMs = 0): readonly OwedTask[] {
   const rows = run.requests

@@ -109,7 +109,7 @@ export class RequestTable implements RequestLog {
    * order of the index differs between replicas. Empty rows are skipped, because replicas delete them at different times.
    */
   *orderRowsAfter(cursor: RowKey): Generator<{ readonly key: RowKey; readonly orders: OrderRecord[] }> {
-    // A record with a row of its own is a live order only if it never expires. That excludes stored refusals without reading them.
+    // A record that has its own row is a live order only if it never expires. This test skips stored refusals without reading them.
     const rows = this.rowsWith(() => true)
       .filter(({ key, summary }) => key > cursor && (isOrdersRow(key) || summary.sweepMs === 0))
       .sort((a, b) => compareText(a.key, b.key));
@@ -271,7 +271,10 @@ export class RequestTable implements RequestLog {
     if (isGone) this.#decoded.delete(indexed);
   }
 
-  /** Drops the oldest unchanged rows beyond the limit. Never call it while an entry is being applied. @returns the remaining weight */
+  /**
+   * Evicts the oldest unchanged rows from memory until at most `CLEAN_ROWS_MAX` are left. Never call it while an entry is being applied.
+   * @returns the estimated memory that the table still uses, in bytes
+   */
   shrink(): number {
     let bytes = this.index.weigh() + DEADLINE_BYTES * (this.#expiring.size + this.#holds.size);
     for (const [indexed, row] of this.#decoded) {

@@ -16,7 +16,7 @@ const ROW_BYTES = 260;
 export interface Summary {
   /** The earliest time at which one of the records may be deleted. */
   readonly sweepMs: number;
-  /** When the first hold among them ends. */
+  /** The earliest time at which a hold in these records expires. */
   readonly holdMs: number;
   readonly owes: Tally;
 }

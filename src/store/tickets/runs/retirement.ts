@@ -1,9 +1,9 @@
 /**
  * The commands Seal and Retire, with which a departed run leaves the store.
  *
- * Seal freezes a run, so that it can be copied to an archive page by page. Retire removes it from its line and drops its plan, and the
- * following entries delete its other rows, a limited number each. Only the line's `retiredUntil` remains. It makes an empty bucket up to
- * that date mean "retired" instead of "never published", so a retired order is never reported as one that did not happen.
+ * Seal freezes a run, so that it can be copied to an archive page by page. Retire removes the run from its line and drops its plan. The
+ * following log entries each delete a limited number of its other rows. Only the line's `retiredUntil` date remains. A run without rows up
+ * to that date counts as "retired" instead of "never published", so an archived order is never reported as one that did not happen.
  *
  * No answer is recorded here, because a frozen run must get no new rows. Both commands are idempotent instead.
  */
@@ -85,7 +85,7 @@ export function scheduleSweep(state: TicketState, run: Run): void {
 /**
  * The due work of a run without a plan. It deletes the rows of a retired run, or the expired records of one that is not published.
  * @param rowsMax how many rows it may delete
- * @returns how many of those it counts as used
+ * @returns how many rows it deleted, which the caller subtracts from the entry's limit
  */
 export function clearRows(state: TicketState, run: Run, rowsMax: number): number {
   state.runs.touch(run);

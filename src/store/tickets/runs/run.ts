@@ -52,7 +52,10 @@ export class Run {
   plan: RunPlan | undefined;
   closed = false;
   sale: SaleTimes | undefined;
-  /** The key of the last row whose orders are adjusted to the latest amendment. Empty before the first row, and undefined after the last. */
+  /**
+   * The progress of the pass that adjusts the orders to the latest amendment: the key of the last row that it has finished. Empty before
+   * the first row, and undefined after the last.
+   */
   passCursor: RowKey | undefined;
   /** What the latest amendment has done so far. Undefined if the run has never been amended. */
   effects: Effects | undefined;
@@ -272,7 +275,10 @@ export class Run {
     this.#dirtyPlan = true;
   }
 
-  /** Deletes up to `max` rows of a retired run, and the marker after the last. */
+  /**
+   * Deletes up to `max` rows of a retired run. After the last one it also deletes the run's own row, which marks the deletion as
+   * unfinished.
+   */
   deleteRows(max: number): { readonly used: number; readonly isEmpty: boolean } {
     const { deleted, left } = this.requests.deleteRows(max);
     if (left === 0) {

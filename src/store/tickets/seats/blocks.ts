@@ -114,7 +114,10 @@ export class Blocks {
     this.changed(block.className);
   }
 
-  /** The seats of quotas that a journey can have, besides the free ones. A journey may continue beyond its quota on a seat that is free there. */
+  /**
+   * The quota seats that a journey may use, in addition to the free seats. A journey may continue past the quota's last stop if the seat
+   * is free from there on.
+   */
   quotaSeats(className: string, from: number, to: number): readonly number[] {
     let seats = NO_SEATS;
     for (const block of this.#all) {
@@ -127,7 +130,7 @@ export class Blocks {
     return seats;
   }
 
-  /** Frees those seats of a new order that a quota has, so that the order can take them. */
+  /** Moves the seats of a new order out of their quotas and frees them in the inventory, so that the order can take them. */
   sell({ className, fromStop }: Stretch, seats: readonly number[]): void {
     for (const block of this.#all) {
       if (!isQuotaAt(block, className, fromStop)) continue;
@@ -141,7 +144,8 @@ export class Blocks {
   }
 
   /**
-   * Returns the seat of a ticket that has ended to its quota, if it has one and no other ticket has the seat within the quota's stops.
+   * Called when a ticket has ended. If its seat came from a quota, the seat returns to that quota, unless another ticket uses it between
+   * the quota's stops.
    * @param mayReturn false leaves the seat on general sale
    */
   ticketEnded({ className, fromStop }: Stretch, seat: number, mayReturn: boolean): void {
@@ -156,7 +160,7 @@ export class Blocks {
     }
   }
 
-  /** Frees the seats that an amendment takes out of the blocks, in a copy of the inventory of a class. */
+  /** Frees the blocked seats that do not survive an amendment (see `keptBy`). It changes only `copy`, a copy of the class's inventory. */
   releaseLost(copy: Inventory, className: string, before: Plan, next: Plan): void {
     for (const block of this.#all) {
       if (block.className !== className) continue;
@@ -204,7 +208,7 @@ function release(inventory: Inventory, { fromStop, toStop }: Block, seats: reado
   for (const seat of seats) inventory.release(seat, fromStop, toStop, 'blocked');
 }
 
-/** Which seats of a block outlive an amendment. None does if the run is cancelled, or if its stop indexes get other stations. */
+/** Which seats of a block stay in it after an amendment. None stays if the run is cancelled or its list of stations changes. */
 function keptBy({ className }: Block, before: Plan, next: Plan): (seat: number) => boolean {
   const layout = next.layouts.get(className) ?? fail('an amendment dropped the layout of a class');
   const isSameRoute =

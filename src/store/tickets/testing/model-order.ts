@@ -78,7 +78,7 @@ export function predictRefund(order: ModelOrder, refund: pb.Refund.$Properties):
   return 'done';
 }
 
-/** The order that a command with a request id is about. A check names the buyer itself. */
+/** Finds the order that a command with a request id refers to. The buyer is the caller, except that a ticket check names the buyer. */
 export function orderOf(
   orders: readonly ModelOrder[],
   caller: string,

@@ -213,7 +213,7 @@ const entryOf = (each: fc.Arbitrary<RandomCommand>) =>
   });
 type Drawn = ReturnType<typeof entryOf> extends fc.Arbitrary<infer T> ? T : never;
 
-/** When the entries begin: long before the train leaves its first stop, or so shortly before that it leaves among them. */
+/** The time of the first entry: long before the train's first departure, or so close to it that the train departs during the test. */
 const start = fc.constantFrom(T0, T0, FIRST_DEPARTURE_MS - STEP);
 
 /** Builds the entries: the publication of the run and the commands in `first`, followed by the drawn ones. */
@@ -275,7 +275,10 @@ const checking = fc
   .tuple(firstOrders, start, fc.constantFrom(0, 0, 1), envelope)
   .map(([orderId, createdMs, ticket, more]) => check({ buyer: 'ann', orderId, createdMs, ticket }, more));
 
-/** Amendments, sale times, blocks and chosen seats among all other commands, on a run that starts with a paid order, a hold and an order without a price. */
+/**
+ * Random entries that mix amendments, sale times, blocks and chosen seats with all other commands. The run starts with a paid order, a
+ * hold and an order without a price.
+ */
 export const livesOfARun = fc
   .tuple(
     start,
