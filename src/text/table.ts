@@ -122,7 +122,9 @@ export async function* readTable(
   source: TableSource,
   { required, onHeader, onOverlong }: TableReading,
 ): AsyncGenerator<CsvRow> {
-  const text = decoded(source.read(), await encodingOf(source));
+  // The encoding comes first, because a stream that fails before it has a reader would crash the process.
+  const encoding = await encodingOf(source);
+  const text = decoded(source.read(), encoding);
   let start = '';
   for (let more = true; more && start.length < START_CHARACTERS; ) {
     const { done, value } = await text.next();
