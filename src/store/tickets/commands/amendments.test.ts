@@ -187,16 +187,29 @@ describe('an amendment', () => {
     expect([train.summary('o'), train.summary('next')]).toEqual(['sold, 4-1A', 'sold, 3-1A']);
   });
 
-  it('gives free seats to displaced passengers before the public, and keeps selling other classes', () => {
+  it('gives free seats to displaced passengers before the public', () => {
     const train = new Train();
     train.sell('o');
     train.send(amend({ removeCoaches: [2], addCoaches: [second(3, 1, 'A')] }));
     expect(train.run).toMatchObject({ adjusting: true, inventory: [{ displaced: [1, 1, 1] }, {}] });
     expect(train.send(purchase())).toBe('RUN_CHANGING');
-    expect(train.send(purchase({ class: 'business' }))).toBe('done');
     expect(train.send(amend({ baseVersion: 2, stops: delayed(5) }))).toBe('RUN_CHANGING');
     train.tick();
     expect(train.summary('o')).toBe('sold, 3-1A, reseated: storm');
+  });
+
+  it('does not sell a seat in a new class while its passenger of the old class still has it', () => {
+    const train = new Train();
+    train.sell('o');
+    const business = { ...second(2, 1, 'A'), class: 'business' };
+    train.send(amend({ removeCoaches: [1, 2], addCoaches: [business, second(3, 1, 'A')] }));
+    expect(train.send(purchase({ class: 'business' }))).toBe('RUN_CHANGING');
+    train.tick();
+    train.sell('next', { class: 'business' });
+    expect([train.summary('o'), train.summary('next')]).toEqual([
+      'sold, 3-1A, reseated: storm',
+      'sold, 2-1A',
+    ]);
   });
 
   it('comes before a refund with a fee and before a payment that the pass has not reached', () => {

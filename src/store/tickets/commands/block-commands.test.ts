@@ -14,6 +14,7 @@ import {
   purchase,
   RUN,
   STATIONS,
+  STOPS,
   setBlock,
   T0,
 } from '../testing/commands.js';
@@ -87,6 +88,14 @@ describe('a block', () => {
       blocks: [{ seats: ['2-1B'] }],
       inventory: [{ published: 2, free: [0, 0, 0], sold: [1, 1, 1], blocked: [1, 1, 1] }, {}],
     });
+  });
+
+  it('ends a quota whose boarding stop is dropped, because nobody could buy its seats', () => {
+    const train = new Train();
+    train.send(setBlock({ seats: ['2-1B'], quota: true, fromStop: 1 }));
+    expect(train.run.blocks).toHaveLength(1);
+    train.send(amend({ stops: STOPS.filter((_, at) => at !== 1) }));
+    expect(train.run.blocks).toEqual([]);
   });
 
   it.each([

@@ -107,8 +107,10 @@ export function refusePlan(
   if (nowMs >= plan.departureMs(fromStop)) return refuse('DEPARTED');
   const offSale = run.sale && refuseSaleTime(run.sale, plan, fromStop, nowMs);
   if (offSale !== undefined) return offSale;
-  // Passengers who lost their seats to an amendment get the free ones first.
-  return run.isAdjusting && inventory.hasDisplaced ? refuseChanging() : undefined;
+  // Passengers who lost their seats to an amendment get the free ones first. No other class is sold meanwhile either, because a swapped
+  // coach may offer their old seats in another class.
+  const isReseating = run.isAdjusting && [...run.classes.values()].some((each) => each.hasDisplaced);
+  return isReseating ? refuseChanging() : undefined;
 }
 
 function refuseStation(plan: RunPlan, stop: number, station: string): Result | undefined {

@@ -5,7 +5,7 @@
  * returns when its ticket ends. Otherwise a buyer could move every seat of a quota to general sale by holding and cancelling it.
  */
 import { fail } from '../../../env/invariant.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import type { Inventory } from './inventory.js';
 import type { SeatLayout } from './seat-layout.js';
 
@@ -30,7 +30,7 @@ export interface Block extends Stretch {
 /** The parts of a run's plan on which its blocks depend. */
 interface Plan {
   readonly cancelled: boolean;
-  readonly stops: readonly { readonly station: string }[];
+  readonly stops: readonly { readonly station: string; readonly boarding: pb.StopUse }[];
   readonly layouts: ReadonlyMap<string, SeatLayout>;
 }
 
@@ -208,11 +208,15 @@ function release(inventory: Inventory, { fromStop, toStop }: Block, seats: reado
   for (const seat of seats) inventory.release(seat, fromStop, toStop, 'blocked');
 }
 
-/** Which seats of a block stay in it after an amendment. None stays if the run is cancelled or its list of stations changes. */
-function keptBy({ className }: Block, before: Plan, next: Plan): (seat: number) => boolean {
+/**
+ * Returns a test for the seats that stay in a block after an amendment. None stays if the run is cancelled, if its stop indexes get other
+ * stations, or if the block is a quota at whose first stop boarding is forbidden.
+ */
+function keptBy({ className, quota, fromStop }: Block, before: Plan, next: Plan): (seat: number) => boolean {
   const layout = next.layouts.get(className) ?? fail('an amendment dropped the layout of a class');
   const isSameRoute =
     before.stops.length === next.stops.length &&
     before.stops.every(({ station }, at) => station === next.stops[at]?.station);
-  return (seat) => isSameRoute && !next.cancelled && !layout.isRemoved(seat);
+  const isUnsellable = quota && next.stops[fromStop]?.boarding === pb.StopUse.STOP_USE_NONE;
+  return (seat) => isSameRoute && !isUnsellable && !next.cancelled && !layout.isRemoved(seat);
 }

@@ -69,7 +69,10 @@ export class ModelBlocks {
         if (!isSold) this.#fill(block, seat, '');
         block.seats.delete(seat);
       }
-    this.#drop(({ seats }) => plan.cancelled || seats.size === 0);
+    this.#drop(
+      ({ seats, quota, from }) =>
+        plan.cancelled || seats.size === 0 || (quota && plan.times(from, from) === undefined),
+    );
   }
 
   quotaSeats(journey: Journey): string[] {

@@ -343,7 +343,7 @@ export class ReferenceModel {
     if (this.now >= departure) return 'DEPARTED';
     const offSale = this.plan.predictSale(from, departure, this.now);
     if (offSale !== undefined) return offSale;
-    const waits = (order: ModelOrder) => order.class === wanted.class && this.#displaced(order).length > 0;
+    const waits = (order: ModelOrder) => this.#displaced(order).length > 0;
     if (this.isAdjusting && this.orders.some(waits)) return 'RUN_CHANGING';
     const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
     if (passengers.some((passenger) => this.#travels(passenger))) return 'PASSENGER_HOLDS_TRAIN';
