@@ -96,7 +96,7 @@ export async function invoke(
     if (host.garbled !== undefined)
       throw new UsageError(
         `'${host.garbled}' on the command line is not UTF-8`,
-        'encode it in UTF-8, because different invalid bytes would be read as the same key',
+        'encode it in UTF-8: invalid bytes all become one replacement character, so different names would be confused',
       );
     const named = options.timezone ?? terminal.env['RAILKV_TIMEZONE'];
     const timezone = checkTimezone(named ?? DEFAULT_TIMEZONE);

@@ -69,7 +69,10 @@ export async function findOffer(
   if (first === undefined) {
     const [silent] = found.unanswered;
     if (silent !== undefined) {
-      throw new CommandFailed('NO_LEADER', `line ${silent.line} did not answer: ${silent.message}`);
+      throw new CommandFailed(
+        'NO_LEADER',
+        `the Raft group of line ${silent.line} did not respond: ${silent.message}`,
+      );
     }
     const listTrains = `list the trains: railkv query --from ${shellWord(from)} --to ${shellWord(to)} --date ${date}`;
     const [cancelled] = await cancelledTrains(client, { ...choice, date }, invocation.call);
