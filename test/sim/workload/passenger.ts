@@ -248,11 +248,13 @@ export class Passenger {
     const options = { requestId, timeoutMs: TIMEOUT_MS };
     const ended = await this.recorder.run(name, operation, async () => ({
       order: await (type === 'refund'
-        ? client.tickets.refund(reference, { ...options, passengers })
+        ? client.tickets.refund(reference, { ...options, ...(some && { passengers }) })
         : client.tickets[type](reference, options)),
       requestId,
     }));
     this.#after(ended, runScope(run), undefined, run);
+    if (ended.outcome === 'INVALID_REQUEST')
+      this.world.fail('NotVacuous', `a passenger's ${type} was rejected as invalid, so it tests nothing`);
     if (ended.outcome === 'ok' && type === 'confirm' && ended.detail.order !== undefined)
       this.#orders.push(ended.detail.order);
   }
