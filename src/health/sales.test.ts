@@ -87,8 +87,8 @@ function apisOf(shop: Shop): FakeApis {
 async function statusOf(shop: Shop, ...flags: string[]) {
   const { stdout, code } = await runWith(['status', ...flags], apisOf(shop));
   const json = await runWith(['status', '-o', 'json'], apisOf(shop));
-  const { problems } = JSON.parse(json.stdout) as { problems: Problem[] };
-  return { stdout, code, kinds: problems.map(({ kind }) => kind) };
+  const { problems, notes } = JSON.parse(json.stdout) as Record<'problems' | 'notes', Problem[]>;
+  return { stdout, code, kinds: [...problems, ...notes].map(({ kind }) => kind) };
 }
 
 describe('railkv status', () => {

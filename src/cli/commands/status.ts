@@ -121,7 +121,8 @@ function present(
         services: status === undefined ? null : [...status.services],
       })),
       owed: { ...owed },
-      problems: problems.map((problem) => ({ ...problem })),
+      problems: problems.filter(isListedAsProblem).map((problem) => ({ ...problem })),
+      notes: problems.filter((problem) => !isListedAsProblem(problem)).map((note) => ({ ...note })),
       maintenance: said === undefined ? null : { ...said.maintenance },
       operators: said?.operators ?? null,
       nodes: nodes.map((node) => nodeJson(node, said)),
@@ -168,6 +169,10 @@ function verdictOf(problems: readonly Problem[]): string {
   if (kinds.has('fares-missing')) return 'passengers can buy, but some journeys have no fare';
   return 'nothing needs attention';
 }
+
+/** Released scripts take an empty `problems` list for a healthy cluster, and expect `versions-differ` there. Other notes are listed apart. */
+const isListedAsProblem = (problem: Problem): boolean =>
+  needsAttention(problem) || problem.kind === 'versions-differ';
 
 /** At most this many problems of one kind are listed. The rest are only counted. */
 const SHOWN_PER_KIND = 5;

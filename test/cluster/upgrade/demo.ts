@@ -117,7 +117,7 @@ class Upgrade {
       nodes.start(id);
       await nodes.ready([id]);
       await this.#until(`${id} is healthy`, ({ problems }) =>
-        problems.every(({ kind }) => ['versions-differ', 'cache-too-small', 'window-short'].includes(kind)),
+        problems.every(({ kind }) => ['versions-differ', 'cache-too-small'].includes(kind)),
       );
       say(`upgraded ${id} in ${secondsSince(startMs)}, with ${inFlight} passengers in flight`);
     }
