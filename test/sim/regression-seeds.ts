@@ -235,4 +235,5 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     found:
       'of what judges: a machine that was lost for good while it left was expected to start and be refused',
   },
+  { seed: 1798300378, found: 'a follower paused after each read of its backlog from disk' },
 ];

@@ -12,7 +12,7 @@ import type { Entry } from '../../../raft/message.js';
 import type { BucketId } from '../../../store/state/bucket.js';
 import type { ApplyContext, StateMachine } from '../../../store/state/state-machine.js';
 import { isPlacement } from '../new-group.js';
-import { ApplyTurn } from './apply-turn.js';
+import { ApplyTurn, DEFERRED_MAX } from './apply-turn.js';
 import { hasBacklog } from './backlog-time.js';
 import type { BucketLoads } from './bucket-loads.js';
 import type { DigestTurn } from './digest-turn.js';
@@ -106,7 +106,9 @@ export class Applier<Answer> {
     }
     if (done === 0) return false;
     this.#queue.splice(0, done);
-    if (this.#queue.length === 0) this.turn.allApplied();
+    // Committed entries that must first be read from disk are not queued yet. A long backlog of them must not wait for the next turn.
+    const backlog = this.replica.raft.commit - this.applied.index;
+    if (this.#queue.length === 0 && backlog < DEFERRED_MAX.entries) this.turn.allApplied();
     this.logBytes += bytes + ENTRY_BYTES * done;
     this.dirtySinceMs ??= this.host.node.env.clock.monotonicMs();
     return true;
