@@ -17,6 +17,7 @@ const ARROWS = {
   timetable: ['client', 'text', 'env', 'proto'],
   fares: ['timetable', 'client', 'text', 'env', 'proto'],
   health: ['client', 'text', 'env', 'proto'],
+  web: ['health', 'client', 'edge', 'text', 'env', 'proto'],
   'local-cluster': ['health', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
   cli: ['local-cluster', 'health', 'fares', 'timetable', 'client', 'text', 'env', 'proto'],
 };
@@ -79,6 +80,7 @@ const purity = {
     'src/server/**/*.ts',
     'src/client/**/*.ts',
     'src/services/**/*.ts',
+    'src/web/**/*.ts',
   ],
   ignores: [
     '**/*.test.ts',
@@ -92,6 +94,7 @@ const purity = {
     'src/client/grpc/**', // the channel adapter of the SDK
     'src/services/{grpc,http,nats,smtp,main}/**',
     'src/services/payments/sandbox/main/**',
+    'src/web/{identity,main}/**', // the listeners, and the adapters for cookies, tokens and the identity provider
     'src/services/payments/{stripe,alipay,testing/fakes}/**', // the adapters of the providers' SDKs, and the servers that imitate the providers
   ],
   rules: {

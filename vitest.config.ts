@@ -29,6 +29,7 @@ const SLOW = [
   'test/node/archive.test.ts',
   'test/cluster/**/*.test.ts',
   'test/security/**/*.test.ts',
+  'test/web/**/*.test.ts',
   'test/sim/sim.test.ts',
   'bench/**/*.test.ts',
   'examples/**/*.test.ts',

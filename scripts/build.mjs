@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -65,6 +66,7 @@ mkdirSync(join(root, 'dist/src/proto/generated'), { recursive: true });
 for (const name of ['generated/index.js', 'generated/index.d.ts', 'protobuf.js']) {
   copyFileSync(join(root, 'src/proto', name), join(root, 'dist/src/proto', name));
 }
+cpSync(join(root, 'src/web/assets'), join(root, 'dist/src/web/assets'), { recursive: true });
 step(join(root, 'node_modules/typescript/bin/tsc'), '-p', join(root, 'tsconfig.json'));
 
 // The stamp is taken last, because the generated files are inputs too.
