@@ -42,4 +42,6 @@ export interface Identity {
   buyerOfSession(context: Context): Promise<Buyer | undefined>;
   /** Returns the link that starts a sign-in and ends at the shop's path `returnTo`, or undefined if the cluster needs no sign-in. */
   signInUrl(returnTo: string): string | undefined;
+  /** The action of the form that signs a visitor out with a POST. It is absent if the cluster needs no sign-in. */
+  readonly signOutUrl?: string;
 }

@@ -1,0 +1,25 @@
+/** The headers that every response of the gateway starts with. An application may replace one, as public searches do with `cache-control`. */
+
+/** Pages may load scripts, styles and images from the gateway alone, and none of them inline, so injected markup cannot run. */
+export const CONTENT_SECURITY_POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "form-action 'self'",
+  "base-uri 'none'",
+  "frame-ancestors 'none'",
+].join('; ');
+
+export function securityHeaders(publicUrl: string): readonly (readonly [name: string, value: string])[] {
+  return [
+    ['content-security-policy', CONTENT_SECURITY_POLICY],
+    ['x-content-type-options', 'nosniff'],
+    // With `no-referrer`, browsers send `Origin: null` in form posts, which the cross-origin check would refuse.
+    ['referrer-policy', 'same-origin'],
+    ['cross-origin-opener-policy', 'same-origin'],
+    ['cache-control', 'no-store'],
+    ...(publicUrl.startsWith('https:') ? [['strict-transport-security', 'max-age=31536000'] as const] : []),
+  ];
+}

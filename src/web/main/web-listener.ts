@@ -1,0 +1,233 @@
+/**
+ * One HTTP or HTTPS listener of the gateway. It enforces the limits on connections and requests, sets the security headers, removes
+ * the path prefix, and passes each request to the hono application that owns its path.
+ */
+import {
+  createServer,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+  STATUS_CODES,
+} from 'node:http';
+import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
+import { getRequestListener } from '@hono/node-server';
+import type { Hono } from 'hono';
+import { formatAddress, isLoopback, parseAddress } from '../../edge/address.js';
+import { listenError } from '../../edge/grpc/listener.js';
+import type { ServerCertificate } from '../../edge/http/http-server.js';
+import { readBody } from '../../edge/http/incoming-message.js';
+import type { Clock } from '../../env/env.js';
+import {
+  BODY_BYTES_MAX,
+  BODY_TOO_LARGE,
+  BUSY,
+  isSafeMethod,
+  type Refusal,
+  RequestGuard,
+} from '../http/request-guard.js';
+import { securityHeaders } from '../http/security-headers.js';
+
+export interface ListenerLimits {
+  /** Open connections. A further one is closed as soon as it is accepted. */
+  readonly connections: number;
+  /** Requests that wait for their response. A further one gets status 503. */
+  readonly requestsInProgress: number;
+  /** Requests a second from one client address. */
+  readonly requestsPerAddress: number;
+}
+
+export interface ListenerSettings {
+  readonly address: string;
+  /** The default is the bound address. */
+  readonly publicUrl?: string | undefined;
+  readonly certificate?: ServerCertificate | undefined;
+  readonly trustedProxies: readonly string[];
+  readonly limits: ListenerLimits;
+}
+
+/** An application, and the paths that it owns. Its routes include the prefix. */
+export interface Mount {
+  /** A first path segment such as `/v1`, or empty for all remaining paths. */
+  readonly prefix: string;
+  readonly app: Pick<Hono, 'fetch' | 'router'>;
+  /** Set for the API, whose callers need not be browsers and get refusals as RFC 9457 problems. */
+  readonly forPrograms?: true;
+}
+
+export interface ListenerEvents {
+  /** @param route The method and the route's pattern, such as `GET /v1/orders/:id`, or `other`. */
+  responded(route: string, status: number, elapsedMs: number): void;
+  refused(cause: Refusal['cause'] | 'connections'): void;
+}
+
+const HEADER_BYTES_MAX = 16 * 1024;
+/** The time for a TLS handshake, and again for the headers and body of a request. */
+const RECEIVE_MS_MAX = 10_000;
+/** A connection without traffic for this long is closed. It exceeds the 60 s after which common load balancers close theirs. */
+const IDLE_MS_MAX = 65_000;
+
+interface Mounted extends Mount {
+  readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+}
+
+export class WebListener {
+  /** The path of `publicUrl`, or empty. */
+  readonly basePath: string;
+  readonly #guard: RequestGuard;
+  readonly #headers: ReturnType<typeof securityHeaders>;
+  #mounts: readonly Mounted[] = [];
+  #inProgress = 0;
+  #isClosing = false;
+
+  /**
+   * Binds the address. The applications are mounted afterwards, because they need the public URL, which may contain the bound port.
+   * @throws ListenError
+   */
+  static async open(settings: ListenerSettings, clock: Clock, events: ListenerEvents): Promise<WebListener> {
+    const { address, certificate } = settings;
+    const options = {
+      maxHeaderSize: HEADER_BYTES_MAX,
+      headersTimeout: RECEIVE_MS_MAX,
+      requestTimeout: RECEIVE_MS_MAX,
+      keepAliveTimeout: IDLE_MS_MAX,
+      connectionsCheckingInterval: 1_000,
+    };
+    const server =
+      certificate === undefined
+        ? createServer(options)
+        : createSecureServer({ ...options, ...certificate, handshakeTimeout: RECEIVE_MS_MAX });
+    server.maxConnections = settings.limits.connections;
+    server.setTimeout(IDLE_MS_MAX);
+    const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', (error) => reject(listenError(address, 'http', error)));
+      server.listen({ host, port }, resolve);
+    });
+    const bound = server.address();
+    const boundAddress = formatAddress({
+      host,
+      port: typeof bound === 'object' && bound ? bound.port : port,
+    });
+    const publicUrl = settings.publicUrl ?? `${certificate ? 'https' : 'http'}://${boundAddress}`;
+    return new WebListener(server, boundAddress, publicUrl, isLoopback(host), settings, clock, events);
+  }
+
+  private constructor(
+    private readonly server: Server,
+    readonly address: string,
+    readonly publicUrl: string,
+    loopback: boolean,
+    private readonly settings: ListenerSettings,
+    private readonly clock: Clock,
+    private readonly events: ListenerEvents,
+  ) {
+    const { trustedProxies, limits } = settings;
+    this.basePath = new URL(publicUrl).pathname.replace(/\/$/, '');
+    this.#guard = new RequestGuard({ publicUrl, loopback, trustedProxies, ...limits }, clock);
+    this.#headers = securityHeaders(publicUrl);
+    server.on('request', (request, response) => void this.#respond(request, response));
+    server.on('drop', () => events.refused('connections'));
+    // A failed accept, as when the process has no file descriptor left, loses one connection and must not end the process.
+    server.on('error', () => events.refused('connections'));
+  }
+
+  /** A request goes to the first mount that owns its path. */
+  mount(mounts: readonly Mount[]): void {
+    this.#mounts = mounts.map((mount) => ({
+      ...mount,
+      handle: getRequestListener(mount.app.fetch, { autoCleanupIncoming: false }),
+    }));
+  }
+
+  /** Presents a renewed certificate to new connections. */
+  setCertificate(certificate: ServerCertificate): void {
+    if (this.server instanceof SecureServer) this.server.setSecureContext(certificate);
+  }
+
+  /** Stops accepting connections, and gives the requests in progress `graceMs` to finish. */
+  async close(graceMs: number): Promise<void> {
+    this.#isClosing = true;
+    this.server.close();
+    const untilMs = this.clock.monotonicMs() + graceMs;
+    // The first pause also lets the last responses reach their sockets.
+    do await new Promise<void>((resolve) => this.clock.after(20, resolve));
+    while (this.#inProgress > 0 && this.clock.monotonicMs() < untilMs);
+    this.server.closeAllConnections();
+  }
+
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const startedMs = this.clock.monotonicMs();
+    for (const [name, value] of this.#headers) response.setHeader(name, value);
+    if (this.#isClosing) response.setHeader('connection', 'close');
+    const { method = 'GET', headers, socket } = request;
+    const url = withoutPrefix(request.url ?? '', this.basePath);
+    const mount = this.#mounts.find(({ prefix }) => url !== undefined && owns(prefix, url));
+    const forPrograms = mount?.forPrograms === true;
+    const refusal =
+      this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, forPrograms) ??
+      (this.#inProgress >= this.settings.limits.requestsInProgress ? BUSY : undefined);
+    if (refusal !== undefined) return this.#refuse(request, response, refusal, forPrograms);
+    if (url === undefined || mount === undefined) {
+      response.writeHead(404, { 'content-type': TEXT }).end(`not found: the site is at ${this.publicUrl}/\n`);
+      return this.events.responded('other', 404, 0);
+    }
+    if (!isSafeMethod(method)) {
+      // The body is read here, so that a slow sender occupies only a connection. The adapter takes it from `rawBody`.
+      const rawBody = await readBody(request, BODY_BYTES_MAX).catch(() => null);
+      if (rawBody === null) return void response.destroy();
+      if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, forPrograms);
+      Object.assign(request, { rawBody });
+    }
+    request.url = url;
+    this.#inProgress += 1;
+    try {
+      await mount.handle(request, response);
+    } finally {
+      this.#inProgress -= 1;
+    }
+    this.events.responded(
+      routeOf(mount, method, url),
+      response.statusCode,
+      this.clock.monotonicMs() - startedMs,
+    );
+  }
+
+  #refuse(request: IncomingMessage, response: ServerResponse, refusal: Refusal, forPrograms: boolean): void {
+    const { cause, status, error } = refusal;
+    this.events.refused(cause);
+    if (error.retryAfterMs > 0) response.setHeader('retry-after', Math.ceil(error.retryAfterMs / 1_000));
+    // Closing the connection saves reading a body that is too large or of unknown length.
+    if (cause === 'body' || request.headers['transfer-encoding']) response.setHeader('connection', 'close');
+    const { reason, retry, message } = error;
+    if (forPrograms)
+      response
+        .writeHead(status, { 'content-type': 'application/problem+json' })
+        .end(JSON.stringify({ title: STATUS_CODES[status], status, detail: message, reason, retry }));
+    else response.writeHead(status, { 'content-type': TEXT }).end(`${message}\n`);
+  }
+}
+
+const TEXT = 'text/plain; charset=utf-8';
+
+/** Whether the path of `url` is `prefix` or lies below it. */
+function owns(prefix: string, url: string): boolean {
+  const next = url[prefix.length];
+  return url.startsWith(prefix) && (next === undefined || next === '/' || next === '?');
+}
+
+function withoutPrefix(url: string, prefix: string): string | undefined {
+  if (!owns(prefix, url)) return undefined;
+  const rest = url.slice(prefix.length);
+  return rest.startsWith('/') ? rest : `/${rest}`;
+}
+
+/** Names the route by its pattern and never by the path, so that visitors cannot create metric labels. */
+function routeOf({ app }: Mount, method: string, url: string): string {
+  const query = url.indexOf('?');
+  const [matches] = app.router.match(
+    method === 'HEAD' ? 'GET' : method,
+    query < 0 ? url : url.slice(0, query),
+  );
+  for (const [[, route]] of matches) if (route.method !== 'ALL') return `${route.method} ${route.path}`;
+  return 'other';
+}
