@@ -4,11 +4,11 @@
  */
 import type { Command } from 'commander';
 import { type Offer, type Order, type RailkvClient, RailkvError } from '../client/index.js';
+import { cancelledTrains } from '../health/cancelled-trains.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
-import { cancelledTrains } from './cancelled-trains.js';
 import { checkDate, parseTime } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';

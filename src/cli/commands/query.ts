@@ -9,10 +9,10 @@ import {
   type Station,
   type TripFares,
 } from '../../client/index.js';
+import { type CancelledTrain, cancelledTrains } from '../../health/cancelled-trains.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
-import { type CancelledTrain, cancelledTrains } from '../cancelled-trains.js';
 import { type Cli, examples } from '../cli.js';
 import { checkDate } from '../dates.js';
 import type { Invocation, Result } from '../invocation.js';

@@ -1,0 +1,205 @@
+/** The public reads of the gateway, with their caches: stations, offers with prices, and seat maps. */
+import {
+  type Offer,
+  RailkvError,
+  type RunDetail,
+  type SeatMap,
+  type Trip,
+  type TripFares,
+} from '../../client/index.js';
+import { type CancelledTrain, cancelledTrains } from '../../health/cancelled-trains.js';
+import { dateIn } from '../../text/time-zones.js';
+import type { Gateway } from '../gateway.js';
+import { FareCache } from './fare-cache.js';
+import { offerIdOf, tripOfOfferId } from './ids.js';
+import { LoadCache } from './load-cache.js';
+import type {
+  JourneyStop,
+  OfferDetail,
+  OfferList,
+  OfferQuery,
+  PricedOffer,
+  SaleState,
+  StationMatches,
+} from './types.js';
+
+/** How long seat counts and seat maps are cached. */
+export const OFFERS_MS = 1_000;
+export const STATIONS_MS = 60_000;
+/** Finding cancelled trains reads the run lists of whole lines, so it is repeated less often than a search. */
+const CANCELLED_MS = 30_000;
+const CANCELLED_TIMEOUT_MS = 1_000;
+
+const MIB = 1_024 * 1_024;
+/** The sizes in memory include the encoded response that the API keeps beside a value. */
+const OFFER_BYTES = 3_072;
+const STOP_BYTES = 512;
+const SEAT_BYTES = 48;
+
+const STALE = { read: 'stale' } as const;
+
+export class Catalogue {
+  readonly #fares: FareCache;
+  readonly #searches: LoadCache<OfferList>;
+  readonly #offers: LoadCache<OfferDetail>;
+  readonly #seats: LoadCache<SeatMap>;
+  readonly #stations: LoadCache<StationMatches>;
+  readonly #cancelled: LoadCache<readonly CancelledTrain[]>;
+
+  constructor(private readonly gateway: Gateway) {
+    const { railkv, clock } = gateway;
+    const cache = <Value>(ttlMs: number, mib: number, bytesOf: (value: Value) => number): LoadCache<Value> =>
+      new LoadCache(clock, { ttlMs, bytesMax: mib * MIB, bytesOf });
+    this.#fares = new FareCache(railkv.orders, clock);
+    this.#searches = cache(OFFERS_MS, 32, ({ offers }) => offers.length * OFFER_BYTES);
+    this.#offers = cache(OFFERS_MS, 4, ({ stops }) => OFFER_BYTES + stops.length * STOP_BYTES);
+    this.#seats = cache(OFFERS_MS, 4, ({ coaches }) =>
+      coaches.reduce((bytes, { free }) => bytes + STOP_BYTES + free.length * SEAT_BYTES, 0),
+    );
+    this.#stations = cache(STATIONS_MS, 4, ({ stations }) => stations.length * STOP_BYTES);
+    this.#cancelled = cache(CANCELLED_MS, 4, (trains) => trains.length * STOP_BYTES);
+  }
+
+  stations(text: string): Promise<StationMatches> {
+    return this.#stations.get(text, async () => {
+      const found = await this.gateway.railkv.tickets.stations([text]);
+      const matches = found.flatMap(({ station }) => station ?? []);
+      const exact = matches.length > 0;
+      return { exact, stations: exact ? matches : found.flatMap(({ near }) => near) };
+    });
+  }
+
+  search(query: OfferQuery): Promise<OfferList> {
+    // The lengths keep the key unambiguous, whatever characters the names contain.
+    const key = `${query.from.length} ${query.to.length} ${query.from}${query.to}${query.date}`;
+    return this.#searches.get(key, () => this.#search(key, query));
+  }
+
+  offer(id: string): Promise<OfferDetail> {
+    return this.#offers.get(id, () => this.#offer(id));
+  }
+
+  seats(offerId: string): Promise<SeatMap> {
+    return this.#seats.get(offerId, async () =>
+      this.gateway.railkv.tickets.seats(await this.offer(offerId), STALE),
+    );
+  }
+
+  /** Drops every cached fare, because a price that has changed usually means that the fare files were replaced. */
+  forgetPrices(offerId: string): void {
+    this.#fares.clear();
+    this.#offers.delete(offerId);
+  }
+
+  forgetSeats(offerId: string): void {
+    this.#seats.delete(offerId);
+  }
+
+  async #search(key: string, { from, to, date }: OfferQuery): Promise<OfferList> {
+    const { railkv } = this.gateway;
+    const found = await railkv.tickets.search({ from, to, date, wider: true });
+    const [offers, cancelled] = await Promise.all([
+      this.#priced(found.offers),
+      this.#cancelled.get(key, () =>
+        cancelledTrains(railkv, { from, to, date }, { timeoutMs: CANCELLED_TIMEOUT_MS }),
+      ),
+    ]);
+    return {
+      ...offers,
+      cancelled,
+      unanswered: [...new Set(found.unanswered.map(({ line }) => line))],
+      ageMs: found.ageMs,
+    };
+  }
+
+  async #offer(id: string): Promise<OfferDetail> {
+    const trip = tripOfOfferId(id);
+    const { tickets } = this.gateway.railkv;
+    const run = await tickets.run(trip.run, STALE);
+    const amended = run.amendments?.at(-1)?.reason;
+    if (run.cancelled)
+      throw new RailkvError('RUN_CANCELLED', `train ${trip.run.train} is cancelled`, {
+        metadata: { ...(amended && { why: amended }) },
+      });
+    const stops = stopsOf(run);
+    const origin = stops[trip.from.stop];
+    if (origin?.station !== trip.from.station || stops[trip.to.stop]?.station !== trip.to.station)
+      throw notServed(trip);
+    const { offers, unanswered } = await tickets.search({
+      from: trip.from.station,
+      to: trip.to.station,
+      date: dateIn(origin.timezone, origin.departureMs),
+      train: trip.run.train,
+    });
+    const found = offers.find((each) => offerIdOf(each) === id);
+    if (found === undefined) {
+      const isUnanswered = unanswered.some(({ line }) => line === trip.run.line);
+      throw isUnanswered
+        ? new RailkvError('UNREACHABLE', "the train's line did not respond")
+        : notServed(trip);
+    }
+    const fares = this.#fares.peek(found) ?? (await this.#faresOrNone([found]))[0];
+    return { ...this.#withFares(found, fares), stops, ...(amended !== undefined && { amended }) };
+  }
+
+  async #priced(offers: readonly Offer[]): Promise<Pick<OfferList, 'offers' | 'pricesMissing'>> {
+    const cached = offers.map((offer) => this.#fares.peek(offer));
+    const missing = offers.filter((_, at) => cached[at] === undefined);
+    const loaded = await this.#faresOrNone(missing);
+    let next = 0;
+    return {
+      offers: offers.map((offer, at) => this.#withFares(offer, cached[at] ?? loaded[next++])),
+      pricesMissing: loaded.length < missing.length,
+    };
+  }
+
+  /** Returns an empty list if no order service responds, because the timetable is useful without prices too. */
+  async #faresOrNone(trips: readonly Trip[]): Promise<readonly TripFares[]> {
+    try {
+      return await this.#fares.load(trips);
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      this.gateway.log.debug({ reason: error.reason, error: error.message }, 'reading fares failed');
+      return [];
+    }
+  }
+
+  #withFares(offer: Offer, fares: TripFares | undefined): PricedOffer {
+    return {
+      ...offer,
+      id: offerIdOf(offer),
+      sale: saleStateOf(offer, this.gateway.clock.wallMs()),
+      currency: fares?.currency ?? '',
+      classes: offer.classes.map((each) => {
+        const fare = fares?.classes.find((priced) => priced.class === each.class);
+        return { ...each, ...(fare && { price: fare.amount }), reduced: fare?.reduced ?? [] };
+      }),
+    };
+  }
+}
+
+function saleStateOf({ open, opensMs = 0, departureMs }: Offer, nowMs: number): SaleState {
+  if (nowMs >= departureMs) return 'departed';
+  if (open) return 'open';
+  return nowMs < opensMs ? 'not-yet-open' : 'closed';
+}
+
+function stopsOf({ stops, dayStartMs, timezone, delays }: RunDetail): JourneyStop[] {
+  return stops.map(({ arrivalS, departureS, ...stop }, at) => {
+    const delay = delays?.stops[at];
+    return {
+      ...stop,
+      stop: at,
+      timezone: stop.timezone || timezone,
+      arrivalMs: dayStartMs + 1_000 * arrivalS,
+      departureMs: dayStartMs + 1_000 * departureS,
+      ...(delay && delay.arrivalS + delay.departureS > 0 && { delay }),
+    };
+  });
+}
+
+const notServed = ({ run, from, to }: Trip): RailkvError =>
+  new RailkvError(
+    'STATION_MISMATCH',
+    `train ${run.train} does not serve ${from.station} to ${to.station} at these stops: search again`,
+  );

@@ -1,0 +1,233 @@
+/**
+ * Everything that a buyer can do through the gateway. The HTTP API and the shop's pages both call this class, so that each rule exists
+ * once. Every method rejects with a `RailkvError`, whose message may name internal addresses and must not be shown to a buyer.
+ */
+import {
+  type OrderContact,
+  type PaymentLink,
+  type PlacedOrder,
+  RailkvError,
+  type Reason,
+  type RefundOptions,
+  type RefundQuote,
+  type SeatMap,
+  type Trip,
+} from '../../client/index.js';
+import type { Buyer, Gateway } from '../gateway.js';
+import { Catalogue } from './catalogue.js';
+import { orderIdOf, referenceOfOrderId, tripOfOfferId } from './ids.js';
+import type {
+  BuyerOrder,
+  BuyerOrderPage,
+  OfferDetail,
+  OfferList,
+  OfferQuery,
+  OrderRequest,
+  StationMatches,
+} from './types.js';
+
+export type * from './types.js';
+
+/** The format of an idempotency key, which becomes the last part of the order's reference. */
+export const KEY_SHAPE = /^[A-Za-z0-9_-]{8,64}$/;
+
+export class Sales {
+  readonly #catalogue: Catalogue;
+
+  constructor(private readonly gateway: Gateway) {
+    this.#catalogue = new Catalogue(gateway);
+  }
+
+  /** Returns the stations with this code or name, or else suggestions. The result is cached for 60 s. */
+  stations(text: string): Promise<StationMatches> {
+    return this.#catalogue.stations(text);
+  }
+
+  /**
+   * Returns the trains of a day with their seats and prices. Seats are cached for 1 s, and prices for 60 s.
+   * @throws RailkvError STATION_NOT_FOUND, with the text that matched no station in `metadata.station`.
+   */
+  search(query: OfferQuery): Promise<OfferList> {
+    return this.#catalogue.search(query);
+  }
+
+  /**
+   * Returns one offer with the stops of its train. It is cached like a search.
+   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND, RUN_RETIRED, RUN_CANCELLED (with the railway's reason in `metadata.why`), or
+   *   STATION_MISMATCH if an amendment has changed the stops.
+   */
+  offer(id: string): Promise<OfferDetail> {
+    return this.#catalogue.offer(id);
+  }
+
+  /**
+   * Returns the coaches of an offer's train, with the seats that are free for its journey. The result is cached for 1 s.
+   * @throws RailkvError with the reasons of `offer`.
+   */
+  seats(offerId: string): Promise<SeatMap> {
+    return this.#catalogue.seats(offerId);
+  }
+
+  /**
+   * Places an order. A repeated request returns the order as it is now.
+   * @throws RailkvError with the reasons of `orders.place`. UNKNOWN has the order's id in `metadata.orderId`.
+   */
+  async place(buyer: Buyer, request: OrderRequest): Promise<BuyerOrder> {
+    const { key, passengers, price } = request;
+    if (!KEY_SHAPE.test(key)) throw invalid('key', 'the key must be 8 to 64 letters, digits, _ or -');
+    const offer = tripOfOfferId(request.offer);
+    try {
+      if (price === 0) await this.#checkFree(offer, request);
+      // Every attempt counts as a retry, because another gateway may be working on the same key.
+      const order = { offer, class: request.class, passengers, price, key, retry: true, buyer: buyer.name };
+      return withId(await this.gateway.railkv.orders.place(order));
+    } catch (error) {
+      if (is(error, 'PRICE_CHANGED')) this.#catalogue.forgetPrices(request.offer);
+      if (is(error, 'SEAT_TAKEN')) this.#catalogue.forgetSeats(request.offer);
+      throw withOrderId(error);
+    }
+  }
+
+  /**
+   * Returns an order with the barcodes of its sold tickets.
+   * @throws RailkvError ORDER_NOT_FOUND, also for another buyer's order, or RUN_RETIRED if the order's train is archived.
+   */
+  async order(buyer: Buyer, id: string): Promise<BuyerOrder> {
+    const reference = referenceOfOrderId(id);
+    return withId(await this.gateway.railkv.orders.get(reference, { buyer: buyer.name, barcodes: true }));
+  }
+
+  /** @param page.limit 1 to 100, by default 20. */
+  async orders(
+    buyer: Buyer,
+    {
+      limit = 20,
+      cursor,
+    }: { readonly limit?: number | undefined; readonly cursor?: string | undefined } = {},
+  ): Promise<BuyerOrderPage> {
+    if (cursor !== undefined && !/^[1-9]\d{0,8}$/.test(cursor))
+      throw invalid('cursor', 'the cursor must be the value of next from the previous page');
+    const page = await this.gateway.railkv.orders.list({
+      buyer: buyer.name,
+      limit,
+      before: Number(cursor ?? 0),
+    });
+    return {
+      orders: page.orders.map(withId),
+      unanswered: page.unanswered.map(orderIdOf),
+      ...(page.next !== undefined && { next: String(page.next) }),
+    };
+  }
+
+  /**
+   * Returns the link to the provider's checkout page. The call is idempotent.
+   * @param _returnUrl The page to which the provider leads back.
+   * @throws RailkvError with the reasons of `orders.pay`.
+   */
+  async pay(buyer: Buyer, id: string, _returnUrl?: string): Promise<PaymentLink> {
+    return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), { buyer: buyer.name });
+  }
+
+  /**
+   * Cancels an unpaid order. A repeated call returns the cancelled order.
+   * @throws RailkvError ORDER_NOT_FOUND or NOT_A_HOLD.
+   */
+  async cancel(buyer: Buyer, id: string): Promise<BuyerOrder> {
+    try {
+      return withId(await this.gateway.railkv.orders.cancel(referenceOfOrderId(id), { buyer: buyer.name }));
+    } catch (error) {
+      if (is(error, 'ALREADY_CANCELLED')) return await this.order(buyer, id);
+      throw withOrderId(error);
+    }
+  }
+
+  /**
+   * @param passengers The ids of the passengers. By default all tickets that are still sold are quoted.
+   * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED, ALREADY_CHECKED or DEPARTED.
+   */
+  async quoteRefund(buyer: Buyer, id: string, passengers?: readonly string[]): Promise<RefundQuote> {
+    return await this.gateway.railkv.orders.quoteRefund(referenceOfOrderId(id), selection(buyer, passengers));
+  }
+
+  /**
+   * Refunds tickets. A repeated call returns the order.
+   * @param amount The amount that the buyer was quoted (`back`).
+   * @throws RailkvError PRICE_CHANGED if the amount is different now, or a reason of `quoteRefund`.
+   */
+  async refund(
+    buyer: Buyer,
+    id: string,
+    amount: number,
+    passengers?: readonly string[],
+  ): Promise<BuyerOrder> {
+    const { orders } = this.gateway.railkv;
+    try {
+      return withId(
+        await orders.refund(referenceOfOrderId(id), { back: amount }, selection(buyer, passengers)),
+      );
+    } catch (error) {
+      if (!is(error, 'ALREADY_REFUNDED')) throw withOrderId(error);
+      // The request is a repetition only if none of its tickets is left. Otherwise success would hide that a ticket is still sold.
+      const current = await this.order(buyer, id);
+      const isRefunded = (passenger: string): boolean =>
+        current.order.tickets.some(
+          ({ passengerId, state }) => passengerId === passenger && state === 'refunded',
+        );
+      if (passengers?.every(isRefunded) ?? current.order.state === 'refunded') return current;
+      throw error;
+    }
+  }
+
+  contact(buyer: Buyer): Promise<OrderContact> {
+    return this.gateway.railkv.orders.contact({ buyer: buyer.name });
+  }
+
+  /** Changes the given contact details and keeps the others. An empty text removes the e-mail address or the webhook. */
+  updateContact(
+    buyer: Buyer,
+    changes: Pick<OrderContact, 'email' | 'webhook' | 'language'>,
+  ): Promise<OrderContact> {
+    return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
+  }
+
+  /**
+   * Checks that an order at the price 0 is free. The order service does not check it, because it reads 0 as "any price".
+   * @throws RailkvError PRICE_CHANGED
+   */
+  async #checkFree(trip: Trip, request: OrderRequest): Promise<void> {
+    const [fares] = await this.gateway.railkv.orders.fares([trip]);
+    const fare = fares?.classes.find((each) => each.class === request.class);
+    if (fares === undefined || fare === undefined) return; // The order service rejects the order with the exact reason.
+    const fareOf = (kind: string | undefined): number =>
+      fare.reduced?.find((each) => each.kind === kind)?.amount ?? fare.amount;
+    const total = request.passengers.reduce((sum, { kind }) => sum + fareOf(kind), 0);
+    if (total > 0)
+      throw new RailkvError('PRICE_CHANGED', 'the order is not free: nothing was ordered', {
+        metadata: { price: String(total), currency: fares.currency },
+      });
+  }
+}
+
+const withId = (placed: PlacedOrder): BuyerOrder => ({ ...placed, id: orderIdOf(placed.order.reference) });
+
+const is = (error: unknown, reason: Reason): boolean =>
+  error instanceof RailkvError && error.reason === reason;
+
+/** Adds `metadata.orderId` to an error that is about an order, such as UNKNOWN or the ORDER_LIMIT that names an unpaid order. */
+function withOrderId(error: unknown): unknown {
+  const reference = error instanceof RailkvError ? error.metadata['reference'] : undefined;
+  if (!(error instanceof RailkvError) || reference === undefined) return error;
+  return new RailkvError(error.reason, error.message, {
+    metadata: { ...error.metadata, orderId: orderIdOf(reference) },
+    retryAfterMs: error.retryAfterMs,
+    cause: error.cause,
+  });
+}
+
+const selection = ({ name }: Buyer, passengers: readonly string[] | undefined): RefundOptions => ({
+  buyer: name,
+  ...(passengers && { passengers }),
+});
+
+const invalid = (field: string, message: string): RailkvError =>
+  new RailkvError('INVALID_REQUEST', message, { metadata: { field } });

@@ -1,0 +1,101 @@
+/** The requests and results of `Sales`. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch. */
+import type {
+  ClassOffer,
+  Offer,
+  Passenger,
+  PlacedOrder,
+  Station,
+  StopDelay,
+  StopUse,
+} from '../../client/index.js';
+import type { CancelledTrain } from '../../health/cancelled-trains.js';
+
+export interface StationMatches {
+  /** True if the text is the code or a name of `stations`. Otherwise they are suggestions, best first. */
+  readonly exact: boolean;
+  readonly stations: readonly Station[];
+}
+
+export interface OfferQuery {
+  /** The code or name of a station, or the name of a city with which station names begin. */
+  readonly from: string;
+  readonly to: string;
+  /** The local date of departure, as `YYYY-MM-DD`. */
+  readonly date: string;
+}
+
+export interface PricedClass extends ClassOffer {
+  /** The full fare of one passenger. Absent if the class has no fare, and so cannot be ordered. */
+  readonly price?: number;
+  /** The fare of each kind of passenger, such as `child`. */
+  readonly reduced: readonly { readonly kind: string; readonly amount: number }[];
+}
+
+export const SALE_STATES = ['open', 'not-yet-open', 'closed', 'departed'] as const;
+export type SaleState = (typeof SALE_STATES)[number];
+
+export interface PricedOffer extends Offer {
+  readonly id: string;
+  readonly sale: SaleState;
+  /** Empty if the prices are unknown. */
+  readonly currency: string;
+  readonly classes: readonly PricedClass[];
+}
+
+/** The result of a search. Equal searches get the same object while it is cached, so it can be the key of a `WeakMap`. */
+export interface OfferList {
+  readonly offers: readonly PricedOffer[];
+  /** The trains that would have served the journey. */
+  readonly cancelled: readonly CancelledTrain[];
+  /** The ids of the lines that did not respond, whose trains are missing. */
+  readonly unanswered: readonly string[];
+  /** True if some prices are missing because no order service responded. */
+  readonly pricesMissing: boolean;
+  /** How out of date the seat counts may have been when they were loaded. */
+  readonly ageMs: number;
+}
+
+export interface JourneyStop {
+  /** The index of the stop in the run. */
+  readonly stop: number;
+  readonly station: string;
+  readonly name: string;
+  readonly timezone: string;
+  readonly arrivalMs: number;
+  readonly departureMs: number;
+  readonly boarding?: StopUse;
+  readonly alighting?: StopUse;
+  /** Present if the train is late at this stop. */
+  readonly delay?: StopDelay;
+}
+
+export interface OfferDetail extends PricedOffer {
+  /** All stops of the run. The journey is the part from `from.stop` to `to.stop`. */
+  readonly stops: readonly JourneyStop[];
+  /** The reason of the run's latest amendment, if it has been amended. */
+  readonly amended?: string;
+}
+
+export interface OrderRequest {
+  /** The idempotency key. Use a new one after a certain refusal, and the same one after UNKNOWN. */
+  readonly key: string;
+  /** The id of an offer. */
+  readonly offer: string;
+  readonly class: string;
+  readonly passengers: readonly Passenger[];
+  /** The total price that the buyer was shown. */
+  readonly price: number;
+}
+
+export interface BuyerOrder extends PlacedOrder {
+  readonly id: string;
+}
+
+export interface BuyerOrderPage {
+  /** The orders, newest first. Archived orders are left out, so a page may be short or empty although `next` is present. */
+  readonly orders: readonly BuyerOrder[];
+  /** The ids of this page's orders that cannot be read at the moment. */
+  readonly unanswered: readonly string[];
+  /** The cursor of the next page. Absent on the last page. */
+  readonly next?: string;
+}
