@@ -137,6 +137,10 @@ function membersOf(replicas: readonly ReplicaView[]): string[] {
   return (newest?.replicas ?? []).map((replica) => replica.nodeId).sort();
 }
 
+/** Returns the number of committed entries that a replica has not applied, or 0 if the group has no leader to compare it with. */
+export const lagOf = ({ leader }: GroupView, { status }: ReplicaView): number =>
+  Math.max(0, (leader?.status.commit ?? 0) - status.applied);
+
 /** The JSON form of a replica in `status` and `group show`. */
 export const replicaJson = ({ nodeId, status }: ReplicaView) => ({
   nodeId,

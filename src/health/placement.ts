@@ -3,7 +3,7 @@
  * from the placement driver. If the driver does not respond, `railkv status` still shows everything else, so it works while group 0
  * has no leader.
  */
-import { type NodePicture, type RailkvClient, RailkvError } from '../client/index.js';
+import { type NodePicture, type PlacementOperator, type RailkvClient, RailkvError } from '../client/index.js';
 import { NODE_TIMEOUT_MS } from './cluster-view.js';
 
 export interface PlacementStatus {
@@ -17,6 +17,8 @@ export interface PlacementStatus {
   };
   /** The number of operators (multi-step placement changes) in progress, including node drains and decommissions. */
   readonly operators: number;
+  /** The operators that were counted. */
+  readonly running: readonly PlacementOperator[];
   /** True if more operators are in progress than `operators` says, because counting stops at OPERATORS_COUNTED. */
   readonly more: boolean;
 }
@@ -24,6 +26,10 @@ export interface PlacementStatus {
 export interface PlacementUnavailable {
   readonly silence: string;
 }
+
+export const ifAvailable = (
+  placement: PlacementStatus | PlacementUnavailable,
+): PlacementStatus | undefined => ('silence' in placement ? undefined : placement);
 
 export const OPERATORS_COUNTED = 1_000;
 
@@ -47,6 +53,7 @@ export async function askPlacement(
         caller: caller ?? '',
       },
       operators: running.operators.length,
+      running: running.operators,
       more: running.more,
     };
   } catch (error) {

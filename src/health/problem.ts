@@ -3,33 +3,35 @@
 /** The kind of a fault that a service process reports. The set is open, because the process may be newer than this program. */
 export type FaultKind = string & { readonly brand: 'FaultKind' };
 
+/** These values appear in JSON output and in metrics, and must not change. */
+export const PROBLEM_KINDS = [
+  'group-without-leader',
+  'replica-damaged',
+  'replicas-differ',
+  'sales-refused',
+  'node-silent',
+  'low-disk',
+  'cache-too-small',
+  'clock',
+  'certificate',
+  'versions-differ',
+  'no-order-service',
+  'no-payment-service',
+  'service-silent',
+  'no-fares',
+  'timetable-ended',
+  'nothing-on-sale',
+  'window-short',
+  'search-failed',
+  'orders-unattended',
+  'money-late',
+  'money-failed',
+  'messages-late',
+  'messages-given-up',
+] as const;
+
 export interface Problem {
-  /** These values appear in JSON output and must not change. */
-  readonly kind:
-    | 'group-without-leader'
-    | 'replica-damaged'
-    | 'replicas-differ'
-    | 'sales-refused'
-    | 'node-silent'
-    | 'low-disk'
-    | 'cache-too-small'
-    | 'clock'
-    | 'certificate'
-    | 'versions-differ'
-    | 'no-order-service'
-    | 'no-payment-service'
-    | 'service-silent'
-    | 'no-fares'
-    | 'timetable-ended'
-    | 'nothing-on-sale'
-    | 'window-short'
-    | 'search-failed'
-    | 'orders-unattended'
-    | 'money-late'
-    | 'money-failed'
-    | 'messages-late'
-    | 'messages-given-up'
-    | FaultKind;
+  readonly kind: (typeof PROBLEM_KINDS)[number] | FaultKind;
   /** The affected node, group or service processes, or `cluster`, `orders` or `timetable`. */
   readonly subject: string;
   readonly message: string;

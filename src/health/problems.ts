@@ -35,7 +35,7 @@ const NOTES: readonly string[] = ['versions-differ', 'nothing-on-sale', 'window-
  * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade. A cluster
  * that has nothing on sale is healthy too, and so is one that sells only some of its journeys, or only for the next days.
  */
-export const needsAttention = ({ kind }: Problem): boolean => !NOTES.includes(kind);
+export const needsAttention = ({ kind }: { readonly kind: string }): boolean => !NOTES.includes(kind);
 
 export const problemsOf = (view: SalesView): Problem[] => [
   ...nodeProblems(view),

@@ -1,7 +1,9 @@
-/** Computes rates and latency quantiles from two samples of the nodes' traffic counters. */
+/** Samples the nodes' traffic counters, and computes rates and latency quantiles from two samples. */
 
-import type { HotName, NodeTraffic } from '../client/index.js';
+import { type HotName, type NodeTraffic, type RailkvClient, RailkvError } from '../client/index.js';
 import { compareText } from '../env/sorted.js';
+import { throwWhereAllRefuse } from './caller-refused.js';
+import { NODE_TIMEOUT_MS } from './cluster-view.js';
 
 export interface Sample {
   /** The counters of each node that responded, by node id. */
@@ -41,6 +43,28 @@ export interface Rates {
 const DONE = 'DONE';
 const FIRST_BUCKET_MS = 0.1;
 const BUCKET_GROWTH = 1.5;
+
+/** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
+export async function sampleNodes(client: RailkvClient): Promise<Sample> {
+  const nodes = await client.cluster.nodes({ timeoutMs: NODE_TIMEOUT_MS });
+  const answers = await Promise.all(
+    nodes.map(async ({ nodeId }): Promise<readonly [string, NodeTraffic | RailkvError]> => {
+      try {
+        return [nodeId, await client.cluster.nodeTraffic(nodeId, { timeoutMs: NODE_TIMEOUT_MS })];
+      } catch (error) {
+        if (!(error instanceof RailkvError)) throw error;
+        return [nodeId, error];
+      }
+    }),
+  );
+  throwWhereAllRefuse(answers.map(([, said]) => (said instanceof RailkvError ? said : undefined)));
+  const heard = new Map<string, NodeTraffic>();
+  const silent: string[] = [];
+  for (const [nodeId, said] of answers)
+    if (said instanceof RailkvError) silent.push(nodeId);
+    else heard.set(nodeId, said);
+  return { nodes: heard, silent };
+}
 
 export function ratesBetween(before: Sample, now: Sample): Rates {
   const spans = [...now.nodes.values()]

@@ -28,6 +28,18 @@ export function formatJourney(ms: number): string {
   return `${Math.floor(minutes / 60)}:${String(minutes % 60).padStart(2, '0')}`;
 }
 
+export function formatRate(perSecond: number): string {
+  if (perSecond >= 100) return String(Math.round(perSecond));
+  if (perSecond === 0) return '0';
+  return perSecond < 0.05 ? '<0.1' : perSecond.toFixed(1);
+}
+
+export function formatLatency(ms: number | undefined): string {
+  if (ms === undefined) return '-';
+  if (ms >= 1_000) return `${(ms / 1_000).toFixed(1)} s`;
+  return `${ms >= 10 ? Math.round(ms) : ms.toFixed(1)} ms`;
+}
+
 export function plural(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;
 }

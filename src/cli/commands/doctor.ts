@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { type Diagnosis, diagnose, inBoth } from '../../health/doctor/diagnosis.js';
+import { type Diagnosis, runChecks } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { plural } from '../../text/format.js';
@@ -34,15 +34,15 @@ export function addDoctor(parent: Command, cli: Cli): void {
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
         const againMs = parseDurationFlag(values.recheck);
-        let examination = await examine(client, invocation.call);
-        let diagnoses = diagnose(examination);
-        if (againMs > 0 && diagnoses.some(({ findings }) => findings.length > 0)) {
+        const recheck = (): Promise<void> => {
           invocation.note('found a problem: checking again to see whether it persists\n');
-          await sleep(againMs);
-          examination = await examine(client, invocation.call);
-          diagnoses = inBoth(diagnoses, diagnose(examination));
-        }
-        diagnoses = diagnoses.map(({ check, findings: found }) => ({
+          return sleep(againMs);
+        };
+        const { examination, diagnoses: checked } = await runChecks(
+          () => examine(client, invocation.call),
+          againMs > 0 ? recheck : undefined,
+        );
+        const diagnoses = checked.map(({ check, findings: found }) => ({
           check,
           findings: found.map((each) => ({ ...each, next: invocation.pasteable(each.next) })),
         }));

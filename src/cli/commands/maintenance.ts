@@ -1,12 +1,12 @@
 /** `railkv maintenance on|off`: pauses the placement driver during work on the machines. */
 import type { Command } from 'commander';
 import type { PlacementOperator } from '../../client/index.js';
+import { describeProgress, isOfNode, kindOf, subjectOf } from '../../health/operators.js';
 import { plural } from '../../text/format.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import { watch } from './operator/follow.js';
-import { describeProgress, isOfNode, kindOf, subjectOf } from './operator/format.js';
 
 interface OnValues {
   readonly repairs?: true;

@@ -4,26 +4,24 @@ import { type AheadGroup, aheadGroups } from '../../health/ahead-groups.js';
 import {
   clusterLevel,
   type GroupView,
+  lagOf,
   type NodeView,
   replicaJson,
-  viewCluster,
 } from '../../health/cluster-view.js';
 import { describeOutbox, outboxStatsOf } from '../../health/outbox.js';
-import { askPlacement, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
+import { ifAvailable, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
 import type { Problem } from '../../health/problem.js';
-import { needsAttention, problemsOf } from '../../health/problems.js';
-import { type SalesView, viewSales } from '../../health/sales.js';
-import { askUnseen } from '../../health/unseen-groups.js';
+import { needsAttention } from '../../health/problems.js';
+import type { SalesView } from '../../health/sales.js';
+import { askStatus, type ClusterStatus, verdictOf } from '../../health/status.js';
 import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { salesModeName } from '../../proto/placement-names.js';
 import { formatElapsed, plural } from '../../text/format.js';
-import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import type { Colours } from '../output/colour.js';
-import { stateOf } from '../output/node-format.js';
 import { nodeJson, renderNodes } from '../output/node-table.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { describeRunningOperators } from './operator/format.js';
@@ -62,30 +60,19 @@ export function addStatus(parent: Command, cli: Cli): void {
     .action((values: StatusValues) =>
       cli.run(command, 'reads', async (invocation) => {
         const client = await invocation.client();
-        const { call } = invocation;
-        const [view, placement] = await Promise.all([
-          viewCluster(client, call)
-            .then((taken) => askUnseen(client, taken, call))
-            .then((taken) => viewSales(client, taken, call)),
-          askPlacement(client, call),
-        ]);
-        return present(view, placement, values, invocation);
+        return present(await askStatus(client, invocation.call), values, invocation);
       }),
     );
 }
 
 function present(
-  view: SalesView,
-  placement: PlacementStatus | PlacementUnavailable,
+  { view, placement, problems: found }: ClusterStatus,
   { groups: withGroups, ignore = '' }: StatusValues,
   { colours, terminal, pasteable }: Invocation,
 ): Result {
   const { cluster, nodes, groups } = view;
-  const said = 'silence' in placement ? undefined : placement;
-  const problems = problemsOf(view).map((problem) => ({
-    ...problem,
-    next: pasteable(nextOfLeaving(problem, said) ?? problem.next),
-  }));
+  const said = ifAvailable(placement);
+  const problems = found.map((problem) => ({ ...problem, next: pasteable(problem.next) }));
   const ignored = ignore.split(',').map((kind) => kind.trim());
   const counts = (problem: Problem): boolean => needsAttention(problem) && !ignored.includes(problem.kind);
   const weaker = weakerGroups(view);
@@ -137,19 +124,6 @@ function present(
   };
 }
 
-/**
- * Returns the next step for an unreachable node that is being decommissioned, where the usual advice to restart it does not apply.
- * Returns undefined for any other problem.
- */
-function nextOfLeaving(
-  { kind, subject }: Problem,
-  placement: PlacementStatus | undefined,
-): string | undefined {
-  const state = stateOf(placement?.nodes.get(subject)?.node);
-  if (kind !== 'node-silent' || state !== 'decommissioning') return undefined;
-  return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
-}
-
 /** Describes the sales mode and the service processes, unless the mode is `open` and there is no such process. */
 function salesOf({ cluster: { sales }, services }: SalesView): string {
   if (sales === 'open' && services.length === 0) return '';
@@ -158,16 +132,6 @@ function salesOf({ cluster: { sales }, services }: SalesView): string {
     return `services at ${address}: ${status?.services.join(', ') ?? 'unreachable'}${isOld ? ' (an older version, which does not report its faults)' : ''}\n`;
   });
   return `sales mode ${salesModeName(sales)}\n${processes.join('')}`;
-}
-
-/** Sums up a cluster in which no problem counts. "nothing needs attention" is kept for one in which a passenger can buy. */
-function verdictOf(problems: readonly Problem[]): string {
-  if (problems.some(needsAttention)) return 'apart from the ignored problems';
-  const kinds = new Set<string>(problems.map(({ kind }) => kind));
-  if (kinds.has('nothing-on-sale')) return 'the cluster is healthy, but nothing is on sale';
-  if (kinds.has('window-short')) return 'passengers can buy, but only for the next few days';
-  if (kinds.has('fares-missing')) return 'passengers can buy, but some journeys have no fare';
-  return 'nothing needs attention';
 }
 
 /** Released scripts take an empty `problems` list for a healthy cluster, and expect `versions-differ` there. Other notes are listed apart. */
@@ -301,7 +265,7 @@ function replicaText(group: GroupView, node: string, colours: Colours): string {
   const replica = group.replicas.find((each) => each.nodeId === node);
   if (replica === undefined) return colours.red(`${node} unreachable`);
   if (replica.status.role === 'damaged') return colours.red(`${node} corrupt`);
-  const behind = (group.leader?.status.commit ?? replica.status.applied) - replica.status.applied;
+  const behind = lagOf(group, replica);
   return behind > 0 ? `${node} (${behind})` : node;
 }
 

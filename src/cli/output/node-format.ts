@@ -1,33 +1,21 @@
 /** Formats the placement driver's view of a node as text and JSON. */
 
 import type { NodePicture, RailkvClient } from '../../client/index.js';
-import { compareText } from '../../env/sorted.js';
-import { NODE_HEALTHS, NODE_STATES, type NodeState } from '../../proto/placement-names.js';
+import { healthOf, labelsOf, lifecycleOf, type StateWord, stateOf } from '../../health/node-state.js';
 import { plural } from '../../text/format.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
 
-export type Descriptor = NonNullable<NodePicture['node']>;
-
-export const stateOf = (node: Descriptor | null | undefined): NodeState =>
-  NODE_STATES[node?.state ?? 0] ?? 'removed';
-export const healthOf = (node: Descriptor | null | undefined): string =>
-  NODE_HEALTHS[node?.health ?? 0] ?? 'unknown';
-export const labelsOf = (node: Descriptor | null | undefined): [string, string][] =>
-  Object.entries(node?.labels ?? {}).sort(([a], [b]) => compareText(a, b));
-
 export const formatLabels = (labels: readonly (readonly [string, string])[]): string =>
   labels.map(([key, value]) => `${key}=${value}`).join(' ') || '-';
 
-/** Formats a node's lifecycle state. A draining node is shown as `drained` once it has no leaderships left to transfer. */
-export function describeState(picture: NodePicture, colours: Colours): string {
-  const state = stateOf(picture.node);
-  if (state === 'active') return state;
-  if (state === 'removed') return colours.dim(state);
-  const left = picture.leftToMove ?? 0;
-  if (state === 'draining') return colours.yellow(left === 0 ? 'drained' : `draining, ${left} left`);
-  return colours.yellow(`decommissioning, ${left} left`);
-}
+export const paint = ({ text, tone }: StateWord, colours: Colours): string =>
+  ({ good: colours.green, warn: colours.yellow, bad: colours.red, quiet: colours.dim, plain: String })[tone](
+    text,
+  );
+
+export const describeState = (picture: NodePicture, colours: Colours): string =>
+  paint(lifecycleOf(picture), colours);
 
 /** Formats the numbers of arriving and leaving replicas: `+2 -1`. */
 export function movingOf({ copiesArriving, copiesLeaving }: NodePicture): string {

@@ -1,11 +1,12 @@
 /** Renders the node table of `railkv status`. Optional columns appear only if some node has a value for them. */
 import type { NodePicture } from '../../client/index.js';
 import { certificateDaysLeft, type NodeView } from '../../health/cluster-view.js';
+import { healthOf, nodeStateWords, stateOf } from '../../health/node-state.js';
 import type { PlacementStatus } from '../../health/placement.js';
 import { formatBytes, formatElapsed } from '../../text/format.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
-import { describeState, formatCertificateDays, healthOf, movingOf, stateOf } from './node-format.js';
+import { formatCertificateDays, movingOf, paint } from './node-format.js';
 import { type Column, renderTable } from './table.js';
 
 interface Row {
@@ -102,20 +103,10 @@ export function renderNodes(
   );
 }
 
-/** Describes a node's health and lifecycle state: `up`, `up, draining, 3 left`, `unreachable`, `2 corrupt`. */
 function stateCell({ view: { status }, driver }: Row, colours: Colours): string {
-  const health = healthOf(driver?.node);
-  const words: string[] = [];
-  if (status === undefined) words.push(colours.red(health === 'down' ? 'down' : 'unreachable'));
-  else {
-    words.push(
-      status.groupsDamaged > 0 ? colours.red(`${status.groupsDamaged} corrupt`) : colours.green('up'),
-    );
-    // The node responds to this command, but its reports do not reach the placement driver.
-    if (health !== 'up') words.push(colours.yellow(health));
-  }
-  if (driver !== undefined && stateOf(driver.node) !== 'active') words.push(describeState(driver, colours));
-  return words.join(', ');
+  return nodeStateWords(status, driver)
+    .map((word) => paint(word, colours))
+    .join(', ');
 }
 
 function certificateCell({ view: { status } }: Row, colours: Colours): string {

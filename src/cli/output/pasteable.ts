@@ -5,15 +5,11 @@
  * a quote that is inserted into a quoted word would end it, and the shell would run the rest.
  */
 import type { Command, Option } from 'commander';
-import { shellWord } from '../../text/shell-word.js';
+import { COMMAND_START, QUOTED_WORD, shellWord } from '../../text/shell-word.js';
 
 /** The options that are copied from the user's command into suggested commands, by their names in commander's `opts()`. */
 const REPEATED = ['cluster', 'config', 'ca', 'cert', 'key', 'token', 'as', 'buyer'] as const;
 type Repeated = (typeof REPEATED)[number];
-
-/** A word in either of the two quoted forms that `shellWord` produces. */
-const QUOTED_WORD = /(?<=^|\s)(?:\$'(?:\\.|[^'\\\n])*'|'[^'\n]*'(?:\\''[^'\n]*')*)/g;
-const COMMAND_START = /(?<![\w/.-])railkv (?=[a-z])/g;
 
 /** Whether the user typed any option in `REPEATED`. If so, the other commands must be loaded to find out which options they accept. */
 export const repeatsOptions = (typed: Command): boolean => givenTo(typed).length > 0;

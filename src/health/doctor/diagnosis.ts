@@ -54,6 +54,29 @@ export function diagnose(examination: Examination): readonly Diagnosis[] {
   return CHECKS.map((check) => ({ check, findings: check.run(examination) }));
 }
 
+export interface DoctorReport {
+  /** The input of the last round of checks. */
+  readonly examination: Examination;
+  readonly diagnoses: readonly Diagnosis[];
+}
+
+/**
+ * Runs the checks. If they find something, runs them again, because the nodes' responses are not a consistent snapshot.
+ * @param pause Waits before the second round. Without it, there is only one round.
+ */
+export async function runChecks(
+  examine: () => Promise<Examination>,
+  pause: (() => Promise<void>) | undefined,
+): Promise<DoctorReport> {
+  const first = await examine();
+  const diagnoses = diagnose(first);
+  if (pause === undefined || diagnoses.every(({ findings }) => findings.length === 0))
+    return { examination: first, diagnoses };
+  await pause();
+  const examination = await examine();
+  return { examination, diagnoses: inBoth(diagnoses, diagnose(examination)) };
+}
+
 /** Keeps only the findings that both rounds of checks reported, which filters out transient problems. */
 export function inBoth(first: readonly Diagnosis[], second: readonly Diagnosis[]): readonly Diagnosis[] {
   const seen = new Set(first.flatMap(({ findings }) => findings.map(nameOf)));

@@ -1,18 +1,15 @@
 /** `railkv group why`: prints the placement driver's explanation of where a group's replicas are and what it will do next. */
 import type { OperationsApi } from '../../../client/index.js';
+import { describeProgress, kindOf, resultOf, type Verdict, verdictOf } from '../../../health/operators.js';
 import { plural } from '../../../text/format.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable, wrap } from '../../output/table.js';
-import { describeProgress, kindOf, operatorJson, paintResult, resultOf } from '../operator/format.js';
+import { operatorJson, paintResult } from '../operator/format.js';
 import { describeVotes } from './fault-tolerance.js';
 
 type Explained = Awaited<ReturnType<OperationsApi['explainGroup']>>;
 
-/** The possible results of a placement check, indexed by their enum numbers in placement.proto. */
-const VERDICTS = ['?', 'fine', 'wants', 'waits', 'blocked'] as const;
-type Verdict = (typeof VERDICTS)[number];
-const verdictOf = (wire: number | null | undefined): Verdict => VERDICTS[wire ?? 0] ?? '?';
 const HISTORY_SHOWN = 3;
 
 export async function explainGroup(invocation: Invocation, group: number): Promise<Result> {

@@ -3,13 +3,14 @@
  * if the change cannot be undone, and then shows the progress until the change is complete.
  */
 import { type NodeChangeOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
 import type { NodeState } from '../../../proto/placement-names.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
-import { type GroupImpact, healthOf, impactJson, labelsOf, stateOf } from '../../output/node-format.js';
+import { type GroupImpact, impactJson } from '../../output/node-format.js';
 import { describeVotes } from '../group/fault-tolerance.js';
 import { follow, requireDone } from '../operator/follow.js';
 

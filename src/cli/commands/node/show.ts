@@ -1,6 +1,8 @@
 /** Implements `railkv node list` and `railkv node show`. */
 import { type NodePicture, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
+import { healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
+import { describeProgress, subjectOf } from '../../../health/operators.js';
 import { OPERATORS_COUNTED } from '../../../health/placement.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
@@ -11,16 +13,13 @@ import {
   describeState,
   formatCertificateDays,
   formatLabels,
-  healthOf,
   impactJson,
-  labelsOf,
   movingOf,
   nodeJson,
   paintHealth,
-  stateOf,
 } from '../../output/node-format.js';
 import { hanging, renderFacts, renderTable, right } from '../../output/table.js';
-import { describeProgress, describeRunningOperators, operatorJson, subjectOf } from '../operator/format.js';
+import { describeRunningOperators, operatorJson } from '../operator/format.js';
 
 export interface ListValues {
   readonly removed?: true;

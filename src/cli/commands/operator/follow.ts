@@ -3,10 +3,10 @@
  * errors are retried, and every error names the command that resumes watching.
  */
 import { type PlacementOperator, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from '../../../health/operators.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { Invocation } from '../../invocation.js';
-import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from './format.js';
 
 const POLL_MS = 500;
 /** The timeout of one poll. It is longer than an election takes. */

@@ -1,6 +1,14 @@
 /** `railkv operator ...`: lists, shows and cancels operators, which are the placement driver's multi-step changes. */
 import type { Command } from 'commander';
 import type { OperationsApi, PlacementOperator, RailkvClient } from '../../../client/index.js';
+import {
+  describeProgress,
+  isRunning,
+  kindOf,
+  resultOf,
+  stepsOf,
+  subjectOf,
+} from '../../../health/operators.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -11,16 +19,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
 import { follow, requireDone, watch } from './follow.js';
-import {
-  describeProgress,
-  isRunning,
-  kindOf,
-  operatorJson,
-  paintResult,
-  resultOf,
-  stepsOf,
-  subjectOf,
-} from './format.js';
+import { operatorJson, paintResult } from './format.js';
 
 const LISTED_MAX = 1_000;
 

@@ -1,7 +1,7 @@
 /** The screen of `railkv top`: rates of all nodes, their recent history, and the busiest callers, lines and trains. */
 import type { HotName } from '../../../client/index.js';
 import type { NodeRates, Rates } from '../../../health/rates.js';
-import { formatBytes } from '../../../text/format.js';
+import { formatBytes, formatLatency, formatRate } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable } from '../../output/table.js';
 
@@ -20,10 +20,10 @@ export function renderTop(
   const { all } = rates;
   const trend = (of: (each: Rates) => number): string => sparkline(history.slice(-HISTORY).map(of));
   const figures: [string, string, string][] = [
-    ['sales/s', rate(all.ordersPerSecond), trend((each) => each.all.ordersPerSecond)],
-    ['refused/s', rate(all.refusedPerSecond), trend((each) => each.all.refusedPerSecond)],
-    ['queries/s', rate(all.queriesPerSecond), trend((each) => each.all.queriesPerSecond)],
-    ['p99', latency(all.commandP99), trend((each) => each.all.commandP99 ?? 0)],
+    ['sales/s', formatRate(all.ordersPerSecond), trend((each) => each.all.ordersPerSecond)],
+    ['refused/s', formatRate(all.refusedPerSecond), trend((each) => each.all.refusedPerSecond)],
+    ['queries/s', formatRate(all.queriesPerSecond), trend((each) => each.all.queriesPerSecond)],
+    ['p99', formatLatency(all.commandP99), trend((each) => each.all.commandP99 ?? 0)],
   ];
   return [
     `${colours.bold('railkv top')}  cluster ${colours.bold(clusterId)}  ${when}\n\n`,
@@ -45,12 +45,12 @@ function renderNodes({ nodes, all }: Rates, colours: Colours, width: number | un
   const row = (name: string, each: Omit<NodeRates, 'nodeId'>): string[] => [
     name,
     `${each.groupsLed} of ${each.groupsHosted}`,
-    rate(each.ordersPerSecond),
-    rate(each.refusedPerSecond),
-    rate(each.queriesPerSecond),
-    latency(each.commandP50),
-    latency(each.commandP99),
-    latency(each.queryP99),
+    formatRate(each.ordersPerSecond),
+    formatRate(each.refusedPerSecond),
+    formatRate(each.queriesPerSecond),
+    formatLatency(each.commandP50),
+    formatLatency(each.commandP99),
+    formatLatency(each.queryP99),
     String(each.behindMost),
     `${Math.round(each.cpu * 100)} %`,
     formatBytes(each.rssBytes),
@@ -107,19 +107,7 @@ function cells(hot: HotName | undefined, width: number): [string, string] {
     hot.name.length <= width
       ? hot.name
       : `${hot.name.slice(0, half - 1)}…${hot.name.slice(hot.name.length - half)}`;
-  return [name, rate(hot.perSecond)];
-}
-
-function rate(perSecond: number): string {
-  if (perSecond >= 100) return String(Math.round(perSecond));
-  if (perSecond === 0) return '0';
-  return perSecond < 0.05 ? '<0.1' : perSecond.toFixed(1);
-}
-
-function latency(ms: number | undefined): string {
-  if (ms === undefined) return '-';
-  if (ms >= 1_000) return `${(ms / 1_000).toFixed(1)} s`;
-  return `${ms >= 10 ? Math.round(ms) : ms.toFixed(1)} ms`;
+  return [name, formatRate(hot.perSecond)];
 }
 
 function sparkline(values: readonly number[]): string {

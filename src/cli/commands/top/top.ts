@@ -1,9 +1,7 @@
 /** `railkv top`: samples the cluster's traffic at a fixed interval and displays it until it is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { type NodeTraffic, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { throwWhereAllRefuse } from '../../../health/caller-refused.js';
-import { type Rates, ratesBetween, type Sample } from '../../../health/rates.js';
+import { type Rates, ratesBetween, sampleNodes } from '../../../health/rates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -23,7 +21,6 @@ interface TopValues {
   readonly count?: string;
 }
 
-const NODE_TIMEOUT_MS = 2_000;
 const EVERY_MIN_MS = 100;
 const HISTORY_KEPT = 120;
 /** Moves the cursor home and clears what is below it, which flickers less than clearing the screen. */
@@ -73,27 +70,6 @@ async function watch(invocation: Invocation, values: TopValues) {
       );
   }
   return { human: '', json: undefined, exitCode: before.silent.length === 0 ? EXIT.ok : EXIT.attention };
-}
-
-async function sampleNodes(client: RailkvClient): Promise<Sample> {
-  const nodes = await client.cluster.nodes({ timeoutMs: NODE_TIMEOUT_MS });
-  const answers = await Promise.all(
-    nodes.map(async ({ nodeId }): Promise<readonly [string, NodeTraffic | RailkvError]> => {
-      try {
-        return [nodeId, await client.cluster.nodeTraffic(nodeId, { timeoutMs: NODE_TIMEOUT_MS })];
-      } catch (error) {
-        if (!(error instanceof RailkvError)) throw error;
-        return [nodeId, error];
-      }
-    }),
-  );
-  throwWhereAllRefuse(answers.map(([, said]) => (said instanceof RailkvError ? said : undefined)));
-  const heard = new Map<string, NodeTraffic>();
-  const silent: string[] = [];
-  for (const [nodeId, said] of answers)
-    if (said instanceof RailkvError) silent.push(nodeId);
-    else heard.set(nodeId, said);
-  return { nodes: heard, silent };
 }
 
 const toJson = (rates: Rates, clusterId: string, at: string): Json => ({

@@ -1,0 +1,62 @@
+/** Collects the status of a cluster and finds its problems, for `railkv status` and the console. */
+import type { RailkvClient } from '../client/index.js';
+import { shellWord } from '../text/shell-word.js';
+import { viewCluster } from './cluster-view.js';
+import { stateOf } from './node-state.js';
+import { askPlacement, ifAvailable, type PlacementStatus, type PlacementUnavailable } from './placement.js';
+import type { Problem } from './problem.js';
+import { needsAttention, problemsOf } from './problems.js';
+import { type SalesView, viewSales } from './sales.js';
+import { askUnseen } from './unseen-groups.js';
+
+export interface ClusterStatus {
+  readonly view: SalesView;
+  readonly placement: PlacementStatus | PlacementUnavailable;
+  /** The problems, worst first. They include notes, which do not need attention. */
+  readonly problems: readonly Problem[];
+}
+
+/** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
+export async function askStatus(
+  client: RailkvClient,
+  call: { readonly timeoutMs?: number },
+): Promise<ClusterStatus> {
+  const [view, placement] = await Promise.all([
+    viewCluster(client, call)
+      .then((taken) => askUnseen(client, taken, call))
+      .then((taken) => viewSales(client, taken, call)),
+    askPlacement(client, call),
+  ]);
+  return statusOf(view, placement);
+}
+
+export function statusOf(view: SalesView, placement: PlacementStatus | PlacementUnavailable): ClusterStatus {
+  const problems = problemsOf(view).map((problem) => ({
+    ...problem,
+    next: nextOfLeaving(problem, ifAvailable(placement)) ?? problem.next,
+  }));
+  return { view, placement, problems };
+}
+
+/**
+ * Returns the next step for an unreachable node that is being decommissioned, where the usual advice to restart it does not apply.
+ * Returns undefined for any other problem.
+ */
+function nextOfLeaving(
+  { kind, subject }: Problem,
+  placement: PlacementStatus | undefined,
+): string | undefined {
+  const state = stateOf(placement?.nodes.get(subject)?.node);
+  if (kind !== 'node-silent' || state !== 'decommissioning') return undefined;
+  return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
+}
+
+/** Sums up a cluster in which no problem counts. "nothing needs attention" is kept for one in which a passenger can buy. */
+export function verdictOf(problems: readonly Problem[]): string {
+  if (problems.some(needsAttention)) return 'apart from the ignored problems';
+  const kinds = new Set<string>(problems.map(({ kind }) => kind));
+  if (kinds.has('nothing-on-sale')) return 'the cluster is healthy, but nothing is on sale';
+  if (kinds.has('window-short')) return 'passengers can buy, but only for the next few days';
+  if (kinds.has('fares-missing')) return 'passengers can buy, but some journeys have no fare';
+  return 'nothing needs attention';
+}
