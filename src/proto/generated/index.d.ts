@@ -14272,6 +14272,9 @@ export namespace railkv {
             /** Amend cancel. */
             cancel: boolean;
 
+            /** Amend sinceMs. */
+            sinceMs: number;
+
             /**
              * Creates a new Amend instance using the specified properties.
              * @param [properties] Properties to set
@@ -14324,6 +14327,9 @@ export namespace railkv {
 
                 /** Amend cancel */
                 cancel?: (boolean|null);
+
+                /** Amend sinceMs */
+                sinceMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15422,6 +15428,9 @@ export namespace railkv {
             /** Refund owed. */
             owed?: (number|null);
 
+            /** Refund evenIfChecked. */
+            evenIfChecked: boolean;
+
             /**
              * Creates a new Refund instance using the specified properties.
              * @param [properties] Properties to set
@@ -15462,6 +15471,9 @@ export namespace railkv {
 
                 /** Refund owed */
                 owed?: (number|null);
+
+                /** Refund evenIfChecked */
+                evenIfChecked?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24261,6 +24273,12 @@ export namespace railkv {
             /** AmendmentRow cancel. */
             cancel: boolean;
 
+            /** AmendmentRow stopsReached. */
+            stopsReached: number;
+
+            /** AmendmentRow stopsLeft. */
+            stopsLeft: number;
+
             /**
              * Creates a new AmendmentRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -24307,6 +24325,12 @@ export namespace railkv {
 
                 /** AmendmentRow cancel */
                 cancel?: (boolean|null);
+
+                /** AmendmentRow stopsReached */
+                stopsReached?: (number|null);
+
+                /** AmendmentRow stopsLeft */
+                stopsLeft?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -36101,6 +36101,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<number>|null} [removeCoaches] Amend removeCoaches
              * @property {Array.<railkv.v1.Coach.$Properties>|null} [addCoaches] Amend addCoaches
              * @property {boolean|null} [cancel] Amend cancel
+             * @property {number|null} [sinceMs] Amend sinceMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -36192,6 +36193,14 @@ export const railkv = $root.railkv = (() => {
             Amend.prototype.cancel = false;
 
             /**
+             * Amend sinceMs.
+             * @member {number} sinceMs
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new Amend instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Amend
@@ -36239,6 +36248,8 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Coach.encode(message.addCoaches[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.cancel != null && message.cancel !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.cancel);
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.sinceMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -36344,6 +36355,15 @@ export const railkv = $root.railkv = (() => {
                                 message.cancel = value;
                             else
                                 delete message.cancel;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
                             continue;
                         }
                     }
@@ -39072,6 +39092,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.OrderRef.$Properties|null} [order] Refund order
              * @property {Array.<string>|null} [passengerIds] Refund passengerIds
              * @property {number|null} [owed] Refund owed
+             * @property {boolean|null} [evenIfChecked] Refund evenIfChecked
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -39128,6 +39149,14 @@ export const railkv = $root.railkv = (() => {
              */
             Refund.prototype.owed = null;
 
+            /**
+             * Refund evenIfChecked.
+             * @member {boolean} evenIfChecked
+             * @memberof railkv.v1.Refund
+             * @instance
+             */
+            Refund.prototype.evenIfChecked = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -39176,6 +39205,8 @@ export const railkv = $root.railkv = (() => {
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.passengerIds[i]);
                 if (message.owed != null && $Object.hasOwnProperty.call(message, "owed"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.owed);
+                if (message.evenIfChecked != null && message.evenIfChecked !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.evenIfChecked);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39239,6 +39270,15 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.owed = reader.uint64();
                             if (members++ || _target) message._owed = "owed";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.evenIfChecked = value;
+                            else
+                                delete message.evenIfChecked;
                             continue;
                         }
                     }
@@ -61755,6 +61795,8 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.StopTime.$Properties>|null} [stops] AmendmentRow stops
              * @property {Array.<railkv.v1.Coach.$Properties>|null} [coaches] AmendmentRow coaches
              * @property {boolean|null} [cancel] AmendmentRow cancel
+             * @property {number|null} [stopsReached] AmendmentRow stopsReached
+             * @property {number|null} [stopsLeft] AmendmentRow stopsLeft
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -61829,6 +61871,22 @@ export const railkv = $root.railkv = (() => {
             AmendmentRow.prototype.cancel = false;
 
             /**
+             * AmendmentRow stopsReached.
+             * @member {number} stopsReached
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.stopsReached = 0;
+
+            /**
+             * AmendmentRow stopsLeft.
+             * @member {number} stopsLeft
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.stopsLeft = 0;
+
+            /**
              * Creates a new AmendmentRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.AmendmentRow
@@ -61872,6 +61930,10 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Coach.encode(message.coaches[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.cancel != null && message.cancel !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.cancel);
+                if (message.stopsReached != null && message.stopsReached !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.stopsReached);
+                if (message.stopsLeft != null && message.stopsLeft !== 0)
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.stopsLeft);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -61957,6 +62019,24 @@ export const railkv = $root.railkv = (() => {
                                 message.cancel = value;
                             else
                                 delete message.cancel;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.stopsReached = value;
+                            else
+                                delete message.stopsReached;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.stopsLeft = value;
+                            else
+                                delete message.stopsLeft;
                             continue;
                         }
                     }
