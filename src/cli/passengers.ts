@@ -76,7 +76,10 @@ function parseKinds(texts: readonly string[], ids: readonly string[]): Map<strin
     if (!PASSENGER_KIND.test(kind))
       throw new UsageError(`'${kind}' is not a valid kind of passenger`, `write ${PASSENGER_KIND_SHAPE}`);
     if (kinds.has(id))
-      throw new UsageError(`passenger '${id}' has two kinds`, 'give one --kind for each at most');
+      throw new UsageError(
+        `passenger '${id}' is given more than one kind of fare`,
+        'give at most one --kind for each passenger',
+      );
     kinds.set(id, kind);
   }
   return kinds;

@@ -194,7 +194,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       return { revision: head.revision, stations: catalogue.findAll(stations, asked.wider ?? false) };
     throw new RailkvError(
       'INVALID_REQUEST',
-      `${stations.length} stations in one request, at most ${STATIONS_PER_QUERY_MAX}: send several`,
+      `the request names ${stations.length} stations, but the limit is ${STATIONS_PER_QUERY_MAX}: split it into several requests`,
     );
   }
 

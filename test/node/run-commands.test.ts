@@ -199,7 +199,7 @@ describe('run amend', () => {
 
   it('rejects bad input with the cause, and changes nothing', async () => {
     for (const [flags, code, cause] of [
-      ['-y', EXIT.usage, 'no change was given'],
+      ['-y', EXIT.usage, 'names no change'],
       ['--drop Paris', EXIT.usage, "does not call at 'Paris'"],
       ['--shift 30', EXIT.usage, 'write minutes as 30m'],
       ['--shift -2d', EXIT.usage, 'before its date'],

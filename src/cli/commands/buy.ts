@@ -142,7 +142,10 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
     checkCard(values.card);
     const { noPrice = false } = noPriceOf(values);
     if (noPrice && values.card !== undefined)
-      throw new UsageError('--card pays a price, and --no-price charges none', 'leave one of them out');
+      throw new UsageError(
+        '--card and --no-price cannot be combined, because a ticket without a price needs no payment',
+        'leave one of them out',
+      );
     const choice = trainChoiceOf(values);
     const holdMs = hold === undefined ? undefined : parseDurationFlag(hold);
     if (holdMs === 0)

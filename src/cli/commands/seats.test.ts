@@ -80,7 +80,7 @@ describe('buy with --seat and --kind', () => {
     [['--seat', '1A,1B'], '--seat 3-12A'],
     [['--kind', 'child'], 'ID is one of A, B'],
     [['--kind', 'A='], 'not a valid kind'],
-    [['--kind', 'A=child', '--kind', 'A=student'], 'has two kinds'],
+    [['--kind', 'A=child', '--kind', 'A=student'], 'more than one kind'],
   ])('refuses %j', async (args, message) => {
     const { code, stderr, passengers } = await buy(...args);
     expect([code, passengers]).toEqual([EXIT.usage, undefined]);

@@ -66,7 +66,11 @@ export class Operations implements OperationsApi {
 
   async operator(operatorId: number, options: CallOptions = {}): Promise<PlacementOperator> {
     const { operator } = await this.#call(PLACEMENT.getOperator, { operatorId }, options);
-    if (!operator) throw new RailkvError('OPERATOR_NOT_FOUND', `there is no operator ${operatorId}`);
+    if (!operator)
+      throw new RailkvError(
+        'OPERATOR_NOT_FOUND',
+        `there is no placement operator ${operatorId}: railkv operator history lists the ids`,
+      );
     return operator;
   }
 
@@ -118,5 +122,5 @@ function requireSettings(
   settings: pb.PlacementSettings.$Properties | null | undefined,
 ): pb.PlacementSettings.$Properties {
   if (settings) return settings;
-  throw new RailkvError('INTERNAL', 'the response contains no settings');
+  throw new RailkvError('INTERNAL', 'the response does not contain the cluster settings that were requested');
 }

@@ -70,7 +70,7 @@ export function unknownError(
     'reference' in settledBy ? settledBy.reference : `request ${requestId} on key ${settledBy.key}`;
   return new RailkvError(
     'UNKNOWN',
-    `the outcome of ${name} is not known yet: settle it, or repeat it with the same requestId`,
+    `the outcome of ${name} is not known yet: call settle to find out, or repeat the request with the same requestId`,
     { metadata, cause },
   );
 }

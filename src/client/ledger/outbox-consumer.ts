@@ -61,7 +61,7 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
     if (kinds.length === 0 && address === '')
       throw new RailkvError(
         'INVALID_REQUEST',
-        'kinds is empty and address is not set: pass the kinds of tasks to receive, or an address to advertise',
+        'the subscription has nothing to do: pass the kinds of outbox tasks to receive (kinds), or a service address to advertise (address)',
       );
     if (context.lifetime.closed) throw closedError();
     this.handshake = {

@@ -105,7 +105,9 @@ export class ServiceCalls {
       if (!isNotImplemented(error)) throw error;
       unsupported.add(address);
       this.#directory.markLacking(address, method.path);
-      throw new RailkvError('UNREACHABLE', `${address} does not serve ${method.path}`, { cause: error });
+      throw new RailkvError('UNREACHABLE', `${address} does not implement the method ${method.path}`, {
+        cause: error,
+      });
     }
   }
 

@@ -196,12 +196,12 @@ export class Placement {
     if (revision < atLeast)
       throw new RailkvError(
         'READ_TOO_OLD',
-        `the node is at placement revision ${revision}, but another node already returned ${atLeast}`,
+        `the node's routing table is out of date: it has revision ${revision}, but another node already returned revision ${atLeast}`,
       );
     if (revision >= this.#revisionSeen) return;
     throw new RailkvError(
       'READ_TOO_OLD',
-      `the node is at placement revision ${revision}, but this client already wrote ${this.#revisionSeen}`,
+      `the node's routing table is out of date: it has revision ${revision}, but this client already wrote revision ${this.#revisionSeen}`,
     );
   }
 }

@@ -234,7 +234,8 @@ export class Router {
 
 function notFound(key: Uint8Array): RailkvError {
   const line = lineOf(key);
-  if (line === undefined) return new RailkvError('GROUP_NOT_FOUND', 'no group holds this key yet; try again');
+  if (line === undefined)
+    return new RailkvError('GROUP_NOT_FOUND', 'no Raft group is responsible for this key yet: try again');
   return new RailkvError(
     'LINE_NOT_FOUND',
     `no line ${line} is registered: the railway must register it first`,

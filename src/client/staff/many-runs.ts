@@ -81,7 +81,10 @@ function selectionOf(period: ReportPeriod): Selection {
   if ('date' in period) return { date: period.date || '', mayHaveOrders: () => true, includes: () => true };
   const { placedFromMs, placedUntilMs } = period;
   if (!(placedFromMs < placedUntilMs))
-    throw new RailkvError('INVALID_REQUEST', 'a report needs a date, or a placedFromMs before placedUntilMs');
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      'a report needs either a travel date (date), or a period of sale in which placedFromMs is earlier than placedUntilMs',
+    );
   return {
     date: undefined,
     // Nothing is sold after a run has arrived. An amended run may have had a later arrival time when it was sold.

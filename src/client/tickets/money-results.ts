@@ -95,7 +95,7 @@ export function numberOf(number: number, field: string): number {
   if (Number.isInteger(number) && number >= 1 && number < 2 ** 32) return number;
   throw new RailkvError(
     'INVALID_REQUEST',
-    `${field} is ${number}: pass one of the numbers listed in the order, which start at 1`,
+    `${field} is ${number}: pass a whole number of at least 1, because the refund records and revisions of an order are numbered from 1`,
     {
       metadata: { field },
     },

@@ -129,7 +129,7 @@ export class NodeAdminService implements AdminService {
     if (this.#recovering)
       throw new RailkvError(
         'CHANGE_PENDING',
-        'a recovery is already being applied on this node: retry shortly',
+        'a quorum recovery plan is already being applied on this node: retry shortly',
         {
           retryAfterMs: 500,
         },

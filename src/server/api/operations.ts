@@ -183,7 +183,10 @@ export class NodeOperationsService implements OperationsService {
    */
   #checkSilent(nodeId: string, state: NodeState): void {
     if (state !== 'decommissioning')
-      throw new RailkvError('INVALID_REQUEST', 'a node can be declared lost only when it is decommissioned');
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        'the option lost applies only to a request that decommissions a node',
+      );
     const { facts, hearing, nowMs } = this.#live();
     const heard = hearing.node(nodeId);
     const agoMs = heard === undefined ? Number.POSITIVE_INFINITY : nowMs - heard.atMs;
@@ -266,7 +269,10 @@ export class NodeOperationsService implements OperationsService {
     );
     const [result] = results;
     if (result === undefined)
-      throw new RailkvError('INTERNAL', 'group 0 returned the result of a different command');
+      throw new RailkvError(
+        'INTERNAL',
+        'the placement driver (group 0) returned a result whose type does not match the command',
+      );
     if (result.kind === 'refused') throw new RailkvError(result.reason, result.message);
     return { operator: operatorToWire(result.operator), changed: result.changed };
   }

@@ -55,7 +55,10 @@ export async function changePlacement<K extends Kind>(
   const answer = await proposePlacement(placementLeader(core), env, caller.id, command, deadline);
   if (isOf(answer, kind)) return answer;
   if (answer.kind !== 'refused')
-    throw new RailkvError('INTERNAL', 'group 0 returned the result of a different command');
+    throw new RailkvError(
+      'INTERNAL',
+      'the placement driver (group 0) returned a result whose type does not match the command',
+    );
   const { reason, message } = answer;
   if (reason !== 'RECOVERY_PENDING') throw new RailkvError(reason, message);
   const { waitsFor } = core.driving;

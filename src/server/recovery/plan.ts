@@ -237,7 +237,7 @@ export function differences(plan: RecoveryPlan, survey: Survey): string[] {
   const nodes = new Map(survey.nodes.map((node) => [node.nodeId, node]));
   for (const { clusterId } of survey.nodes)
     if (clusterId !== plan.clusterId)
-      found.push(`the plan is for cluster ${plan.clusterId}, this is ${clusterId}`);
+      found.push(`the plan is for cluster ${plan.clusterId}, but this cluster is ${clusterId}`);
   for (const node of plan.lostNodes)
     if (nodes.has(node)) found.push(`node ${node}, which the plan declares lost, answers`);
   for (const node of plan.nodes) {

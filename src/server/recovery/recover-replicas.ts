@@ -63,7 +63,7 @@ function ordersOf(core: NodeCore, request: pb.RecoverRequest.$Properties): reado
   if (request.clusterId !== clusterId)
     throw new RailkvError(
       'WRONG_CLUSTER',
-      `the plan is for cluster ${request.clusterId}, this is ${clusterId}`,
+      `the recovery plan is for cluster ${request.clusterId}, but this node belongs to cluster ${clusterId}`,
     );
   const epoch = request.recoveryEpoch ?? 0;
   const lostNodes = [...(request.lostNodes ?? [])].sort();

@@ -69,7 +69,7 @@ export async function* pullSnapshot(
     if (distrusted.aborted)
       throw new RailkvError(
         'UNREACHABLE',
-        'a CA was removed during a snapshot transfer: the snapshot will be pulled again',
+        'a snapshot transfer was aborted because a CA is no longer trusted: the snapshot will be fetched again',
       );
     throw isServiceError(error) ? peerError(error) : error;
   } finally {
@@ -101,7 +101,10 @@ export async function pullPlacement(
   }
   const whole = joinDelta(parts);
   if (whole === undefined)
-    throw new RailkvError('UNREACHABLE', 'a peer returned an empty response to a placement pull');
+    throw new RailkvError(
+      'UNREACHABLE',
+      'a peer returned an empty response to a request for the state of the placement driver',
+    );
   return whole;
 }
 
@@ -123,7 +126,13 @@ function pullWhole(
       (error, response) => {
         if (error) reject(peerError(error));
         else if (response) resolve(response);
-        else reject(new RailkvError('UNREACHABLE', 'a peer returned an empty response to a placement pull'));
+        else
+          reject(
+            new RailkvError(
+              'UNREACHABLE',
+              'a peer returned an empty response to a request for the state of the placement driver',
+            ),
+          );
       },
     );
   });

@@ -81,7 +81,10 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
   ): Promise<pb.ListMessagesResponse.$Properties> {
     const most = limit || LIST_DEFAULT;
     if (most > LIST_MAX)
-      throw new RailkvError('INVALID_REQUEST', `limit is ${most}: ask for at most ${LIST_MAX}`);
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `a page of ${most} messages is too large: ask for at most ${LIST_MAX}`,
+      );
     if (reference) {
       const { order, buyer: whose } = await this.#order(caller, reference, buyer, deadlineMs);
       return { messages: messagesOf(order, whose).slice(0, most).map(shown) };

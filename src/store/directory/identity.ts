@@ -43,7 +43,7 @@ function decode(payload: Uint8Array): NodeIdentity {
 const unreadable = (cause?: unknown): StoreError =>
   new StoreError(
     'DAMAGED',
-    'the identity file cannot be read: this directory must not vote again. Remove the node from the cluster and let it join ' +
+    'the identity file cannot be read, so the node must not take part in Raft elections again. Remove the node from the cluster and let it join ' +
       'as a new one with an empty directory',
     { cause },
   );

@@ -47,7 +47,7 @@ export interface RecoveredRecords {
 function damaged(what: string): StoreError {
   return new StoreError(
     'DAMAGED',
-    `the log of this node is damaged: ${what}. It must not vote again. Keep the directory for investigation, remove the node ` +
+    `the log of this node is damaged: ${what}. The node must not take part in Raft elections again. Keep the directory for investigation, remove the node ` +
       'from the cluster, and let it join as a new one with an empty directory',
   );
 }

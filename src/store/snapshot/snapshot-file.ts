@@ -137,7 +137,11 @@ export async function* checkedChunks(
       checksum = crc32c(value, crc32c(key, checksum));
       if (key[0] === TABLE_DIGESTS) verifier.takeDigest(key, value);
       else if (key[0] === TABLE_ROWS) verifier.takeRow(key, value);
-      else throw new StoreError('DAMAGED', `${where} has a key outside the digest and row tables`);
+      else
+        throw new StoreError(
+          'DAMAGED',
+          `${where} contains a database key that belongs to neither a row nor a digest`,
+        );
     }
     if (chunk.footer) {
       const { rows: count, checksum: sum, digestHigh: high = 0, digestLow: low = 0 } = chunk.footer;

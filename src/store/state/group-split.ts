@@ -139,7 +139,7 @@ async function digestsOf(
   if (!sameDigest(all, parent.digest()))
     throw new StoreError(
       'DAMAGED',
-      `the digests of the buckets of group ${parent.group} do not add up to its own`,
+      `the sum of the bucket digests of group ${parent.group} differs from the digest of the whole group`,
     );
   return moving;
 }

@@ -111,7 +111,11 @@ export class GroupState implements PagedStore {
     const generation = this.#generation;
     const span = bucketSpan(bucket, this.#owned);
     // After a split, the bucket may belong to another group.
-    if (span === undefined) throw new StoreError('CLOSED', `group ${this.group} does not own the bucket`);
+    if (span === undefined)
+      throw new StoreError(
+        'CLOSED',
+        `group ${this.group} cannot access a bucket of rows that lies outside its key range`,
+      );
     const { engine, limits } = this.parts;
     const { loaded, rows } = await readBucket(engine, limits.chunkBytes, {
       group: this.group,

@@ -18,7 +18,10 @@ function checkStations(run: RunDetail, planned: RunPlan): void {
     run.stops.length !== stops.length ||
     run.stops.some(({ station }, at) => station !== stops[at]?.station)
   )
-    throw new RailkvError('PLAN_CHANGED', 'the published run has other stations than the static feed');
+    throw new RailkvError(
+      'PLAN_CHANGED',
+      'the stations of the published run differ from those of the same trip in the static GTFS feed',
+    );
 }
 
 /**

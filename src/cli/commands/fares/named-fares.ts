@@ -13,12 +13,12 @@ import { rememberedFeed } from '../start/remembered-feed.js';
 export const PATH_HELP =
   'a fare file, a GTFS feed or a folder of them (default: services.fares of the cluster file, or the fares that railkv start was given)';
 
-/** @throws UsageError if no fares are named, or if they are invalid */
+/** @throws UsageError if no fare file was given, or if they are invalid */
 export async function namedFares(path: string | undefined, config: string | undefined): Promise<FareTable> {
   const named = path ?? configuredFares(config);
   if (named === undefined)
     throw new UsageError(
-      'no fares are named',
+      'no fare file was given',
       'pass a fare file or a folder, or set services.fares in the cluster file',
     );
   try {

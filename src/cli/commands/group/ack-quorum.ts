@@ -69,7 +69,7 @@ export function setAckQuorum(
     throw new UsageError(
       second === undefined
         ? '--all, --line and --groups exclude each other'
-        : `both '${first}' and an option name groups`,
+        : `groups are selected twice: by the argument '${first}', and by --all, --line or --groups`,
       'give the ack quorum and exactly one way to select the groups: railkv group set-ack-quorum 2 --all',
     );
   return changeMany(invocation, ackQuorumOf(first), values);

@@ -73,7 +73,7 @@ async function boundaryFor(invocation: Invocation, group: number, values: SplitV
   if (plainKey !== undefined) {
     if ((at ?? line ?? train ?? date) !== undefined)
       throw new UsageError(
-        'a group holds either plain keys or lines',
+        'a split point is either a plain key or a position in a rail line, not both',
         'with --plain-key, leave --at, --line, --train and --date out',
       );
     return plainBoundary(plainKey);

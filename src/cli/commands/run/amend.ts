@@ -57,7 +57,7 @@ function amendRun(values: AmendValues, invocation: Invocation): Promise<Result> 
     undefined;
   if (!changesStops && (values.addCoach ?? values.removeCoach ?? values.swapCoach) === undefined)
     throw new UsageError(
-      'no change was given',
+      'the command names no change to the train',
       'add a flag such as --shift, --drop, --end-at or --remove-coach: see railkv run amend --help',
     );
   return changeRun(values, invocation, ({ tickets }, detail, baseVersion) => {

@@ -109,7 +109,10 @@ function passwordOf(
   if (from === undefined || !sends) return undefined;
   const name = source.option === undefined ? names.key : names.option;
   if (address === undefined)
-    throw new UsageError(`${name} is set, but its server is not`, `add ${names.server} URL, or remove it`);
+    throw new UsageError(
+      `${name} is set, but the address of the server that it applies to is missing`,
+      `add ${names.server} URL, or remove it`,
+    );
   if (/^\w+:\/\/[^/?:]*:[^/?]+@/.test(address))
     throw new UsageError(
       `${name} is set, but the server's address has a password too`,

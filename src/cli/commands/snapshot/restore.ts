@@ -53,7 +53,7 @@ export async function restoreSnapshot(
     .map(directoryOf)
     .filter(holdsAnything);
   if (full.length > 0)
-    throw new CommandFailed('ALREADY_EXISTS', `not empty: ${full.join(', ')}`, {
+    throw new CommandFailed('ALREADY_EXISTS', `these data directories are not empty: ${full.join(', ')}`, {
       exitCode: EXIT.refused,
       next: 'a snapshot can only be restored into empty directories: pass another location with --data, or move these away',
     });

@@ -80,7 +80,10 @@ export async function startTimetable(
 function checkValues(given: TimetableValues, { config }: ClusterFile): void {
   const stray = readingOptions().find((option) => option.attributeName() in given);
   if (given.feed === undefined && stray !== undefined)
-    throw new UsageError(`${stray.long} says how to read a feed, but none is given`, 'add --feed PATH');
+    throw new UsageError(
+      `${stray.long} applies only to a GTFS feed, but no feed was given`,
+      'add --feed PATH',
+    );
   if (given.fares === undefined) return;
   if (config.services?.fares !== undefined)
     throw new UsageError(

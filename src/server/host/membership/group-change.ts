@@ -47,7 +47,10 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
   }
   if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId ?? '' };
   if (splitGroup) return splitAt(splitGroup.key, splitGroup.childGroup);
-  throw new RailkvError('INVALID_REQUEST', 'the request contains no change that this version supports');
+  throw new RailkvError(
+    'INVALID_REQUEST',
+    'the request names no change to the Raft group, or one that this version of railkv does not support',
+  );
 }
 
 /** Converts a step of the placement driver. @returns undefined if this version does not know the step, or if it names no node */

@@ -147,7 +147,7 @@ export class StepOrders {
     if (change !== undefined) return changes.ask(replica, change, { dryRun: false, by: 'placement' });
     throw new RailkvError(
       'INVALID_REQUEST',
-      'this version of railkv does not know the step, or it is a joint change that neither adds nor removes a replica',
+      'the placement driver sent a step that this node cannot run: its type is unknown, or it is a membership change without any replica to add or remove',
     );
   }
 }

@@ -126,6 +126,7 @@ export class BucketLoads<Answer> {
   }
 
   #refuseClosed(): void {
-    if (this.#closed) throw new StoreError('CLOSED', 'the replica is closed and cannot load buckets');
+    if (this.#closed)
+      throw new StoreError('CLOSED', 'the replica is closed, so it cannot load rows from disk');
   }
 }
