@@ -12,7 +12,7 @@ import { dateIn } from '../../text/time-zones.js';
 import type { Gateway } from '../gateway.js';
 import { FareCache } from './fare-cache.js';
 import { offerIdOf, tripOfOfferId } from './ids.js';
-import { LoadCache } from './load-cache.js';
+import { type CacheCounters, LoadCache } from './load-cache.js';
 import type {
   JourneyStop,
   OfferDetail,
@@ -83,6 +83,12 @@ export class Catalogue {
     return this.#seats.get(offerId, async () =>
       this.gateway.railkv.tickets.seats(await this.offer(offerId), STALE),
     );
+  }
+
+  counters(): CacheCounters {
+    const all = [this.#searches, this.#offers, this.#seats, this.#stations].map(({ counters }) => counters);
+    const total = (name: keyof CacheCounters): number => all.reduce((sum, each) => sum + each[name], 0);
+    return { hits: total('hits'), loads: total('loads'), bytes: total('bytes') };
   }
 
   /** Drops every cached fare, because a price that has changed usually means that the fare files were replaced. */

@@ -2,7 +2,8 @@
  * The opaque ids of offers and orders. They are base64url, because train names and order references may contain `/`, `%` or `..`,
  * which a URL would change. An id is not a secret: every call on an order also names its buyer.
  */
-import { parseOrderReference, RailkvError, type Trip } from '../../client/index.js';
+import { parseOrderReference, type Trip } from '../../client/index.js';
+import { PublicError } from './public-error.js';
 
 const encode = (text: string): string => Buffer.from(text).toString('base64url');
 const decode = (id: string): string => Buffer.from(id, 'base64url').toString();
@@ -29,7 +30,7 @@ export function tripOfOfferId(id: string): Trip {
     to: { stop: Number(toStop), station: to },
   };
   if (all !== undefined && offerIdOf(trip) === id) return trip;
-  throw new RailkvError('RUN_NOT_FOUND', 'no offer has this id: take the id from a search');
+  throw new PublicError('RUN_NOT_FOUND', 'no offer has this id: take the id from a search');
 }
 
 export const orderIdOf = (reference: string): string => encode(reference);
@@ -38,5 +39,5 @@ export const orderIdOf = (reference: string): string => encode(reference);
 export function referenceOfOrderId(id: string): string {
   const reference = decode(id);
   if (parseOrderReference(reference) !== undefined && encode(reference) === id) return reference;
-  throw new RailkvError('ORDER_NOT_FOUND', 'no order has this id: take the id from the list of orders');
+  throw new PublicError('ORDER_NOT_FOUND', 'no order has this id: take the id from the list of orders');
 }

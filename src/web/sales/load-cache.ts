@@ -21,6 +21,14 @@ export interface LoadCacheOptions<Value> {
   readonly bytesOf: (value: Value) => number;
 }
 
+export interface CacheCounters {
+  /** The requests that were served from the cache or joined a load in progress. */
+  readonly hits: number;
+  readonly loads: number;
+  /** The estimated size of the cached values. */
+  readonly bytes: number;
+}
+
 interface Entry<Value> {
   readonly result: Promise<Value>;
   readonly expiresMs: number;
@@ -29,6 +37,8 @@ interface Entry<Value> {
 export class LoadCache<Value> {
   readonly #loaded: LRUCache<string, Entry<Value>>;
   readonly #loading = new Map<string, Promise<Value>>();
+  #hits = 0;
+  #loads = 0;
 
   constructor(
     private readonly clock: Clock,
@@ -40,8 +50,15 @@ export class LoadCache<Value> {
   /** @throws RailkvError SERVER_BUSY if a load is needed while `LOADS_MAX` others are running, or the error of `load`. */
   get(key: string, load: () => Promise<Value>): Promise<Value> {
     const entry = this.#loaded.get(key);
-    if (entry !== undefined && this.clock.monotonicMs() < entry.expiresMs) return entry.result;
-    return this.#loading.get(key) ?? this.#load(key, load);
+    const isFresh = entry !== undefined && this.clock.monotonicMs() < entry.expiresMs;
+    const shared = isFresh ? entry.result : this.#loading.get(key);
+    if (shared === undefined) return this.#load(key, load);
+    this.#hits += 1;
+    return shared;
+  }
+
+  get counters(): CacheCounters {
+    return { hits: this.#hits, loads: this.#loads, bytes: this.#loaded.calculatedSize };
   }
 
   delete(key: string): void {
@@ -55,6 +72,7 @@ export class LoadCache<Value> {
           retryAfterMs: FAILURE_MS,
         }),
       );
+    this.#loads += 1;
     const result = load();
     const keep = (ttlMs: number, bytes: number): void => {
       this.#loading.delete(key);

@@ -16,6 +16,8 @@ import {
 import type { Buyer, Gateway } from '../gateway.js';
 import { Catalogue } from './catalogue.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from './ids.js';
+import type { CacheCounters } from './load-cache.js';
+import { invalidField } from './public-error.js';
 import type {
   BuyerOrder,
   BuyerOrderPage,
@@ -36,6 +38,11 @@ export class Sales {
 
   constructor(private readonly gateway: Gateway) {
     this.#catalogue = new Catalogue(gateway);
+  }
+
+  /** The totals of all caches, for metrics. */
+  cacheCounters(): CacheCounters {
+    return this.#catalogue.counters();
   }
 
   /** Returns the stations with this code or name, or else suggestions. The result is cached for 60 s. */
@@ -74,7 +81,7 @@ export class Sales {
    */
   async place(buyer: Buyer, request: OrderRequest): Promise<BuyerOrder> {
     const { key, passengers, price } = request;
-    if (!KEY_SHAPE.test(key)) throw invalid('key', 'the key must be 8 to 64 letters, digits, _ or -');
+    if (!KEY_SHAPE.test(key)) throw invalidField('key', 'the key must be 8 to 64 letters, digits, _ or -');
     const offer = tripOfOfferId(request.offer);
     try {
       if (price === 0) await this.#checkFree(offer, request);
@@ -106,7 +113,7 @@ export class Sales {
     }: { readonly limit?: number | undefined; readonly cursor?: string | undefined } = {},
   ): Promise<BuyerOrderPage> {
     if (cursor !== undefined && !/^[1-9]\d{0,8}$/.test(cursor))
-      throw invalid('cursor', 'the cursor must be the value of next from the previous page');
+      throw invalidField('cursor', 'the cursor must be the value of next from the previous page');
     const page = await this.gateway.railkv.orders.list({
       buyer: buyer.name,
       limit,
@@ -228,6 +235,3 @@ const selection = ({ name }: Buyer, passengers: readonly string[] | undefined): 
   buyer: name,
   ...(passengers && { passengers }),
 });
-
-const invalid = (field: string, message: string): RailkvError =>
-  new RailkvError('INVALID_REQUEST', message, { metadata: { field } });

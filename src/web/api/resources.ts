@@ -1,0 +1,168 @@
+/** Converts the results of `Sales` to the JSON of the API. An undefined field is left out when the JSON is encoded. */
+import type { z } from 'zod';
+import type {
+  Offer,
+  OfferStop,
+  OrderContact,
+  PaymentLink,
+  RefundQuote,
+  SeatMap,
+  Station,
+} from '../../client/index.js';
+import { seatName } from '../../proto/passenger-choices.js';
+import { isoIn } from '../../text/time-zones.js';
+import type { BuyerOrder, BuyerOrderPage, OfferDetail, OfferList, PricedOffer } from '../sales/types.js';
+import type * as schemas from './schemas.js';
+
+type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
+type Journey = Pick<Offer, 'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay'>;
+
+const UTC = 'UTC';
+const REFUND_STATES = { owed: 'pending', back: 'completed', failed: 'failed' } as const;
+
+const timeAt = ({ timezone = UTC }: Pick<OfferStop, 'timezone'>, ms: number): string => isoIn(timezone, ms);
+const timeIfAny = (stop: Pick<OfferStop, 'timezone'>, ms: number | undefined): string | undefined =>
+  ms === undefined ? undefined : timeAt(stop, ms);
+
+export const stationListJson = (stations: readonly Station[]): Json<'stationList'> => ({
+  data: stations.map(({ code, name, also = [] }) => ({ code, name, otherNames: also })),
+});
+
+function journeyEndJson(stop: OfferStop, timeMs: number, delayS = 0): Json<'journeyEnd'> {
+  return {
+    station: stop.station,
+    name: stop.name,
+    time: timeAt(stop, timeMs),
+    expectedTime: delayS > 0 ? timeAt(stop, timeMs + 1_000 * delayS) : undefined,
+    onRequest: stop.onRequest,
+  };
+}
+
+const journeyJson = ({ run, from, to, departureMs, arrivalMs, delay }: Journey) => ({
+  line: run.line,
+  train: run.train,
+  date: run.date,
+  from: journeyEndJson(from, departureMs, delay?.departureS),
+  to: journeyEndJson(to, arrivalMs, delay?.arrivalS),
+  delayReason: delay?.reason,
+});
+
+function offerJson(offer: PricedOffer): Json<'offer'> {
+  const { id, from, sale, opensMs, closesMs, currency, classes } = offer;
+  return {
+    id,
+    ...journeyJson(offer),
+    sale: { state: sale, opensAt: timeIfAny(from, opensMs), closesAt: timeIfAny(from, closesMs) },
+    currency: currency || undefined,
+    classes: classes.map((each) => ({
+      class: each.class,
+      seatsLeft: each.seatsLeft,
+      price: each.price,
+      reducedFares: each.reduced.map(({ kind, amount }) => ({ kind, price: amount })),
+    })),
+  };
+}
+
+export const offerListJson = (list: OfferList): Json<'offerList'> => ({
+  data: list.offers.map(offerJson),
+  cancelled: list.cancelled.map((train) => ({
+    ...train.run,
+    departure: timeAt(train, train.departureMs),
+    reason: train.reason,
+  })),
+  unanswered: list.unanswered,
+  pricesMissing: list.pricesMissing,
+  ageMs: list.ageMs,
+});
+
+export const offerDetailJson = (offer: OfferDetail): Json<'offerDetail'> => ({
+  ...offerJson(offer),
+  amendmentReason: offer.amended,
+  stops: offer.stops.map((stop) => ({
+    station: stop.station,
+    name: stop.name,
+    arrival: timeAt(stop, stop.arrivalMs),
+    departure: timeAt(stop, stop.departureMs),
+    delaySeconds: (stop === offer.stops.at(-1) ? stop.delay?.arrivalS : stop.delay?.departureS) ?? 0,
+    onJourney: offer.from.stop <= stop.stop && stop.stop <= offer.to.stop,
+  })),
+});
+
+export const seatMapJson = ({ coaches }: SeatMap): Json<'seatMap'> => ({
+  coaches: coaches.map(({ number, class: seatClass, rows, letters, windows, aisles, missing, free }) => ({
+    number,
+    class: seatClass,
+    rows,
+    letters,
+    windows,
+    aisles,
+    missing,
+    free,
+  })),
+});
+
+export function orderJson({ id, order, price, payByMs, barcodes }: BuyerOrder): Json<'order'> {
+  const { from, to, money, boughtTimes } = order;
+  return {
+    id,
+    reference: order.reference,
+    state: order.state,
+    ...journeyJson(order),
+    class: order.class,
+    tickets: order.tickets.map(({ passengerId, state, coach, seat, kind, checked }, at) => ({
+      passenger: passengerId,
+      state,
+      seat: seatName(coach, seat),
+      kind,
+      price: money?.fares[at] ?? 0,
+      barcode: barcodes?.find((each) => each.passengerId === passengerId)?.code,
+      checkedAt: timeIfAny(from, checked?.atMs),
+    })),
+    price,
+    paidAmount: money?.paid ?? 0,
+    currency: money?.currency,
+    createdAt: timeAt(from, order.createdMs),
+    payBy: timeIfAny(from, payByMs),
+    refunds:
+      money?.debts.map(({ amount, currency = money.currency, state }) => ({
+        amount,
+        currency,
+        state: REFUND_STATES[state],
+      })) ?? [],
+    withdrawalReason: order.withdrawn,
+    originalTimes: boughtTimes && {
+      departure: timeAt(from, boughtTimes.departureMs),
+      arrival: timeAt(to, boughtTimes.arrivalMs),
+    },
+  };
+}
+
+export const orderPageJson = ({ orders, next, unanswered }: BuyerOrderPage): Json<'orderPage'> => ({
+  data: orders.map(orderJson),
+  next,
+  unanswered,
+});
+
+export const paymentJson = ({ url, amount, currency, state }: PaymentLink): Json<'payment'> => ({
+  url,
+  amount,
+  currency,
+  state,
+});
+
+export const refundQuoteJson = (quote: RefundQuote): Json<'refundQuote'> => ({
+  paidAmount: quote.paid,
+  fee: quote.fee,
+  refundAmount: quote.back,
+  currency: quote.currency || undefined,
+  explanation: quote.rule,
+  validUntil: timeIfAny({}, quote.goodUntilMs),
+});
+
+export const contactJson = (contact: OrderContact): Json<'contact'> => ({
+  email: contact.email,
+  webhook: contact.webhook,
+  webhookSecret: contact.secret,
+  webhookDisabledAt: timeIfAny({}, contact.webhookGoneMs),
+  language: contact.language,
+});
