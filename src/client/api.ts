@@ -58,9 +58,11 @@ import type {
   RunKey,
   RunPlan,
   RunSummary,
+  SampleJourney,
   SearchRequest,
   SearchResult,
   Settlement,
+  Station,
   StationLines,
   Trip,
 } from './types/ticket-types.js';
@@ -205,6 +207,23 @@ export interface TicketsApi {
 
   /** Looks up stations by code or name, and returns the lines that serve each. */
   stations(asked: readonly string[], options?: ReadCallOptions): Promise<readonly StationLines[]>;
+
+  /**
+   * Suggests stations while a user types: those with a name or code that begins with the text, or else those with a similar name. An
+   * exact match comes first, then stations with more lines. `stationName` chooses the name to show.
+   * @param options.limit The number of suggestions, from 1 to 50. Defaults to 10.
+   */
+  suggestStations(
+    text: string,
+    options?: CallOptions & { readonly limit?: number },
+  ): Promise<readonly Station[]>;
+
+  /**
+   * Returns journeys on which trains will run, for a visitor who knows no station. They are the most frequent pairs of end stations
+   * among the first 1,000 runs of each of the 8 largest lines. Cache the result, because the call lists all those runs.
+   * @param options.limit The number of journeys, from 1 to 32. Defaults to 6.
+   */
+  sampleJourneys(options?: CallOptions & { readonly limit?: number }): Promise<readonly SampleJourney[]>;
 
   /**
    * Registers lines: ensures that each has a Raft group, and adds its stations to the station catalogue that searches use. The call

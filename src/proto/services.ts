@@ -174,6 +174,11 @@ export const OWED = {
 export const ORDERS = {
   fares: method('/railkv.v1.Orders/Fares', pb.FaresRequest, pb.FaresResponse),
   place: method('/railkv.v1.Orders/Place', pb.PlaceRequest, pb.PlacedOrder),
+  identifyPassengers: method(
+    '/railkv.v1.Orders/IdentifyPassengers',
+    pb.IdentifyPassengersRequest,
+    pb.IdentifyPassengersResponse,
+  ),
   get: method('/railkv.v1.Orders/Get', pb.GetPlacedRequest, pb.PlacedOrder),
   list: method('/railkv.v1.Orders/List', pb.ListPlacedRequest, pb.ListPlacedResponse),
   cancel: method('/railkv.v1.Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder),
@@ -283,7 +288,9 @@ export const PERSONAL_QUERIES: ReadonlySet<string> = new Set([TICKETS.getOrder.p
 
 /** The paths of the methods that Calls.Stream carries: those that are called for every order. */
 export const STREAMED_CALLS: ReadonlySet<string> = new Set(
-  [ORDERS.place, ORDERS.get, ORDERS.setContact, PAYMENTS.begin].map(({ path }) => path),
+  [ORDERS.identifyPassengers, ORDERS.place, ORDERS.get, ORDERS.setContact, PAYMENTS.begin].map(
+    ({ path }) => path,
+  ),
 );
 
 /** The metadata keys for the caller id and the expected cluster id. */

@@ -5,6 +5,8 @@
 
 /** The maximum number of alternative names that the catalogue stores for a station. */
 export const ALTERNATIVE_NAMES_MAX = 32;
+/** The maximum number of stations that are suggested for one text. */
+export const SUGGESTIONS_MAX = 50;
 
 /**
  * The combining accents of the Latin, Greek and Cyrillic scripts. Marks of other scripts are kept, because they distinguish

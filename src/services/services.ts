@@ -71,6 +71,7 @@ export interface Fault {
     | 'fares-missing'
     | 'fares-unmatched'
     | 'rules-rejected'
+    | 'passenger-key-differs'
     | 'provider-unreachable'
     | 'provider-refuses'
     | 'queue-unreachable'

@@ -7,7 +7,13 @@
 
 import { compareText, partitionPoint } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
-import { ALTERNATIVE_NAMES_MAX, beginsWith, foldedSpellings, foldName } from '../proto/station-names.js';
+import {
+  ALTERNATIVE_NAMES_MAX,
+  beginsWith,
+  foldedSpellings,
+  foldName,
+  SUGGESTIONS_MAX,
+} from '../proto/station-names.js';
 import { nearNames } from './near-names.js';
 
 export interface CatalogueLine {
@@ -83,7 +89,7 @@ export class Catalogue {
     const found = this.#found(codes, false);
     if (!wider || folded === '') return found;
     const more = new Set<string>();
-    for (const name of this.#beginningWith(folded))
+    for (const name of this.#withPrefix(folded).filter((each) => beginsWith(each, folded)))
       for (const code of this.#codesByFolded.get(name) ?? NONE) if (!codes.has(code)) more.add(code);
     return [...found, ...this.#found(more, true)];
   }
@@ -111,24 +117,48 @@ export class Catalogue {
     });
   }
 
+  suggestAll(asked: readonly string[], limit: number): pb.StationLines.$Properties[] {
+    const count = Math.min(limit, SUGGESTIONS_MAX);
+    return asked.map((text) => ({ asked: text, near: this.suggest(text, count).map(stationToWire) }));
+  }
+
+  /**
+   * Completes unfinished input. An exact match comes first, then the stations with more lines, because more passengers use them. If no
+   * name or code begins with the text, the stations with similar names are returned.
+   */
+  suggest(text: string, limit: number): readonly CatalogueStation[] {
+    const folded = foldName(text);
+    if (folded === '') return [];
+    const codesOf = (name: string): string[] => [...(this.#codesByFolded.get(name) ?? NONE)];
+    const lineCount = (code: string): number => this.#linesAt.get(code)?.size ?? 0;
+    const completed = this.#withPrefix(folded)
+      .flatMap(codesOf)
+      .sort((a, b) => lineCount(b) - lineCount(a));
+    const codes =
+      completed.length > 0
+        ? [...new Set([...codesOf(folded), ...completed])]
+        : this.near(text, limit).map(({ code }) => code);
+    return codes.slice(0, limit).flatMap((code) => this.#stations.get(code) ?? []);
+  }
+
   /** Suggests stations for an unknown code or name. */
-  near(codeOrName: string): readonly { code: string; name: string }[] {
+  near(codeOrName: string, limit = NEAR_MAX): readonly { code: string; name: string }[] {
     const called = [...this.#codesByFolded].flatMap(([name, codes]) =>
       [...codes].map((code) => ({ code, name })),
     );
-    return nearNames(foldName(codeOrName), called, NEAR_MAX).flatMap(({ code }) => {
+    return nearNames(foldName(codeOrName), called, limit).flatMap(({ code }) => {
       const station = this.#stations.get(code);
       return station === undefined ? [] : [{ code, name: station.name }];
     });
   }
 
-  #beginningWith(folded: string): readonly string[] {
+  #withPrefix(folded: string): readonly string[] {
     this.#folded ??= [...this.#codesByFolded.keys()].sort(compareText);
     const names: string[] = [];
     for (let at = partitionPoint(this.#folded, (name) => name < folded); at < this.#folded.length; at += 1) {
       const name = this.#folded[at] ?? '';
       if (!name.startsWith(folded)) break;
-      if (beginsWith(name, folded)) names.push(name);
+      names.push(name);
     }
     return names;
   }

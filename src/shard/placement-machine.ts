@@ -191,7 +191,12 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const { head, catalogue } = this.#state;
     const stations = asked.stations ?? [];
     if (stations.length <= STATIONS_PER_QUERY_MAX)
-      return { revision: head.revision, stations: catalogue.findAll(stations, asked.wider ?? false) };
+      return {
+        revision: head.revision,
+        stations: asked.suggestions
+          ? catalogue.suggestAll(stations, asked.suggestions)
+          : catalogue.findAll(stations, asked.wider ?? false),
+      };
     throw new RailkvError(
       'INVALID_REQUEST',
       `the request names ${stations.length} stations, but the limit is ${STATIONS_PER_QUERY_MAX}: split it into several requests`,

@@ -10,6 +10,7 @@ import type { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { Contacts } from '../../src/services/contacts.js';
 import { Orders } from '../../src/services/orders/orders.js';
+import { PassengerIds } from '../../src/services/orders/passenger-ids.js';
 import { DEFAULT_RULES, type Rules } from '../../src/services/orders/rules.js';
 import { ProviderPayments } from '../../src/services/payments/payments-service.js';
 import { BankInMemory } from '../../src/services/payments/testing/bank-in-memory.js';
@@ -54,6 +55,7 @@ export class OrderServices {
       ...env,
       railkv,
       payments: this.payments,
+      passengerIds: new PassengerIds(railkv.kv, cluster.random),
       sendsMail: true,
       barcodes,
       contacts: new Contacts(

@@ -15,6 +15,13 @@ export interface OrdersApi {
   fares(trips: readonly Trip[], options?: CallOptions): Promise<readonly TripFares[]>;
 
   /**
+   * Returns the passenger id of each of 1 to 5 identity documents. A document has the same id in the shop, the HTTP API, the SDK and the
+   * CLI, and its number is not stored. `normalizeDocument` describes which spellings count as the same number.
+   * @throws RailkvError INVALID_REQUEST, with the position of an invalid number in `metadata.index`.
+   */
+  passengerIds(documents: readonly string[], options?: CallOptions): Promise<readonly string[]>;
+
+  /**
    * Places an order, which holds seats until it is paid or its payment deadline passes.
    * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, or a reason of `tickets.buy`. After UNKNOWN the order may exist:
    *   repeat the call with the error's `metadata.requestId` as `key` to find out.
@@ -25,7 +32,7 @@ export interface OrdersApi {
    * Returns the payment link of an order. The call is idempotent: it always returns the same payment.
    * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED or NOT_A_HOLD.
    */
-  pay(reference: string, options?: CallOptions & BuyerOption): Promise<PaymentLink>;
+  pay(reference: string, options?: PayOptions): Promise<PaymentLink>;
 
   /**
    * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
@@ -159,6 +166,16 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
   readonly holdMs?: number;
 }
 
+/** Options of `orders.pay`. */
+export interface PayOptions extends CallOptions, BuyerOption {
+  /**
+   * The http or https URL (up to 1,000 characters) to which the provider sends the buyer after paying or giving up. It defaults to
+   * `services.payments.returnUrl`, and the role `buyer` may not set it. An order has only one payment, so at Stripe and the sandbox
+   * bank the first call decides the address.
+   */
+  readonly returnUrl?: string;
+}
+
 /** An order with its price and payment deadline. */
 export interface PlacedOrder {
   /** The order and its tickets. */
@@ -226,6 +243,12 @@ export interface RefundQuote {
   readonly rule: string;
   /** When the quote expires, in milliseconds since the epoch. The refund is smaller after that. */
   readonly goodUntilMs?: number;
+  /** The fee as a percentage of the fares. Absent if the order service is of an older version. */
+  readonly feePercent?: number;
+  /** The percentage that applies after `goodUntilMs`. Absent if the buyer can get no refund after that. */
+  readonly nextFeePercent?: number;
+  /** Why the usual fee is not charged: the train is late, the railway has changed its times, or the order was paid a moment ago. */
+  readonly waiver?: 'delayed' | 'retimed' | 'just-paid';
 }
 
 /** The contact details to which a buyer's notifications are sent. */

@@ -20,6 +20,7 @@ import type {
   OrderPage,
   OrdersApi,
   PaymentLink,
+  PayOptions,
   PlacedOrder,
   PlaceOptions,
   RefundOptions,
@@ -76,6 +77,11 @@ export class Orders implements OrdersApi {
     return found;
   }
 
+  async passengerIds(documents: readonly string[], options: CallOptions = {}): Promise<readonly string[]> {
+    const request = { documents: [...documents] };
+    return (await this.services.ask(ORDERS.identifyPassengers, request, options)).passengerIds;
+  }
+
   async place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder> {
     const deadline = this.context.commandDeadline(request);
     const { run, from, to } = await this.commands.tripOf(request, deadline.remainingMs);
@@ -122,8 +128,10 @@ export class Orders implements OrdersApi {
     }
   }
 
-  async pay(reference: string, options: CallOptions & BuyerOption = {}): Promise<PaymentLink> {
-    const link = await this.services.ask(PAYMENTS.begin, orderRequest(reference, options), options);
+  async pay(reference: string, options: PayOptions = {}): Promise<PaymentLink> {
+    const { returnUrl } = options;
+    const request = { ...orderRequest(reference, options), ...(returnUrl && { returnUrl }) };
+    const link = await this.services.ask(PAYMENTS.begin, request, options);
     const { payment, url, amount, currency, state } = link;
     return { payment, url, amount, currency, state };
   }
@@ -160,8 +168,18 @@ export class Orders implements OrdersApi {
   async quoteRefund(reference: string, options: RefundOptions = {}): Promise<RefundQuote> {
     const message = { ...orderRequest(reference, options), passengerIds: selectedPassengers(options) };
     const quote = await this.services.ask(ORDERS.quoteRefund, message, options);
-    const { paid, fee, back, currency, rule, goodUntilMs } = quote;
-    return { paid, fee, back, currency, rule, ...(goodUntilMs > 0 && { goodUntilMs }) };
+    const { paid, fee, back, currency, rule, goodUntilMs, feePercent, nextFeePercent, waiver } = quote;
+    return {
+      paid,
+      fee,
+      back,
+      currency,
+      rule,
+      ...(goodUntilMs > 0 && { goodUntilMs }),
+      ...(typeof feePercent === 'number' && { feePercent }),
+      ...(typeof nextFeePercent === 'number' && { nextFeePercent }),
+      ...(waiver !== '' && { waiver: waiver as NonNullable<RefundQuote['waiver']> }),
+    };
   }
 
   async refund(

@@ -6,6 +6,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
+import { SUGGESTIONS_MAX } from '../../proto/station-names.js';
 import type { ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { asOfFrom, LEVELS, type Reads } from '../delivery/reads.js';
@@ -67,6 +68,16 @@ export class Search {
     const request = { stations: [...asked], level: LEVELS[level], wider };
     const response = await this.placement.read(PLACEMENT.findStations, request, deadline);
     return response.stations.map(stationLinesFrom);
+  }
+
+  /** An older node ignores `suggestions`. Its matches by whole words, or its five similar names, are returned instead. */
+  async suggest(text: string, limit: number, deadline: Deadline): Promise<readonly Station[]> {
+    if (!Number.isInteger(limit) || limit < 1 || limit > SUGGESTIONS_MAX)
+      throw new RailkvError('INVALID_REQUEST', `the limit ${limit} is invalid: use 1 to ${SUGGESTIONS_MAX}`);
+    const request = { stations: [text], level: LEVELS.stale, wider: true, suggestions: limit };
+    const response = await this.placement.read(PLACEMENT.findStations, request, deadline);
+    const found = response.stations.map(stationLinesFrom);
+    return found.flatMap(({ station, near }) => (station ? [station] : near)).slice(0, limit);
   }
 
   /** Queries one line. If the line has been split across several Raft groups, they are queried one after another. */

@@ -35,9 +35,11 @@ import type {
   RunKey,
   RunPlan,
   RunSummary,
+  SampleJourney,
   SearchRequest,
   SearchResult,
   Settlement,
+  Station,
   StationLines,
   Trip,
 } from '../types/ticket-types.js';
@@ -46,6 +48,7 @@ import { delaysToWire } from './delay-results.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
 import { selectedPassengers } from './refund-selection.js';
 import { registrationBatches } from './registration-batches.js';
+import { sampleJourneys } from './sample-journeys.js';
 import type { Search } from './search.js';
 import { seatMapFrom, setBlockFrom } from './seat-results.js';
 import {
@@ -207,6 +210,17 @@ export class Tickets implements TicketsApi {
 
   stations(asked: readonly string[], options: ReadCallOptions = {}): Promise<readonly StationLines[]> {
     return this.searcher.stations(asked, this.context.readDeadline(options), options.read);
+  }
+
+  suggestStations(
+    text: string,
+    options: CallOptions & { readonly limit?: number } = {},
+  ): Promise<readonly Station[]> {
+    return this.searcher.suggest(text, options.limit ?? 10, this.context.readDeadline(options));
+  }
+
+  sampleJourneys(options: CallOptions & { readonly limit?: number } = {}): Promise<readonly SampleJourney[]> {
+    return sampleJourneys(this, this.context.env.clock.wallMs(), options);
   }
 
   async registerLines(lines: readonly LineRegistration[], options: CallOptions = {}): Promise<Registration> {

@@ -113,7 +113,7 @@ export interface ClassOffer {
 
 /** A passenger in a purchase. */
 export interface Passenger {
-  /** A stable pseudonym for the passenger's travel document (1 to 64 characters). */
+  /** A stable pseudonym for the passenger's travel document (1 to 64 characters), such as a result of `orders.passengerIds`. */
   readonly id: string;
   /** The preferred kind of seat, which is not guaranteed. */
   readonly preference?: 'window' | 'aisle';
@@ -418,6 +418,16 @@ export interface StationLines {
   readonly near: readonly Station[];
   /** True if the station matched only because its name begins with `asked`. */
   readonly wider?: boolean;
+}
+
+/** One result of `tickets.sampleJourneys`. */
+export interface SampleJourney {
+  /** The station of departure. */
+  readonly from: Station;
+  /** The station of arrival. */
+  readonly to: Station;
+  /** The local date of the next departure, as `YYYY-MM-DD`. */
+  readonly date: string;
 }
 
 /** A line to register. A line must be registered before runs are published on it. */

@@ -113,6 +113,7 @@ const RPC_ROLES = {
   orders: {
     fares: { roles: ALL_ROLES },
     place: { roles: SALES },
+    identifyPassengers: { roles: [...SALES, 'staff'] },
     get: { roles: SALES },
     list: { roles: SALES },
     cancel: { roles: SALES },
@@ -134,7 +135,7 @@ const RPC_ROLES = {
     resend: { roles: SERVICES, audited: true },
   },
   calls: {
-    stream: { roles: SALES }, // Each call on the stream is checked against the permissions of its own method.
+    stream: { roles: [...SALES, 'staff'] }, // Each call on the stream is checked against the permissions of its own method.
   },
   monitoring: {
     serviceStatus: { roles: WATCHERS },

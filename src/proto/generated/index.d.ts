@@ -6187,6 +6187,9 @@ export namespace railkv {
             /** FindStationsRequest wider. */
             wider: boolean;
 
+            /** FindStationsRequest suggestions. */
+            suggestions: number;
+
             /**
              * Creates a new FindStationsRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -6227,6 +6230,9 @@ export namespace railkv {
 
                 /** FindStationsRequest wider */
                 wider?: (boolean|null);
+
+                /** FindStationsRequest suggestions */
+                suggestions?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21137,6 +21143,136 @@ export namespace railkv {
         }
 
         /**
+         * Properties of an IdentifyPassengersRequest.
+         * @deprecated Use railkv.v1.IdentifyPassengersRequest.$Properties instead.
+         */
+        interface IIdentifyPassengersRequest extends railkv.v1.IdentifyPassengersRequest.$Properties {
+        }
+
+        /** Represents an IdentifyPassengersRequest. */
+        class IdentifyPassengersRequest {
+
+            /**
+             * Constructs a new IdentifyPassengersRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.IdentifyPassengersRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IdentifyPassengersRequest documents. */
+            documents: string[];
+
+            /**
+             * Creates a new IdentifyPassengersRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IdentifyPassengersRequest instance
+             */
+            static create(properties: railkv.v1.IdentifyPassengersRequest.$Shape): railkv.v1.IdentifyPassengersRequest & railkv.v1.IdentifyPassengersRequest.$Shape;
+            static create(properties?: railkv.v1.IdentifyPassengersRequest.$Properties): railkv.v1.IdentifyPassengersRequest;
+
+            /**
+             * Encodes the specified IdentifyPassengersRequest message. Does not implicitly {@link railkv.v1.IdentifyPassengersRequest.verify|verify} messages.
+             * @param message IdentifyPassengersRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.IdentifyPassengersRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IdentifyPassengersRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.IdentifyPassengersRequest & railkv.v1.IdentifyPassengersRequest.$Shape} IdentifyPassengersRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.IdentifyPassengersRequest & railkv.v1.IdentifyPassengersRequest.$Shape;
+        }
+
+        namespace IdentifyPassengersRequest {
+
+            /** Properties of an IdentifyPassengersRequest. */
+            interface $Properties {
+
+                /** IdentifyPassengersRequest documents */
+                documents?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IdentifyPassengersRequest. */
+            type $Shape = railkv.v1.IdentifyPassengersRequest.$Properties;
+        }
+
+        /**
+         * Properties of an IdentifyPassengersResponse.
+         * @deprecated Use railkv.v1.IdentifyPassengersResponse.$Properties instead.
+         */
+        interface IIdentifyPassengersResponse extends railkv.v1.IdentifyPassengersResponse.$Properties {
+        }
+
+        /** Represents an IdentifyPassengersResponse. */
+        class IdentifyPassengersResponse {
+
+            /**
+             * Constructs a new IdentifyPassengersResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.IdentifyPassengersResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IdentifyPassengersResponse passengerIds. */
+            passengerIds: string[];
+
+            /**
+             * Creates a new IdentifyPassengersResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IdentifyPassengersResponse instance
+             */
+            static create(properties: railkv.v1.IdentifyPassengersResponse.$Shape): railkv.v1.IdentifyPassengersResponse & railkv.v1.IdentifyPassengersResponse.$Shape;
+            static create(properties?: railkv.v1.IdentifyPassengersResponse.$Properties): railkv.v1.IdentifyPassengersResponse;
+
+            /**
+             * Encodes the specified IdentifyPassengersResponse message. Does not implicitly {@link railkv.v1.IdentifyPassengersResponse.verify|verify} messages.
+             * @param message IdentifyPassengersResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.IdentifyPassengersResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IdentifyPassengersResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.IdentifyPassengersResponse & railkv.v1.IdentifyPassengersResponse.$Shape} IdentifyPassengersResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.IdentifyPassengersResponse & railkv.v1.IdentifyPassengersResponse.$Shape;
+        }
+
+        namespace IdentifyPassengersResponse {
+
+            /** Properties of an IdentifyPassengersResponse. */
+            interface $Properties {
+
+                /** IdentifyPassengersResponse passengerIds */
+                passengerIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IdentifyPassengersResponse. */
+            type $Shape = railkv.v1.IdentifyPassengersResponse.$Properties;
+        }
+
+        /**
          * Properties of a PlaceRequest.
          * @deprecated Use railkv.v1.PlaceRequest.$Properties instead.
          */
@@ -21432,6 +21568,9 @@ export namespace railkv {
             /** GetPlacedRequest barcodes. */
             barcodes: boolean;
 
+            /** GetPlacedRequest returnUrl. */
+            returnUrl: string;
+
             /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -21472,6 +21611,9 @@ export namespace railkv {
 
                 /** GetPlacedRequest barcodes */
                 barcodes?: (boolean|null);
+
+                /** GetPlacedRequest returnUrl */
+                returnUrl?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21749,6 +21891,15 @@ export namespace railkv {
             /** RefundQuote goodUntilMs. */
             goodUntilMs: number;
 
+            /** RefundQuote feePercent. */
+            feePercent?: (number|null);
+
+            /** RefundQuote nextFeePercent. */
+            nextFeePercent?: (number|null);
+
+            /** RefundQuote waiver. */
+            waiver: string;
+
             /**
              * Creates a new RefundQuote instance using the specified properties.
              * @param [properties] Properties to set
@@ -21798,6 +21949,15 @@ export namespace railkv {
 
                 /** RefundQuote goodUntilMs */
                 goodUntilMs?: (number|null);
+
+                /** RefundQuote feePercent */
+                feePercent?: (number|null);
+
+                /** RefundQuote nextFeePercent */
+                nextFeePercent?: (number|null);
+
+                /** RefundQuote waiver */
+                waiver?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

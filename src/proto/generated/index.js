@@ -15961,6 +15961,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<string>|null} [stations] FindStationsRequest stations
              * @property {railkv.v1.ReadLevel|null} [level] FindStationsRequest level
              * @property {boolean|null} [wider] FindStationsRequest wider
+             * @property {number|null} [suggestions] FindStationsRequest suggestions
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -16018,6 +16019,14 @@ export const railkv = $root.railkv = (() => {
             FindStationsRequest.prototype.wider = false;
 
             /**
+             * FindStationsRequest suggestions.
+             * @member {number} suggestions
+             * @memberof railkv.v1.FindStationsRequest
+             * @instance
+             */
+            FindStationsRequest.prototype.suggestions = 0;
+
+            /**
              * Creates a new FindStationsRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.FindStationsRequest
@@ -16056,6 +16065,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).int32(message.level);
                 if (message.wider != null && message.wider !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.wider);
+                if (message.suggestions != null && message.suggestions !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.suggestions);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16124,6 +16135,15 @@ export const railkv = $root.railkv = (() => {
                                 message.wider = value;
                             else
                                 delete message.wider;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.suggestions = value;
+                            else
+                                delete message.suggestions;
                             continue;
                         }
                     }
@@ -53882,6 +53902,312 @@ export const railkv = $root.railkv = (() => {
             return FaresResponse;
         })();
 
+        v1.IdentifyPassengersRequest = (function() {
+
+            /**
+             * Properties of an IdentifyPassengersRequest.
+             * @typedef {Object} railkv.v1.IdentifyPassengersRequest.$Properties
+             * @property {Array.<string>|null} [documents] IdentifyPassengersRequest documents
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an IdentifyPassengersRequest.
+             * @memberof railkv.v1
+             * @interface IIdentifyPassengersRequest
+             * @augments railkv.v1.IdentifyPassengersRequest.$Properties
+             * @deprecated Use railkv.v1.IdentifyPassengersRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of an IdentifyPassengersRequest.
+             * @typedef {railkv.v1.IdentifyPassengersRequest.$Properties} railkv.v1.IdentifyPassengersRequest.$Shape
+             */
+
+            /**
+             * Constructs a new IdentifyPassengersRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents an IdentifyPassengersRequest.
+             * @constructor
+             * @param {railkv.v1.IdentifyPassengersRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const IdentifyPassengersRequest = function (properties) {
+                this.documents = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * IdentifyPassengersRequest documents.
+             * @member {Array.<string>} documents
+             * @memberof railkv.v1.IdentifyPassengersRequest
+             * @instance
+             */
+            IdentifyPassengersRequest.prototype.documents = $util.emptyArray;
+
+            /**
+             * Creates a new IdentifyPassengersRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.IdentifyPassengersRequest
+             * @static
+             * @param {railkv.v1.IdentifyPassengersRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.IdentifyPassengersRequest} IdentifyPassengersRequest instance
+             * @type {{
+             *   (properties: railkv.v1.IdentifyPassengersRequest.$Shape): railkv.v1.IdentifyPassengersRequest & railkv.v1.IdentifyPassengersRequest.$Shape;
+             *   (properties?: railkv.v1.IdentifyPassengersRequest.$Properties): railkv.v1.IdentifyPassengersRequest;
+             * }}
+             */
+            IdentifyPassengersRequest.create = function(properties) {
+                return new IdentifyPassengersRequest(properties);
+            };
+
+            /**
+             * Encodes the specified IdentifyPassengersRequest message. Does not implicitly {@link railkv.v1.IdentifyPassengersRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.IdentifyPassengersRequest
+             * @static
+             * @param {railkv.v1.IdentifyPassengersRequest.$Properties} message IdentifyPassengersRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IdentifyPassengersRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.documents != null && message.documents.length)
+                    for (let i = 0; i < message.documents.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.documents[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an IdentifyPassengersRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.IdentifyPassengersRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.IdentifyPassengersRequest & railkv.v1.IdentifyPassengersRequest.$Shape} IdentifyPassengersRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IdentifyPassengersRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.IdentifyPassengersRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.documents && message.documents.length))
+                                message.documents = [];
+                            message.documents.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IdentifyPassengersRequest;
+        })();
+
+        v1.IdentifyPassengersResponse = (function() {
+
+            /**
+             * Properties of an IdentifyPassengersResponse.
+             * @typedef {Object} railkv.v1.IdentifyPassengersResponse.$Properties
+             * @property {Array.<string>|null} [passengerIds] IdentifyPassengersResponse passengerIds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an IdentifyPassengersResponse.
+             * @memberof railkv.v1
+             * @interface IIdentifyPassengersResponse
+             * @augments railkv.v1.IdentifyPassengersResponse.$Properties
+             * @deprecated Use railkv.v1.IdentifyPassengersResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of an IdentifyPassengersResponse.
+             * @typedef {railkv.v1.IdentifyPassengersResponse.$Properties} railkv.v1.IdentifyPassengersResponse.$Shape
+             */
+
+            /**
+             * Constructs a new IdentifyPassengersResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents an IdentifyPassengersResponse.
+             * @constructor
+             * @param {railkv.v1.IdentifyPassengersResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const IdentifyPassengersResponse = function (properties) {
+                this.passengerIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * IdentifyPassengersResponse passengerIds.
+             * @member {Array.<string>} passengerIds
+             * @memberof railkv.v1.IdentifyPassengersResponse
+             * @instance
+             */
+            IdentifyPassengersResponse.prototype.passengerIds = $util.emptyArray;
+
+            /**
+             * Creates a new IdentifyPassengersResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.IdentifyPassengersResponse
+             * @static
+             * @param {railkv.v1.IdentifyPassengersResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.IdentifyPassengersResponse} IdentifyPassengersResponse instance
+             * @type {{
+             *   (properties: railkv.v1.IdentifyPassengersResponse.$Shape): railkv.v1.IdentifyPassengersResponse & railkv.v1.IdentifyPassengersResponse.$Shape;
+             *   (properties?: railkv.v1.IdentifyPassengersResponse.$Properties): railkv.v1.IdentifyPassengersResponse;
+             * }}
+             */
+            IdentifyPassengersResponse.create = function(properties) {
+                return new IdentifyPassengersResponse(properties);
+            };
+
+            /**
+             * Encodes the specified IdentifyPassengersResponse message. Does not implicitly {@link railkv.v1.IdentifyPassengersResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.IdentifyPassengersResponse
+             * @static
+             * @param {railkv.v1.IdentifyPassengersResponse.$Properties} message IdentifyPassengersResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IdentifyPassengersResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.passengerIds != null && message.passengerIds.length)
+                    for (let i = 0; i < message.passengerIds.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.passengerIds[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an IdentifyPassengersResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.IdentifyPassengersResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.IdentifyPassengersResponse & railkv.v1.IdentifyPassengersResponse.$Shape} IdentifyPassengersResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IdentifyPassengersResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.IdentifyPassengersResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.passengerIds && message.passengerIds.length))
+                                message.passengerIds = [];
+                            message.passengerIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return IdentifyPassengersResponse;
+        })();
+
         v1.PlaceRequest = (function() {
 
             /**
@@ -54551,6 +54877,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [reference] GetPlacedRequest reference
              * @property {string|null} [buyer] GetPlacedRequest buyer
              * @property {boolean|null} [barcodes] GetPlacedRequest barcodes
+             * @property {string|null} [returnUrl] GetPlacedRequest returnUrl
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -54607,6 +54934,14 @@ export const railkv = $root.railkv = (() => {
             GetPlacedRequest.prototype.barcodes = false;
 
             /**
+             * GetPlacedRequest returnUrl.
+             * @member {string} returnUrl
+             * @memberof railkv.v1.GetPlacedRequest
+             * @instance
+             */
+            GetPlacedRequest.prototype.returnUrl = "";
+
+            /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetPlacedRequest
@@ -54644,6 +54979,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
                 if (message.barcodes != null && message.barcodes !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.barcodes);
+                if (message.returnUrl != null && message.returnUrl !== "")
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.returnUrl);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -54713,6 +55050,15 @@ export const railkv = $root.railkv = (() => {
                                 message.barcodes = value;
                             else
                                 delete message.barcodes;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.returnUrl = value;
+                            else
+                                delete message.returnUrl;
                             continue;
                         }
                     }
@@ -55325,6 +55671,9 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [currency] RefundQuote currency
              * @property {string|null} [rule] RefundQuote rule
              * @property {number|null} [goodUntilMs] RefundQuote goodUntilMs
+             * @property {number|null} [feePercent] RefundQuote feePercent
+             * @property {number|null} [nextFeePercent] RefundQuote nextFeePercent
+             * @property {string|null} [waiver] RefundQuote waiver
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -55405,6 +55754,45 @@ export const railkv = $root.railkv = (() => {
             RefundQuote.prototype.goodUntilMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * RefundQuote feePercent.
+             * @member {number|null|undefined} feePercent
+             * @memberof railkv.v1.RefundQuote
+             * @instance
+             */
+            RefundQuote.prototype.feePercent = null;
+
+            /**
+             * RefundQuote nextFeePercent.
+             * @member {number|null|undefined} nextFeePercent
+             * @memberof railkv.v1.RefundQuote
+             * @instance
+             */
+            RefundQuote.prototype.nextFeePercent = null;
+
+            /**
+             * RefundQuote waiver.
+             * @member {string} waiver
+             * @memberof railkv.v1.RefundQuote
+             * @instance
+             */
+            RefundQuote.prototype.waiver = "";
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RefundQuote.prototype, "_feePercent", {
+                get: $util.oneOfGetter($oneOfFields = ["feePercent"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RefundQuote.prototype, "_nextFeePercent", {
+                get: $util.oneOfGetter($oneOfFields = ["nextFeePercent"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new RefundQuote instance using the specified properties.
              * @function create
              * @memberof railkv.v1.RefundQuote
@@ -55448,6 +55836,12 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.rule);
                 if (message.goodUntilMs != null && (typeof message.goodUntilMs === "object" ? message.goodUntilMs.low || message.goodUntilMs.high : message.goodUntilMs !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.goodUntilMs);
+                if (message.feePercent != null && $Object.hasOwnProperty.call(message, "feePercent"))
+                    writer.uint32(/* id 7, wireType 1 =*/57).double(message.feePercent);
+                if (message.nextFeePercent != null && $Object.hasOwnProperty.call(message, "nextFeePercent"))
+                    writer.uint32(/* id 8, wireType 1 =*/65).double(message.nextFeePercent);
+                if (message.waiver != null && message.waiver !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.waiver);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -55472,7 +55866,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let members = 0, end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -55544,6 +55938,29 @@ export const railkv = $root.railkv = (() => {
                                 message.goodUntilMs = value;
                             else
                                 delete message.goodUntilMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 1)
+                                break;
+                            message.feePercent = reader.double();
+                            if (members++ || _target) message._feePercent = "feePercent";
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 1)
+                                break;
+                            message.nextFeePercent = reader.double();
+                            if (members++ || _target) message._nextFeePercent = "nextFeePercent";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.waiver = value;
+                            else
+                                delete message.waiver;
                             continue;
                         }
                     }

@@ -81,7 +81,7 @@ export class NodePlacementService implements PlacementService {
     const { value } = await readAt(core, replica, { level: request.level ?? null }, deadlineMs, (index) => ({
       missing: () => machine.missing(NOTHING),
       read: () => {
-        const name = JSON.stringify([request.stations, request.wider]);
+        const name = JSON.stringify([request.stations, request.wider, request.suggestions]);
         return this.answers.whole(machine, index, name, () =>
           PLACEMENT.findStations.responseSerialize(machine.findStations(request)),
         );

@@ -80,6 +80,7 @@ export const servicesSchema = z.strictObject({
   fares: file('files with fares').optional(),
   rules: file('the rules for orders').optional(),
   barcodeKeyFrom: secretSource('the private key that signs barcodes').optional(),
+  passengerKeyFrom: secretSource('the secret from which passenger ids are derived').optional(),
   bank: z
     .strictObject({
       address: webAddress('the address of the sandbox bank'),

@@ -102,6 +102,9 @@ export class ServicesServer {
     return {
       fares: this.#serve(ORDERS.fares, 'query', (...call) => orders.fares(...call)),
       place: this.#serve(ORDERS.place, 'sale', (...call) => orders.place(...call)),
+      identifyPassengers: this.#serve(ORDERS.identifyPassengers, 'query', (...call) =>
+        orders.identifyPassengers(...call),
+      ),
       get: this.#serve(ORDERS.get, 'query', (...call) => orders.get(...call)),
       list: this.#serve(ORDERS.list, 'query', (...call) => orders.list(...call)),
       cancel: this.#serve(ORDERS.cancel, 'settle', (...call) => orders.cancel(...call)),

@@ -5,6 +5,7 @@ import { Contacts } from '../contacts.js';
 import { httpSend } from '../http/http-client.js';
 import { FareRecorder } from '../orders/fare-recorder.js';
 import { Orders } from '../orders/orders.js';
+import { PassengerIds } from '../orders/passenger-ids.js';
 import type { Tariff } from '../orders/tariff.js';
 import { ProviderPayments } from '../payments/payments-service.js';
 import type { PaymentProvider } from '../payments/provider.js';
@@ -27,6 +28,8 @@ export interface ServicesSettings {
   readonly notifications: NotificationsOptions;
   /** Undefined if tickets get no barcodes. */
   readonly barcodes?: BarcodeSigner | undefined;
+  /** The operator's part of the key from which passenger ids are derived. */
+  readonly passengerSecret?: string | undefined;
 }
 
 export interface BankSettings {
@@ -45,6 +48,7 @@ export function factoriesOf({
   providers,
   notifications,
   barcodes,
+  passengerSecret,
 }: ServicesSettings): ServiceFactories {
   return {
     payments: ({ railkv, clusterId, env, http }) => {
@@ -66,6 +70,7 @@ export function factoriesOf({
         railkv,
         payments,
         contacts: new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks)),
+        passengerIds: new PassengerIds(railkv.kv, env.random, passengerSecret),
         barcodes,
         sendsMail: notifications.mail !== undefined,
         tariff: tariff ?? fail('the order service needs fares'),

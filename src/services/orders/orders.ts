@@ -17,6 +17,7 @@ import { barcodesOf } from './barcodes.js';
 import { BuyerOrders } from './buyer-orders.js';
 import { eraseBuyer } from './erasure.js';
 import { FareWatch } from './fare-watch.js';
+import type { PassengerIds } from './passenger-ids.js';
 import { Placing } from './placing.js';
 import { Pricing } from './pricing.js';
 import { fareOfKind } from './reduced-fares.js';
@@ -34,6 +35,7 @@ export interface OrdersOptions {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
   readonly payments: Pick<PaymentsService, 'look'> & ChecksPrices;
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
+  readonly passengerIds: Pick<PassengerIds, 'of' | 'faults'>;
   /** Whether the services have a mail server. */
   readonly sendsMail: boolean;
   /** Signs the barcodes of tickets. Without it, tickets have none. */
@@ -84,7 +86,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
 
   faults(): readonly Fault[] {
     const { fares, rejected = [] } = this.options.tariff();
-    const faults = [...rejected, ...this.#fareWatch.faults()];
+    const faults = [...rejected, ...this.#fareWatch.faults(), ...this.options.passengerIds.faults()];
     const problem = fares.currency === '' ? undefined : this.options.payments.priceProblem(fares.currency);
     if (problem !== undefined)
       faults.push({
@@ -125,6 +127,14 @@ export class Orders implements OrdersService, HasFaults, Worker {
     return placedOrder(
       await this.#placing.place(buyer, request, this.options.tariff(), this.#call(deadlineMs)),
     );
+  }
+
+  async identifyPassengers(
+    _caller: Caller,
+    { documents }: pb.IdentifyPassengersRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.IdentifyPassengersResponse.$Properties> {
+    return { passengerIds: await this.options.passengerIds.of(documents ?? [], this.#call(deadlineMs)) };
   }
 
   async get(
@@ -200,8 +210,8 @@ export class Orders implements OrdersService, HasFaults, Worker {
     deadlineMs: number,
   ): Promise<pb.RefundQuote.$Properties> {
     const returned = await this.#returned(caller, request, deadlineMs);
-    const { paid, fee, back, currency, rule, goodUntilMs } = await this.#refunds.quote(returned);
-    return { paid, fee, back, currency, rule, goodUntilMs };
+    const { free: _free, passengers: _passengers, ...quote } = await this.#refunds.quote(returned);
+    return quote;
   }
 
   async refund(

@@ -1,6 +1,6 @@
 /** Computes the refund amount and the fee for returning tickets at a given time. Amounts are in the currency's smallest unit. */
 import { formatAmount } from '../../client/currency.js';
-import type { Order, RefundTerms } from '../../client/index.js';
+import type { Order, RefundQuote, RefundTerms } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { formatDuration } from '../../text/quantities.js';
 
@@ -15,6 +15,11 @@ export interface Quote {
   readonly rule: string;
   /** The time at which the quote expires and the refund gets smaller, or 0 if it never changes. */
   readonly goodUntilMs: number;
+  /** The fee as a percentage of the fares. */
+  readonly feePercent: number;
+  /** The percentage after `goodUntilMs`. Absent if the buyer can get no refund after that. */
+  readonly nextFeePercent?: number;
+  readonly waiver?: NonNullable<RefundQuote['waiver']>;
   /** True if the refund uses up one of the buyer's daily free refunds. */
   readonly free: boolean;
   readonly passengers: readonly string[];
@@ -65,16 +70,18 @@ export function quoteRefund(
       currency: '',
       rule: 'the order has no price',
       goodUntilMs: 0,
+      feePercent: 0,
       free: false,
       passengers,
     };
   const { currency } = money;
   const paid = sum(fares);
   const quoted = { paid, currency, passengers };
+  const inFull = { ...quoted, fee: 0, feePercent: 0, back: paid, free: false };
   const delayedUntilMs = freeForDelayUntil(order, terms);
   if (nowMs < delayedUntilMs) {
     const rule = `without a fee while the train is at least ${formatDuration(terms.freeFromDelayMs ?? 0)} late`;
-    return { ...quoted, fee: 0, back: paid, rule, goodUntilMs: delayedUntilMs, free: false };
+    return { ...inFull, rule, goodUntilMs: delayedUntilMs, waiver: 'delayed' };
   }
   const leftMs = departureMs - nowMs;
   if (leftMs <= 0)
@@ -87,16 +94,20 @@ export function quoteRefund(
   const fee = feeOf(row?.percent ?? 0);
   if (order.boughtTimes !== undefined) {
     const rule = 'without a fee, because the railway changed the times';
-    return { ...quoted, fee: 0, back: paid, rule, goodUntilMs: departureMs, free: false };
+    return { ...inFull, rule, goodUntilMs: departureMs, waiver: 'retimed' };
   }
+  const expiring = (goodUntilMs: number): Pick<Quote, 'goodUntilMs' | 'nextFeePercent'> => {
+    if (goodUntilMs >= departureMs) return { goodUntilMs };
+    const following = terms.fees.find(({ beforeMs }) => departureMs - goodUntilMs > beforeMs);
+    return { goodUntilMs, nextFeePercent: following?.percent ?? 0 };
+  };
   const freeUntilMs = freeUntil(order, terms);
   if (fee > 0 && freeLeft && nowMs < freeUntilMs)
     return {
-      ...quoted,
-      fee: 0,
-      back: paid,
+      ...inFull,
       rule: `free within ${formatDuration(terms.free.afterPayingMs)} of paying; later ${formatAmount(paid - fee, currency)}, less ${row?.percent} %`,
-      goodUntilMs: freeUntilMs,
+      ...expiring(freeUntilMs),
+      waiver: 'just-paid',
       free: true,
     };
   const next = terms.fees.find(({ beforeMs }) => beforeMs < (row?.beforeMs ?? 0));
@@ -106,7 +117,15 @@ export function quoteRefund(
       ? ''
       : `; less than ${formatDuration(row?.beforeMs ?? 0)} before departure ${formatAmount(paid - feeOf(next.percent), currency)}`;
   const kept = fee === 0 ? 'without a fee' : `less ${row?.percent} %`;
-  return { ...quoted, fee, back: paid - fee, rule: `${kept}${later}`, goodUntilMs: untilMs, free: false };
+  return {
+    ...quoted,
+    fee,
+    back: paid - fee,
+    feePercent: row?.percent ?? 0,
+    rule: `${kept}${later}`,
+    ...expiring(untilMs),
+    free: false,
+  };
 }
 
 /**

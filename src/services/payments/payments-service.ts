@@ -28,6 +28,7 @@ import type { PaymentProvider, ProviderPayment } from './provider.js';
 import { ProviderMonitor } from './provider-monitor.js';
 import { Reconciliation } from './reconciliation.js';
 import { ReconciliationShares, type SharesStore } from './reconciliation-shares.js';
+import { checkReturnUrl } from './return-url.js';
 
 /** The number of orders whose payment tasks are processed concurrently. */
 const CONCURRENCY = 16;
@@ -92,12 +93,12 @@ export class ProviderPayments
 
   async begin(
     caller: Caller,
-    { reference, buyer }: pb.GetPlacedRequest.$Properties,
+    { reference, buyer, returnUrl }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PaymentWay.$Properties> {
     const owner = actingFor(caller, buyer).caller;
     return wayOf(
       await this.payments
-        .begin(reference ?? '', owner, this.parts.env.clock.wallMs())
+        .begin(reference ?? '', owner, this.parts.env.clock.wallMs(), checkReturnUrl(caller, returnUrl))
         .catch(this.#probeAndRethrow),
     );
   }

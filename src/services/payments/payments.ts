@@ -69,27 +69,28 @@ export class Payments {
   /**
    * Creates the order's payment, or returns the existing one. The payment is recorded in the store before its link is returned,
    * so nobody can pay a payment that the store does not know.
+   * @param returnUrl Replaces the configured return address. It never causes a second payment, so an existing one may keep its address.
    * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE, NO_FARE, DEPARTED or
    *   WRONG_CLUSTER
    */
-  async begin(reference: string, buyer: string, nowMs: number): Promise<ProviderPayment> {
+  async begin(reference: string, buyer: string, nowMs: number, returnUrl?: string): Promise<ProviderPayment> {
     const order = await this.order(reference, buyer);
-    const known = order.money?.payment && (await this.get(order.money.payment, order, buyer));
+    const known = order.money?.payment && (await this.get(order.money.payment, order, buyer, returnUrl));
     // Money that has been paid is reported whatever has become of the order. A link is returned only while it can buy the tickets.
     if (known && (known.state === 'paid' || known.state === 'pending')) return known;
     checkPayable(order, nowMs);
     if (known) return known;
-    const terms = { ...this.#termsOf(order, buyer), payByMs: order.holdUntilMs ?? 0 };
+    const terms = { ...this.#termsOf(order, buyer), payByMs: order.holdUntilMs ?? 0, returnUrl };
     const problem = this.provider.priceProblem(terms.currency, terms.amount);
     if (problem !== undefined) throw new RailkvError('NO_FARE', `${reference} cannot be paid: ${problem}`);
     const made = await this.provider.create(terms, keyOfOrder(terms.order));
     this.#checkOurs(made);
     const { money } = await this.store.ledger.openPayment(reference, made.id, { buyer });
-    // If the provider has forgotten the idempotency key, a concurrent call may have recorded a different payment first. That one
-    // wins.
+    // A concurrent call may have recorded a different payment first, if the provider has forgotten the idempotency key or ties it to
+    // the return address. That payment wins, and the link of the other is never returned.
     return money?.payment === undefined || money.payment === made.id
       ? made
-      : await this.get(money.payment, order, buyer);
+      : await this.get(money.payment, order, buyer, returnUrl);
   }
 
   /**
@@ -174,10 +175,11 @@ export class Payments {
 
   /**
    * Fetches a payment of an order from its provider.
+   * @param returnUrl The return address, for a provider that builds the payment link anew each time.
    * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
    */
-  async get(id: string, order: Order, buyer: string): Promise<ProviderPayment> {
-    const payment = await this.providerOf(id).get(id, this.#recorded(id, order, buyer));
+  async get(id: string, order: Order, buyer: string, returnUrl?: string): Promise<ProviderPayment> {
+    const payment = await this.providerOf(id).get(id, { ...this.#recorded(id, order, buyer), returnUrl });
     if (payment === undefined) throw noSuchPayment(id);
     this.#checkOurs(payment);
     return payment;

@@ -71,6 +71,8 @@ export interface PaymentTerms {
   readonly currency: string;
   /** A description of the purchase for the payment page. */
   readonly title: string;
+  /** The page to which the buyer returns, if the caller has replaced the configured one. It may differ between two calls. */
+  readonly returnUrl?: string | undefined;
   /** The payment deadline, in milliseconds since the epoch. It is the same each time that a payment is created for the order. */
   readonly payByMs: number;
 }
@@ -86,9 +88,14 @@ export interface RecordedPayment extends Omit<PaymentTerms, 'payByMs'> {
   readonly refundKeys: readonly string[];
 }
 
-/** Fills in a configured return URL, such as `https://shop.example/orders/{reference}`, to which the provider sends the buyer back. */
-export const returnUrlOf = (template: string, { reference }: PaidOrder): string =>
-  template.replaceAll('{reference}', encodeURIComponent(reference));
+/**
+ * Returns the page to which the provider sends the buyer back.
+ * @param template The configured default, such as `https://shop.example/orders/{reference}`.
+ */
+export const returnUrlOf = (
+  template: string,
+  { order, returnUrl }: Pick<PaymentTerms, 'order' | 'returnUrl'>,
+): string => returnUrl ?? template.replaceAll('{reference}', encodeURIComponent(order.reference));
 
 export interface ProviderWebhook {
   /** Header names are in lower case. */

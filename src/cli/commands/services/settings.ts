@@ -15,7 +15,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { barcodeSignerOf } from './barcode-settings.js';
 import { type NotificationValues, notificationsOf } from './notification-settings.js';
 import { providersOf, webhookListenerOf } from './payment-settings.js';
-import type { SecretSources } from './secrets.js';
+import { readSecret, type SecretSources } from './secrets.js';
 
 export interface ServicesValues extends NotificationValues {
   readonly only?: string;
@@ -43,6 +43,7 @@ export interface ServicesSettings {
   readonly key: string | undefined;
   readonly tariff: { readonly fares: string; readonly rules: string | undefined } | undefined;
   readonly barcodes: BarcodeSigner | undefined;
+  readonly passengerSecret: string | undefined;
   /** The name of the provider that takes new payments. */
   readonly provider: string;
   readonly bank: BankSettings | undefined;
@@ -95,6 +96,7 @@ export function settingsOf(
     barcodes: only.has('orders')
       ? barcodeSignerOf(values.barcodeKeyFrom, section.barcodeKeyFrom, { env, place })
       : undefined,
+    passengerSecret: only.has('orders') ? passengerSecretOf(section, { env, place }) : undefined,
     provider,
     bank: charges && hasBank ? bankOf(values, section, place) : undefined,
     providers: charges ? providersOf(section.payments, { env, place }) : {},
@@ -108,6 +110,22 @@ export function settingsOf(
     }),
     console: values.console ?? section.console,
   };
+}
+
+const PASSENGER_SECRET_LENGTH_MIN = 32;
+
+/** @throws UsageError if the secret cannot be read, or is short enough to be guessed from the fingerprint that the cluster stores */
+function passengerSecretOf(
+  { passengerKeyFrom }: ConfiguredServices,
+  sources: SecretSources,
+): string | undefined {
+  if (passengerKeyFrom === undefined) return undefined;
+  const secret = readSecret(passengerKeyFrom, 'services.passengerKeyFrom', sources);
+  if (secret.length >= PASSENGER_SECRET_LENGTH_MIN) return secret;
+  throw new UsageError(
+    `services.passengerKeyFrom names a secret of fewer than ${PASSENGER_SECRET_LENGTH_MIN} characters`,
+    'create one: openssl rand -hex 32',
+  );
 }
 
 function onlyOf(text: string | undefined): ReadonlySet<ServiceName> {

@@ -261,11 +261,12 @@ export class AlipayProvider implements PaymentProvider {
     };
   }
 
-  #link(number: string, { order, amount, title }: Omit<PaymentTerms, 'payByMs'>): string {
+  #link(number: string, terms: Omit<PaymentTerms, 'payByMs'>): string {
+    const { order, amount, title } = terms;
     return this.#alipay.pageExecute('alipay.trade.page.pay', 'GET', {
       timestamp: toBeijingTime(this.clock.wallMs()), // The SDK would use the time zone of this machine.
       notifyUrl: this.options.notifyUrl,
-      returnUrl: returnUrlOf(this.options.returnUrl, order),
+      returnUrl: returnUrlOf(this.options.returnUrl, terms),
       bizContent: {
         out_trade_no: number,
         product_code: 'FAST_INSTANT_TRADE_PAY',

@@ -43,9 +43,10 @@ export class SandboxProvider implements PaymentProvider {
     await this.get('probe');
   }
 
-  async create({ order, amount, currency }: PaymentTerms, key: string): Promise<ProviderPayment> {
+  async create(terms: PaymentTerms, key: string): Promise<ProviderPayment> {
+    const { order, amount, currency } = terms;
     const { notify } = this.options;
-    const returnUrl = this.options.returnUrl && returnUrlOf(this.options.returnUrl, order);
+    const returnUrl = returnUrlOf(this.options.returnUrl ?? '', terms) || undefined;
     return await this.#payment('POST', 'payments', { order, amount, currency, key, notify, returnUrl });
   }
 

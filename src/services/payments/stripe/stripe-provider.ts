@@ -97,11 +97,9 @@ export class StripeProvider implements PaymentProvider {
    * The session gets no `expires_at`, because Stripe requires at least 30 minutes, which is more than most orders have. `close` ends
    * it at the deadline instead.
    */
-  async create(
-    { order, amount, currency, title, payByMs }: PaymentTerms,
-    key: string,
-  ): Promise<ProviderPayment> {
-    const returnUrl = returnUrlOf(this.options.returnUrl, order);
+  async create(terms: PaymentTerms, key: string): Promise<ProviderPayment> {
+    const { order, amount, currency, title, payByMs } = terms;
+    const returnUrl = returnUrlOf(this.options.returnUrl, terms);
     const price = {
       currency: currency.toLowerCase(),
       unit_amount: toStripe(amount, currency),

@@ -1,0 +1,58 @@
+/** Finds journeys that a visitor who knows no station can try: the pairs of end stations between which the most trains will run. */
+import { RailkvError } from '../../proto/errors.js';
+import type { TicketsApi } from '../api.js';
+import type { CallOptions } from '../call-options.js';
+import type { RunSummary, SampleJourney, Station } from '../types/ticket-types.js';
+
+/** These limits bound the cost on a large railway, where the result is a sample. */
+const LINES_MAX = 8;
+const RUNS_PER_LINE_MAX = 1_000;
+/** A station lookup takes at most 64 names. */
+const JOURNEYS_MAX = 32;
+
+type Timetable = Pick<TicketsApi, 'lines' | 'runs' | 'stations'>;
+
+interface Pair {
+  /** The next run between the two stations. */
+  readonly next: RunSummary;
+  readonly runs: number;
+}
+
+export async function sampleJourneys(
+  tickets: Timetable,
+  nowMs: number,
+  { limit = 6, ...call }: CallOptions & { readonly limit?: number },
+): Promise<readonly SampleJourney[]> {
+  if (!Number.isInteger(limit) || limit < 1 || limit > JOURNEYS_MAX)
+    throw new RailkvError('INVALID_REQUEST', `the limit ${limit} is invalid: use 1 to ${JOURNEYS_MAX}`);
+  const lines = (await tickets.lines(call)).toSorted((a, b) => (b.stations ?? 0) - (a.stations ?? 0));
+  const runs = await Promise.all(lines.slice(0, LINES_MAX).map(({ line }) => firstRuns(tickets, line, call)));
+  const pairs = new Map<string, Pair>();
+  for (const run of runs.flat()) {
+    if (run.departureMs <= nowMs || run.cancelled || run.fromName === run.toName) continue;
+    const key = JSON.stringify([run.fromName, run.toName]);
+    const { next = run, runs: count = 0 } = pairs.get(key) ?? {};
+    pairs.set(key, { next: run.departureMs < next.departureMs ? run : next, runs: count + 1 });
+  }
+  const busiest = [...pairs.values()].sort((a, b) => b.runs - a.runs).slice(0, limit);
+  const names = new Set(busiest.flatMap(({ next }) => [next.fromName, next.toName]));
+  const found = await tickets.stations([...names], call);
+  return busiest.flatMap(({ next }) => {
+    const named = (name: string): Station | undefined =>
+      found.find((each) => each.asked === name && each.lines.includes(next.run.line))?.station;
+    const [from, to] = [named(next.fromName), named(next.toName)];
+    return from && to ? [{ from, to, date: localDateOf(next) }] : [];
+  });
+}
+
+async function firstRuns(tickets: Timetable, line: string, call: CallOptions): Promise<RunSummary[]> {
+  const runs: RunSummary[] = [];
+  for await (const run of tickets.runs(line, call)) if (runs.push(run) === RUNS_PER_LINE_MAX) break;
+  return runs;
+}
+
+/** A search takes the local date of departure, which is later than the run's date for a train that starts after midnight. */
+function localDateOf({ run, departureMs, fromTimezone: timeZone }: RunSummary): string {
+  // Swedish dates have the form YYYY-MM-DD.
+  return timeZone === undefined ? run.date : new Date(departureMs).toLocaleDateString('sv-SE', { timeZone });
+}
