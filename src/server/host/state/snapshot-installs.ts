@@ -166,7 +166,10 @@ export class SnapshotInstalls {
     const groups = this.store.overlapping(group, range);
     if (groups.length > 0) throw new RangeOverlapError(groups, range);
     const { registry } = this.node;
-    await registry.close(replica, new RailkvError('NO_LEADER', 'the replica's state is being replaced by a snapshot'));
+    await registry.close(
+      replica,
+      new RailkvError('NO_LEADER', "the replica's state is being replaced by a snapshot"),
+    );
     // Check again, because more entries may have become durable while the replica was closing.
     const reopened = logContains(replica, applied) ? registry.open(group) : await this.#install(staged, true);
     deliverOffer(reopened);
