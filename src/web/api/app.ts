@@ -74,7 +74,11 @@ function unmatched(gateway: Gateway, routes: readonly Route[], { req }: Context)
     const error = new RequestError('NOT_IMPLEMENTED', `This path allows only ${allow}.`, { status: 405 });
     return problemResponse(gateway, error, { allow });
   }
-  const preflight = { ...CORS, 'access-control-allow-headers': 'if-none-match', 'access-control-max-age': '86400' };
+  const preflight = {
+    ...CORS,
+    'access-control-allow-headers': 'if-none-match',
+    'access-control-max-age': '86400',
+  };
   const headers = { allow, ...(ofPath.every(({ isPublic }) => isPublic) && preflight) };
   return new Response(null, { status: 204, headers });
 }

@@ -66,7 +66,11 @@ export function parametersOf({ path, query, creates, maxAgeS }: Operation): Para
       required: true,
       description:
         '8 to 64 letters, digits, `_` or `-`, new for each order. It is remembered for as long as the order exists, and for about a day after a refusal.',
-      schema: { type: 'string', pattern: KEY_SHAPE.source, examples: ['f81d4fae-7dec-11d0-a765-00a0c91e6bf6'] },
+      schema: {
+        type: 'string',
+        pattern: KEY_SHAPE.source,
+        examples: ['f81d4fae-7dec-11d0-a765-00a0c91e6bf6'],
+      },
     });
   if (maxAgeS === undefined)
     parameters.push({
@@ -103,7 +107,10 @@ function responsesOf({ response, refusals, creates, maxAgeS }: Operation): Recor
   const explain = (reason: ListedReason): string => `- \`${reason}\`: ${REASON_TEXTS[reason].detail}`;
   for (const status of new Set(refusals.map(statusOf)))
     responses[status] = {
-      description: refusals.filter((reason) => statusOf(reason) === status).map(explain).join('\n'),
+      description: refusals
+        .filter((reason) => statusOf(reason) === status)
+        .map(explain)
+        .join('\n'),
       ...content(problem, 'application/problem+json'),
     };
   return { ...responses, default: { $ref: '#/components/responses/Problem' } };
@@ -127,7 +134,10 @@ function operationObject(operation: Operation): object {
 export function openApiDocument(publicUrl = 'http://127.0.0.1:7500'): object {
   const paths: Record<string, Record<string, object>> = {};
   for (const operation of OPERATIONS)
-    paths[operation.path] = { ...paths[operation.path], [operation.method.toLowerCase()]: operationObject(operation) };
+    paths[operation.path] = {
+      ...paths[operation.path],
+      [operation.method.toLowerCase()]: operationObject(operation),
+    };
   return {
     openapi: '3.1.0',
     info: {
@@ -145,7 +155,9 @@ export function openApiDocument(publicUrl = 'http://127.0.0.1:7500'): object {
         Problem: {
           description:
             'An invalid request (400, 413, 415), a fault of the token (401, 403), a rate limit (429), or a failure (500, 503, 504).',
-          headers: { 'Retry-After': header('For 429 and 503, the seconds to wait before repeating the request.') },
+          headers: {
+            'Retry-After': header('For 429 and 503, the seconds to wait before repeating the request.'),
+          },
           ...content(problem, 'application/problem+json'),
         },
       },
@@ -153,7 +165,8 @@ export function openApiDocument(publicUrl = 'http://127.0.0.1:7500'): object {
         token: {
           type: 'http',
           scheme: 'bearer',
-          description: 'A token from `railkv cert token` with the role `buyer` or `seller`. A local cluster needs none.',
+          description:
+            'A token from `railkv cert token` with the role `buyer` or `seller`. A local cluster needs none.',
         },
       },
     },

@@ -45,7 +45,10 @@ export interface Operation extends Description {
 }
 
 /** Public reads carry no credentials and show nothing private, so pages of any origin may make them. */
-export const CORS = { 'access-control-allow-origin': '*', 'access-control-expose-headers': 'etag, retry-after' };
+export const CORS = {
+  'access-control-allow-origin': '*',
+  'access-control-expose-headers': 'etag, retry-after',
+};
 
 export const cacheControl = (maxAgeS: number): string =>
   `public, max-age=${maxAgeS}, stale-while-revalidate=5`;
@@ -117,7 +120,11 @@ interface BuyerRequest<Query, Body> {
   readonly key: string;
 }
 
-export function buyerCall<Query extends z.ZodObject, Body extends z.ZodType, Result extends z.ZodType<object>>(
+export function buyerCall<
+  Query extends z.ZodObject,
+  Body extends z.ZodType,
+  Result extends z.ZodType<object>,
+>(
   call: Omit<Description, 'maxAgeS'> & {
     readonly query?: Query;
     readonly body?: Body;

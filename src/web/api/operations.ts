@@ -14,9 +14,21 @@ import {
 } from './resources.js';
 import * as schemas from './schemas.js';
 
-const OFFER_REFUSALS = ['RUN_NOT_FOUND', 'LINE_NOT_FOUND', 'RUN_CANCELLED', 'STATION_MISMATCH', 'RUN_RETIRED'] as const;
+const OFFER_REFUSALS = [
+  'RUN_NOT_FOUND',
+  'LINE_NOT_FOUND',
+  'RUN_CANCELLED',
+  'STATION_MISMATCH',
+  'RUN_RETIRED',
+] as const;
 const ORDER_REFUSALS = ['ORDER_NOT_FOUND', 'RUN_RETIRED'] as const;
-const REFUND_REFUSALS = [...ORDER_REFUSALS, 'NOT_SOLD', 'ALREADY_REFUNDED', 'ALREADY_CHECKED', 'DEPARTED'] as const;
+const REFUND_REFUSALS = [
+  ...ORDER_REFUSALS,
+  'NOT_SOLD',
+  'ALREADY_REFUNDED',
+  'ALREADY_CHECKED',
+  'DEPARTED',
+] as const;
 
 export const OPERATIONS: readonly Operation[] = [
   publicRead({
@@ -105,7 +117,8 @@ export const OPERATIONS: readonly Operation[] = [
     path: '/orders',
     tag: 'Orders',
     summary: 'List orders',
-    description: "Returns the buyer's orders, newest first. Pass `next` as `cursor` until a page has no `next`.",
+    description:
+      "Returns the buyer's orders, newest first. Pass `next` as `cursor` until a page has no `next`.",
     query: schemas.ordersQuery,
     response: schemas.orderPage,
     refusals: [],
@@ -132,7 +145,16 @@ export const OPERATIONS: readonly Operation[] = [
     description: "Returns the payment provider's page for a held order. Every call returns the same payment.",
     body: schemas.paymentRequest,
     response: schemas.payment,
-    refusals: [...ORDER_REFUSALS, 'HOLD_EXPIRED', 'ALREADY_CANCELLED', 'ALREADY_REFUNDED', 'NOT_A_HOLD', 'NO_PRICE', 'NO_FARE', 'DEPARTED'],
+    refusals: [
+      ...ORDER_REFUSALS,
+      'HOLD_EXPIRED',
+      'ALREADY_CANCELLED',
+      'ALREADY_REFUNDED',
+      'NOT_A_HOLD',
+      'NO_PRICE',
+      'NO_FARE',
+      'DEPARTED',
+    ],
     run: async (sales, { buyer, id, body }) => paymentJson(await sales.pay(buyer, id, body.returnUrl)),
   }),
   buyerCall({
@@ -156,7 +178,8 @@ export const OPERATIONS: readonly Operation[] = [
     query: schemas.refundQuoteQuery,
     response: schemas.refundQuote,
     refusals: REFUND_REFUSALS,
-    run: async (sales, { buyer, id, query }) => refundQuoteJson(await sales.quoteRefund(buyer, id, query.passenger)),
+    run: async (sales, { buyer, id, query }) =>
+      refundQuoteJson(await sales.quoteRefund(buyer, id, query.passenger)),
   }),
   buyerCall({
     operationId: 'refundOrder',
@@ -164,7 +187,8 @@ export const OPERATIONS: readonly Operation[] = [
     path: '/orders/{id}/refund',
     tag: 'Refunds',
     summary: 'Refund tickets',
-    description: 'Cancels sold tickets and returns the quoted amount to the buyer. A repeated call returns the order, and refunds nothing more.',
+    description:
+      'Cancels sold tickets and returns the quoted amount to the buyer. A repeated call returns the order, and refunds nothing more.',
     body: schemas.refundRequest,
     response: schemas.order,
     refusals: [...REFUND_REFUSALS, 'PRICE_CHANGED'],
@@ -188,7 +212,8 @@ export const OPERATIONS: readonly Operation[] = [
     path: '/contact',
     tag: 'Contact',
     summary: 'Change the contact details',
-    description: 'Sets the given fields and keeps the others. The railway does not verify the e-mail address.',
+    description:
+      'Sets the given fields and keeps the others. The railway does not verify the e-mail address.',
     body: schemas.contactRequest,
     response: schemas.contact,
     refusals: [],

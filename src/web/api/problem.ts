@@ -71,7 +71,8 @@ export function problemResponse(
 /** Replaces an error that only an operator can act on. */
 function errorForCaller(thrown: unknown): RailkvError {
   if (thrown instanceof PublicError) return thrown;
-  if (!(thrown instanceof RailkvError) || thrown.reason === 'INTERNAL') return new RailkvError('INTERNAL', '');
+  if (!(thrown instanceof RailkvError) || thrown.reason === 'INTERNAL')
+    return new RailkvError('INTERNAL', '');
   return GATEWAY_FAULTS.has(thrown.reason) ? new RailkvError('UNREACHABLE', '') : thrown;
 }
 

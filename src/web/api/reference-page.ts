@@ -30,9 +30,11 @@ export function referencePage({ publicUrl, basePath }: Pick<Gateway, 'publicUrl'
 <nav aria-label="Contents">
   <a href="#start">Introduction</a>
   ${tags.map(
-    (tag) => html`<p>${tag}</p>${tagged(tag).map(
-      ({ operationId, method, summary }) => html`<a href="#${operationId}">${methodBadge(method)}${summary}</a>`,
-    )}`,
+    (tag) =>
+      html`<p>${tag}</p>${tagged(tag).map(
+        ({ operationId, method, summary }) =>
+          html`<a href="#${operationId}">${methodBadge(method)}${summary}</a>`,
+      )}`,
   )}
   <p>Reference</p>
   <a href="#errors">Errors</a>
@@ -69,7 +71,8 @@ const introduction = (publicUrl: string): Html => html`<section id="start">
   )}</p>
 </section>`;
 
-const methodBadge = (method: string): Html => html`<span class="method ${method.toLowerCase()}">${method}</span>`;
+const methodBadge = (method: string): Html =>
+  html`<span class="method ${method.toLowerCase()}">${method}</span>`;
 
 /** Renders the text between backticks as code. */
 const prose = (text = ''): Html =>
@@ -89,7 +92,12 @@ function operationSection(operation: Operation, publicUrl: string, schemas: Sche
     ${
       parameters.length > 0 &&
       html`<h4>Parameters</h4><dl>${parameters.map((each) =>
-        field(each.name, html`${typeOf(each.schema)}, in the ${each.in}`, each.required, prose(each.description)),
+        field(
+          each.name,
+          html`${typeOf(each.schema)}, in the ${each.in}`,
+          each.required,
+          prose(each.description),
+        ),
       )}</dl>`
     }
     ${body && html`<h4>Body</h4>${fieldList(schemas[componentName(body)] ?? {}, schemas)}`}
@@ -139,7 +147,8 @@ function typeOf(schema: JsonSchema): Html {
   const [name, items] = [nameOf(schema), itemsOf(schema)];
   if (name !== undefined) return html`<a href="#${name}">${name}</a>`;
   if (items !== undefined) return html`array of ${typeOf(items)}`;
-  const choices = schema.enum ?? schema.anyOf?.map(({ type }) => type) ?? [schema.format ?? schema.type].flat();
+  const choices =
+    schema.enum ?? schema.anyOf?.map(({ type }) => type) ?? [schema.format ?? schema.type].flat();
   return html`${choices.join(' | ')}`;
 }
 

@@ -87,7 +87,10 @@ export const journeyEnd = named(
   z.object({
     ...place,
     time: time("The departure or arrival in the timetable, with the station's UTC offset."),
-    expectedTime: time('The expected time, if the train is late there.', '2026-12-02T09:20:00+08:00').optional(),
+    expectedTime: time(
+      'The expected time, if the train is late there.',
+      '2026-12-02T09:20:00+08:00',
+    ).optional(),
     onRequest: about(
       z.enum(['phone', 'driver']),
       'Present if the train stops only when the passenger phones the railway or asks the staff.',
@@ -126,7 +129,10 @@ const offerFields = {
   sale: z
     .object({
       state: about(z.enum(SALE_STATES), 'Orders are accepted in the state `open`.', 'open'),
-      opensAt: time('When the sale opens, if it has an opening time.', '2026-11-18T08:00:00+08:00').optional(),
+      opensAt: time(
+        'When the sale opens, if it has an opening time.',
+        '2026-11-18T08:00:00+08:00',
+      ).optional(),
       closesAt: time('When the sale closes, if it has sale times.', '2026-12-02T08:55:00+08:00').optional(),
     })
     .describe('Whether the journey is on sale.'),
@@ -160,7 +166,10 @@ export const offerDetail = named(
   'An offer with the stops of its train.',
   z.object({
     ...offerFields,
-    amendmentReason: text('Why the stops or coaches were last changed, if they were.', 'track work').optional(),
+    amendmentReason: text(
+      'Why the stops or coaches were last changed, if they were.',
+      'track work',
+    ).optional(),
     stops: list(
       z.object({
         ...place,
@@ -198,13 +207,27 @@ export const seatMap = named(
 
 const passengerRequest = z
   .strictObject({
-    document: name("The number of the passenger's identity document. Only a pseudonym is stored.", 'E1234123X').optional(),
+    document: name(
+      "The number of the passenger's identity document. Only a pseudonym is stored.",
+      'E1234123X',
+    ).optional(),
     id: name('A pseudonym of your own, instead of `document`.', 'customer-42').optional(),
-    kind: about(z.string().regex(PASSENGER_KIND), 'The kind of passenger, for a reduced fare.', 'child').optional(),
+    kind: about(
+      z.string().regex(PASSENGER_KIND),
+      'The kind of passenger, for a reduced fare.',
+      'child',
+    ).optional(),
     seat: name('A seat from the seat map. Either all passengers name one or none does.', '3-12A').optional(),
-    preference: about(z.enum(['window', 'aisle']), 'A preference, which is not guaranteed.', 'window').optional(),
+    preference: about(
+      z.enum(['window', 'aisle']),
+      'A preference, which is not guaranteed.',
+      'window',
+    ).optional(),
   })
-  .refine(({ document, id }) => (document === undefined) !== (id === undefined), 'needs either document or id');
+  .refine(
+    ({ document, id }) => (document === undefined) !== (id === undefined),
+    'needs either document or id',
+  );
 
 export const orderRequest = named(
   'OrderRequest',
@@ -216,7 +239,10 @@ export const orderRequest = named(
       .array(passengerRequest)
       .min(1)
       .max(5)
-      .meta({ description: 'Either all passengers get a seat or none does.', examples: [[{ document: 'E1234123X' }]] }),
+      .meta({
+        description: 'Either all passengers get a seat or none does.',
+        examples: [[{ document: 'E1234123X' }]],
+      }),
     price: count('The total price that the buyer was shown. The order is refused if it differs.', 55_300),
   }),
 );
@@ -272,9 +298,15 @@ export const order = named(
       }),
       'The money that is returned to the buyer.',
     ).meta({ examples: [[]] }),
-    withdrawalReason: text('Present if the railway ended the order, for example by cancelling the train.', 'snow').optional(),
+    withdrawalReason: text(
+      'Present if the railway ended the order, for example by cancelling the train.',
+      'snow',
+    ).optional(),
     originalTimes: z
-      .object({ departure: time('The departure when the order was bought.'), arrival: time('The arrival then.') })
+      .object({
+        departure: time('The departure when the order was bought.'),
+        arrival: time('The arrival then.'),
+      })
       .describe('Present if the railway has changed the times since the order was bought.')
       .optional(),
   }),
@@ -324,7 +356,9 @@ const passengerIds = z.array(name('The id of a passenger.', EXAMPLE_PASSENGER_ID
 
 export const refundQuoteQuery = z.strictObject({
   passenger: passengerIds
-    .describe('The id of a passenger whose ticket is refunded. It can be repeated. The default is all sold tickets.')
+    .describe(
+      'The id of a passenger whose ticket is refunded. It can be repeated. The default is all sold tickets.',
+    )
     .optional(),
 });
 
@@ -346,7 +380,9 @@ export const refundRequest = named(
   'A request to cancel sold tickets.',
   z.strictObject({
     refundAmount: count('The amount of the quote. The request is refused if it differs.', 52_535),
-    passengers: passengerIds.describe('The passengers of the quote. The default is all sold tickets.').optional(),
+    passengers: passengerIds
+      .describe('The passengers of the quote. The default is all sold tickets.')
+      .optional(),
   }),
 );
 
@@ -356,8 +392,16 @@ export const contactRequest = named(
   'ContactRequest',
   'A change of the contact details. An omitted field keeps its value.',
   z.strictObject({
-    email: about(z.string().min(1).max(254).nullable(), 'The e-mail address, or null to remove it.', 'alice@example.com').optional(),
-    webhook: about(z.string().min(1).nullable(), 'An https URL, or null to remove it.', 'https://agency.example/hook').optional(),
+    email: about(
+      z.string().min(1).max(254).nullable(),
+      'The e-mail address, or null to remove it.',
+      'alice@example.com',
+    ).optional(),
+    webhook: about(
+      z.string().min(1).nullable(),
+      'An https URL, or null to remove it.',
+      'https://agency.example/hook',
+    ).optional(),
     language: name('The language of e-mails: `zh` or `en`.', 'en').optional(),
   }),
 );
@@ -368,7 +412,10 @@ export const contact = named(
   z.object({
     email: text('The e-mail address.', 'alice@example.com').optional(),
     webhook: text('The URL that receives notifications.', 'https://agency.example/hook').optional(),
-    webhookSecret: text('The secret that signs webhooks. It is returned only once, when it is made.', 'whsec_MfKQ').optional(),
+    webhookSecret: text(
+      'The secret that signs webhooks. It is returned only once, when it is made.',
+      'whsec_MfKQ',
+    ).optional(),
     webhookDisabledAt: time('When the webhook responded with 410. Set it again to enable it.').optional(),
     language: text('The language of e-mails.', 'en').optional(),
   }),
@@ -380,10 +427,16 @@ export const problem = named(
   'Problem',
   'An error, in the format of RFC 9457. The fields after `retry` depend on the reason.',
   z.object({
-    type: text('A link to the explanation of the reason.', 'https://tickets.example/v1/docs#SOLD_OUT').optional(),
+    type: text(
+      'A link to the explanation of the reason.',
+      'https://tickets.example/v1/docs#SOLD_OUT',
+    ).optional(),
     title: text('A short summary, which is the same for every error of a reason.', 'Sold out'),
     status: count('The HTTP status code.', 409),
-    detail: text('The cause and the next step, in English. The wording may change.', 'Too few seats are left.'),
+    detail: text(
+      'The cause and the next step, in English. The wording may change.',
+      'Too few seats are left.',
+    ),
     reason: text('The stable name of the error, on which a program can branch.', 'SOLD_OUT'),
     retry: about(
       z.enum(['never', 'later', 'same-id']),

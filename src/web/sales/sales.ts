@@ -4,6 +4,7 @@
  */
 import {
   type OrderContact,
+  type Passenger,
   type PaymentLink,
   type PlacedOrder,
   RailkvError,
@@ -24,6 +25,7 @@ import type {
   OfferDetail,
   OfferList,
   OfferQuery,
+  OrderPassenger,
   OrderRequest,
   StationMatches,
 } from './types.js';
@@ -80,11 +82,12 @@ export class Sales {
    * @throws RailkvError with the reasons of `orders.place`. UNKNOWN has the order's id in `metadata.orderId`.
    */
   async place(buyer: Buyer, request: OrderRequest): Promise<BuyerOrder> {
-    const { key, passengers, price } = request;
+    const { key, price } = request;
     if (!KEY_SHAPE.test(key)) throw invalidField('key', 'the key must be 8 to 64 letters, digits, _ or -');
     const offer = tripOfOfferId(request.offer);
     try {
       if (price === 0) await this.#checkFree(offer, request);
+      const passengers = await this.#identify(request.passengers);
       // Every attempt counts as a retry, because another gateway may be working on the same key.
       const order = { offer, class: request.class, passengers, price, key, retry: true, buyer: buyer.name };
       return withId(await this.gateway.railkv.orders.place(order));
@@ -128,11 +131,12 @@ export class Sales {
 
   /**
    * Returns the link to the provider's checkout page. The call is idempotent.
-   * @param _returnUrl The page to which the provider leads back.
+   * @param returnUrl The page to which the provider leads back.
    * @throws RailkvError with the reasons of `orders.pay`.
    */
-  async pay(buyer: Buyer, id: string, _returnUrl?: string): Promise<PaymentLink> {
-    return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), { buyer: buyer.name });
+  async pay(buyer: Buyer, id: string, returnUrl?: string): Promise<PaymentLink> {
+    const options = { buyer: buyer.name, ...(returnUrl !== undefined && { returnUrl }) };
+    return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), options);
   }
 
   /**
@@ -195,6 +199,18 @@ export class Sales {
     changes: Pick<OrderContact, 'email' | 'webhook' | 'language'>,
   ): Promise<OrderContact> {
     return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
+  }
+
+  /** Replaces document numbers with passenger ids, which the order service derives so that they are the same on every channel. */
+  async #identify(passengers: readonly OrderPassenger[]): Promise<Passenger[]> {
+    const documents = passengers.flatMap(({ document }) => document ?? []);
+    const ids = documents.length === 0 ? [] : [...(await this.gateway.railkv.orders.passengerIds(documents))];
+    return passengers.map(({ document, id, kind, seat, preference }) => ({
+      id: (document === undefined ? id : ids.shift()) ?? '',
+      ...(kind && { kind }),
+      ...(seat && { seat }),
+      ...(preference && { preference }),
+    }));
   }
 
   /**

@@ -1,13 +1,5 @@
 /** The requests and results of `Sales`. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch. */
-import type {
-  ClassOffer,
-  Offer,
-  Passenger,
-  PlacedOrder,
-  Station,
-  StopDelay,
-  StopUse,
-} from '../../client/index.js';
+import type { ClassOffer, Offer, PlacedOrder, Station, StopDelay, StopUse } from '../../client/index.js';
 import type { CancelledTrain } from '../../health/cancelled-trains.js';
 
 export interface StationMatches {
@@ -76,13 +68,22 @@ export interface OfferDetail extends PricedOffer {
   readonly amended?: string;
 }
 
+/** A passenger has either the number of an identity document, of which only a pseudonym is stored, or an id of the caller's own. */
+export interface OrderPassenger {
+  readonly document?: string | undefined;
+  readonly id?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly seat?: string | undefined;
+  readonly preference?: 'window' | 'aisle' | undefined;
+}
+
 export interface OrderRequest {
   /** The idempotency key. Use a new one after a certain refusal, and the same one after UNKNOWN. */
   readonly key: string;
   /** The id of an offer. */
   readonly offer: string;
   readonly class: string;
-  readonly passengers: readonly Passenger[];
+  readonly passengers: readonly OrderPassenger[];
   /** The total price that the buyer was shown. */
   readonly price: number;
 }
