@@ -159,7 +159,6 @@ export default tseslint.config(
       'src/cli/commands/config/{cache,differences,differences.test}.ts',
       'src/cli/commands/start/{file-node,flow,flow.test,screen,secure-cluster,start}.ts',
       'src/cli/commands/serve.ts',
-      'src/cli/commands/timetable/follow.ts', // only for the stop signals
       'src/cli/commands/archive/archive.ts',
       'src/cli/commands/services/**',
       'src/cli/commands/payments/{pay,sandbox}.ts',

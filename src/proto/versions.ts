@@ -102,6 +102,10 @@ export const RUN_INDEX_FORMAT = 1;
 export const MANIFEST_FORMAT = 7;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
+/** The format of a file that `railkv archive` writes. There has been only one. */
+export const ARCHIVE_FORMAT = 1;
+/** The format of the list that `railkv check --save` writes for offline ticket checks. There has been only one. */
+export const TICKET_LIST_FORMAT = 1;
 
 // --- cluster levels, which enable features ---
 

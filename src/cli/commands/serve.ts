@@ -2,6 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import type { Command } from 'commander';
 import { silentLogger } from '../../env/env.js';
+import { listenForStop } from '../../env/stop-signals.js';
 import { type ClusterFile, nodeOf, readClusterFile } from '../../local-cluster/cluster-file.js';
 import { restoreUnfinished } from '../../local-cluster/create-nodes.js';
 import { unfinishedIn } from '../../local-cluster/init-marker.js';
@@ -15,7 +16,6 @@ import { readKnownCluster, writeKnownCluster } from '../../server/main/known-clu
 import { realEnv } from '../../server/main/real-env.js';
 import { nodeConfig, type RunOptions, runNode } from '../../server/main/run-node.js';
 import { exitOnSignalDuring, serveUntilStopped } from '../../server/main/serve-node.js';
-import { listenForStop } from '../../server/main/stop-signals.js';
 import { runAgainWithThreadPool, threadPoolProblem } from '../../server/main/thread-pool.js';
 import { RailNode } from '../../server/node.js';
 import { LevelDisk, OWNER_ONLY } from '../../store/level/level-disk.js';

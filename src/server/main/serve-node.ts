@@ -2,8 +2,9 @@
  * Runs a node or the services for the lifetime of the process. A stop signal causes a graceful shutdown, and an uncaught error
  * causes an immediate exit.
  */
+
+import { exitCodeOfSignal, type StopSignals } from '../../env/stop-signals.js';
 import type { RunningNode } from './run-node.js';
-import { exitCodeOfSignal, type StopSignals } from './stop-signals.js';
 
 export interface Serving {
   /** Resolves once the graceful shutdown is complete. */

@@ -5,7 +5,7 @@
  */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
-import { listenForStop } from './stop-signals.js';
+import { listenForStop } from '../../env/stop-signals.js';
 
 const THREAD_POOL_VARIABLE = 'UV_THREADPOOL_SIZE';
 const THREAD_POOL_SIZE = 16;

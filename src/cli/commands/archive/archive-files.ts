@@ -12,6 +12,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { ListedOrder, RunDetail, RunKey } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
+import { ARCHIVE_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes } from '../../../text/format.js';
 
@@ -26,7 +27,6 @@ export interface ArchiveWriter {
   write(day: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number>;
 }
 
-const FORMAT = 1;
 /** The free space below which no more runs are sealed. An order takes about 100 bytes. */
 const FREE_BYTES_MIN = 64 * 2 ** 20;
 const FILE_NAME = /^(.*)\.([0-9a-f]{64})\.jsonl\.gz$/;
@@ -64,7 +64,7 @@ export class ArchiveFolder implements ArchiveWriter {
 
   write({ line, date }: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number> {
     const folder = join(this.#root, slugOf(date));
-    const header = { format: FORMAT, cluster: this.clusterId, line, date };
+    const header = { format: ARCHIVE_FORMAT, cluster: this.clusterId, line, date };
     return this.#explaining(() =>
       withTemporary(folder, async (path) => {
         const { bytes, hash } = await writeSynced(path, linesOf(header, records));
@@ -148,7 +148,7 @@ async function verify(path: string, expected: string, take?: (record: ArchiveRec
       for (const line of lines) {
         const record = JSON.parse(line) as ArchiveRecord | { readonly format: number };
         if (!('format' in record)) take?.(record);
-        else if (record.format > FORMAT)
+        else if (record.format > ARCHIVE_FORMAT)
           throw new CommandFailed('NEWER_FORMAT', `${path} has format ${record.format}`, {
             next: 'read it with a newer railkv',
           });

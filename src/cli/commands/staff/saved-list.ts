@@ -5,6 +5,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { ListedOrder, RunKey, SignedTicket } from '../../../client/index.js';
+import { TICKET_LIST_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -12,13 +13,13 @@ import { whyUnreadable } from '../../../text/why-unreadable.js';
 import { writeNewFiles } from '../cert/secret-files.js';
 import { factsOf, NOT_FOUND, type Verdict } from './verdict.js';
 
-const FORMAT = 'railkv ticket list 1';
+const KIND = `railkv ticket list ${TICKET_LIST_FORMAT}`;
 /** The store keeps an ended order for a day. Half of that leaves room for a difference between the device's clock and the cluster's. */
 const CERTAINLY_LISTED_MS = 12 * 3_600_000;
 
 const instant = z.int().min(0).max(8e15);
 const listSchema = z.object({
-  format: z.literal(FORMAT),
+  format: z.literal(KIND),
   run: z.object({ line: z.string(), train: z.string(), date: z.string() }),
   savedMs: instant,
   keys: z.string(),
@@ -77,7 +78,7 @@ export function saveList(path: string, header: ListHeader, orders: readonly List
         next: 'give --save another file name',
       },
     );
-  const list: SavedList = { format: FORMAT, ...header, tickets };
+  const list: SavedList = { format: KIND, ...header, tickets };
   writing(path, () => writeNewFiles([{ path, text: `${JSON.stringify(list)}\n`, secret: true }], true));
   return list;
 }

@@ -4,6 +4,7 @@
  * injected through `StartMachine`.
  */
 import type { RailkvClient } from '../../../client/index.js';
+import type { StopSignals } from '../../../env/stop-signals.js';
 import type { Problem } from '../../../health/problem.js';
 import { problemsAtStart } from '../../../health/problems.js';
 import { viewSales } from '../../../health/sales.js';
@@ -24,7 +25,6 @@ import type { SidecarRunner } from '../../../local-cluster/sidecars.js';
 import { type Death, Supervisor } from '../../../local-cluster/supervisor.js';
 import { addDays } from '../../../proto/dates.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
-import type { StopSignals } from '../../../server/main/stop-signals.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Colours } from '../../output/colour.js';

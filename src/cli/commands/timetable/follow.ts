@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
-import { listenForStop } from '../../../server/main/stop-signals.js';
+import { listenForStop } from '../../../env/stop-signals.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { formatDuration } from '../../../text/quantities.js';
 import { UsageError } from '../../../text/usage-error.js';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { aside } from '../../../test/signal-aside.js';
+import { aside } from '../../test/signal-aside.js';
 import { exitCodeOfSignal, listenForStop, type StopSignal, type StopSignals } from './stop-signals.js';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const;
