@@ -37,11 +37,12 @@ export interface OrdersApi {
   /**
    * Returns the current state of an order. If its payment is open, the service first checks it with the provider.
    * @param options.barcodes Also returns the barcodes of the sold tickets.
+   * @param options.skipProvider Returns the order as it is stored. Use it for frequent polls: the provider's webhook updates the order too.
    * @throws RailkvError ORDER_NOT_FOUND.
    */
   get(
     reference: string,
-    options?: CallOptions & BuyerOption & { readonly barcodes?: boolean },
+    options?: CallOptions & BuyerOption & { readonly barcodes?: boolean; readonly skipProvider?: boolean },
   ): Promise<PlacedOrder>;
 
   /** Returns one page of a buyer's orders, newest first. */

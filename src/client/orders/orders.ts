@@ -138,9 +138,14 @@ export class Orders implements OrdersApi {
 
   async get(
     reference: string,
-    options: CallOptions & BuyerOption & { readonly barcodes?: boolean } = {},
+    options: CallOptions &
+      BuyerOption & { readonly barcodes?: boolean; readonly skipProvider?: boolean } = {},
   ): Promise<PlacedOrder> {
-    const request = { ...orderRequest(reference, options), ...(options.barcodes && { barcodes: true }) };
+    const request = {
+      ...orderRequest(reference, options),
+      ...(options.barcodes && { barcodes: true }),
+      ...(options.skipProvider && { skipProvider: true }),
+    };
     const placed = await this.services.ask(ORDERS.get, request, options);
     const barcodes = placed.barcodes.map(({ passengerId, code }) => ({
       passengerId: passengerId ?? '',

@@ -21571,6 +21571,9 @@ export namespace railkv {
             /** GetPlacedRequest returnUrl. */
             returnUrl: string;
 
+            /** GetPlacedRequest skipProvider. */
+            skipProvider: boolean;
+
             /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -21614,6 +21617,9 @@ export namespace railkv {
 
                 /** GetPlacedRequest returnUrl */
                 returnUrl?: (string|null);
+
+                /** GetPlacedRequest skipProvider */
+                skipProvider?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

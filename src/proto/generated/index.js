@@ -54878,6 +54878,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [buyer] GetPlacedRequest buyer
              * @property {boolean|null} [barcodes] GetPlacedRequest barcodes
              * @property {string|null} [returnUrl] GetPlacedRequest returnUrl
+             * @property {boolean|null} [skipProvider] GetPlacedRequest skipProvider
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -54942,6 +54943,14 @@ export const railkv = $root.railkv = (() => {
             GetPlacedRequest.prototype.returnUrl = "";
 
             /**
+             * GetPlacedRequest skipProvider.
+             * @member {boolean} skipProvider
+             * @memberof railkv.v1.GetPlacedRequest
+             * @instance
+             */
+            GetPlacedRequest.prototype.skipProvider = false;
+
+            /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetPlacedRequest
@@ -54981,6 +54990,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.barcodes);
                 if (message.returnUrl != null && message.returnUrl !== "")
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.returnUrl);
+                if (message.skipProvider != null && message.skipProvider !== false)
+                    writer.uint32(/* id 12, wireType 0 =*/96).bool(message.skipProvider);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -55059,6 +55070,15 @@ export const railkv = $root.railkv = (() => {
                                 message.returnUrl = value;
                             else
                                 delete message.returnUrl;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.skipProvider = value;
+                            else
+                                delete message.skipProvider;
                             continue;
                         }
                     }

@@ -155,7 +155,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
   ): Promise<pb.PlacedOrder.$Properties> {
     const order = await this.#order(caller, request, deadlineMs);
     const state = order.money?.state;
-    if (state !== 'open' && state !== 'closing') return placedOrder(order);
+    if (request.skipProvider || (state !== 'open' && state !== 'closing')) return placedOrder(order);
     try {
       return await this.options.payments.look(caller, request, deadlineMs);
     } catch (error) {

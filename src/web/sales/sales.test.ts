@@ -119,6 +119,20 @@ describe('an order', () => {
     expect(order.state).toBe('sold');
   });
 
+  it('is checked with the provider at most every 3 s, and is still read from the store each time', async () => {
+    const { id, order } = await place();
+    await sim.sales.order(ALICE, id);
+    await sim.sales.pay(ALICE, id);
+    const look = vi.spyOn(sim.services.payments, 'look');
+    await Promise.all([1, 2, 3].map(() => sim.sales.order(ALICE, id)));
+    expect(look).toHaveBeenCalledTimes(1);
+    await sim.cluster.run(3_000);
+    await sim.sales.order(ALICE, id);
+    await sim.gateway.railkv.orders.cancel(order.reference, { buyer: 'alice' });
+    expect((await sim.sales.order(ALICE, id)).order.state).toBe('cancelled');
+    expect(look).toHaveBeenCalledTimes(2);
+  });
+
   it('can be cancelled twice', async () => {
     const { id } = await place();
     for (let time = 0; time < 2; time += 1)

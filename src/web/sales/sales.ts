@@ -2,6 +2,7 @@
  * Everything that a buyer can do through the gateway. The HTTP API and the shop's pages both call this class, so that each rule exists
  * once. Every method rejects with a `RailkvError`, whose message may name internal addresses and must not be shown to a buyer.
  */
+import { LRUCache } from 'lru-cache';
 import {
   type OrderContact,
   type Passenger,
@@ -35,7 +36,13 @@ export type * from './types.js';
 /** The format of an idempotency key, which becomes the last part of the order's reference. */
 export const KEY_SHAPE = /^[A-Za-z0-9_-]{8,64}$/;
 
+/** The payment provider is asked about one order at most once in this time, however often its buyer polls. */
+const PROVIDER_POLL_MS = 3_000;
+const POLLED_ORDERS_MAX = 20_000;
+
 export class Sales {
+  /** For each buyer and order with an open payment, the monotonic time from which the provider may be asked again. */
+  readonly #nextPollMs = new LRUCache<string, number>({ max: POLLED_ORDERS_MAX });
   readonly #catalogue: Catalogue;
 
   constructor(private readonly gateway: Gateway) {
@@ -99,12 +106,21 @@ export class Sales {
   }
 
   /**
-   * Returns an order with the barcodes of its sold tickets.
+   * Returns an order with the barcodes of its sold tickets. The order is always read from the store, and an open payment is checked with
+   * the provider at most every 3 s.
    * @throws RailkvError ORDER_NOT_FOUND, also for another buyer's order, or RUN_RETIRED if the order's train is archived.
    */
   async order(buyer: Buyer, id: string): Promise<BuyerOrder> {
     const reference = referenceOfOrderId(id);
-    return withId(await this.gateway.railkv.orders.get(reference, { buyer: buyer.name, barcodes: true }));
+    const key = `${buyer.name} ${id}`;
+    const nowMs = this.gateway.clock.monotonicMs();
+    const skipProvider = nowMs < (this.#nextPollMs.get(key) ?? Number.NEGATIVE_INFINITY);
+    if (!skipProvider) this.#nextPollMs.set(key, nowMs + PROVIDER_POLL_MS);
+    const options = { buyer: buyer.name, barcodes: true, skipProvider };
+    const placed = await this.gateway.railkv.orders.get(reference, options);
+    const state = placed.order.money?.state;
+    if (state !== 'open' && state !== 'closing') this.#nextPollMs.delete(key);
+    return withId(placed);
   }
 
   /** @param page.limit 1 to 100, by default 20. */
