@@ -160,7 +160,7 @@ export default tseslint.config(
       'src/cli/commands/start/{file-node,flow,flow.test,screen,secure-cluster,start}.ts',
       'src/cli/commands/serve.ts',
       'src/cli/commands/archive/archive.ts',
-      'src/cli/commands/services/**',
+      'src/cli/commands/{services,web}/**',
       'src/cli/commands/payments/{pay,sandbox}.ts',
       'src/cli/commands/join/{join-cluster,join-options}.ts',
       'src/cli/commands/store/store.ts',

@@ -23,6 +23,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   init: async () => (await import('./commands/init.js')).addInit,
   serve: async () => (await import('./commands/serve.js')).addServe,
   services: async () => (await import('./commands/services/services.js')).addServices,
+  web: async () => (await import('./commands/web/web.js')).addWeb,
   store: async () => (await import('./commands/store/store.js')).addStore,
   recover: async () => (await import('./commands/recover/recover.js')).addRecover,
   snapshot: async () => (await import('./commands/snapshot/snapshot.js')).addSnapshot,

@@ -94,6 +94,7 @@ export function configOf(data: string, node: JoinedNode): ClusterConfig {
     nodes: [{ id: nodeId, peer, client, http, labels, placement: false }],
     limits: DEFAULT_LIMITS,
     services: undefined,
+    web: undefined,
   };
 }
 

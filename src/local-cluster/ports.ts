@@ -116,7 +116,13 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-function tryToListen(address: Address): Promise<string | undefined> {
+/** @param address A valid `host:port`. */
+export async function isFree(address: string): Promise<boolean> {
+  const parsed = parseAddress(address);
+  return parsed !== undefined && (await tryToListen(parsed)) === undefined;
+}
+
+function tryToListen(address: Pick<Address, 'host' | 'port'>): Promise<string | undefined> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));

@@ -5,7 +5,16 @@
  */
 
 /** The roles that a caller can have. src/edge/identity/permissions.ts lists what each may do. */
-export const ROLES = ['railway', 'seller', 'buyer', 'operator', 'reader', 'service', 'staff'] as const;
+export const ROLES = [
+  'railway',
+  'seller',
+  'buyer',
+  'operator',
+  'reader',
+  'service',
+  'staff',
+  'shop',
+] as const;
 export type CallerRole = (typeof ROLES)[number];
 
 /** The identity of a caller, which the listener takes from its certificate or token, or from a header if TLS is off. */

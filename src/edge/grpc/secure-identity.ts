@@ -45,11 +45,12 @@ export class SecureIdentity {
         'UNAUTHENTICATED',
         `the metadata ${TOKEN_METADATA} must occur once and have the form "Bearer TOKEN"`,
       );
-    const { caller, role } = this.#claims(value.replace(SCHEME, ''));
+    const { caller, role } = this.claimsOf(value.replace(SCHEME, ''));
     return { id: caller, role };
   }
 
-  #claims(token: string): TokenClaims {
+  /** @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED */
+  claimsOf(token: string): TokenClaims {
     const keys = this.parts.tokenKeys();
     if (keys !== this.#verifiedBy) {
       this.#verified.clear();

@@ -18,7 +18,7 @@ describe('acting for a buyer', () => {
       expect(() => actingFor({ id: 'bob', role }, 'alice')).toThrow(
         expect.objectContaining({
           reason: 'PERMISSION_DENIED',
-          message: expect.stringContaining('only seller, operator, service may') as string,
+          message: expect.stringContaining('only seller, operator, service, shop may') as string,
         }),
       );
   });

@@ -5,8 +5,8 @@
 import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE, type CallerRole } from '../../proto/principal.js';
 
-/** The roles that may act for a buyer: sellers, the services that place and pay orders, and operators, who may do everything. */
-const SELLERS: readonly CallerRole[] = ['seller', 'operator', 'service'];
+/** The roles that may act for a buyer: sellers, web gateways, the services that place and pay orders, and operators. */
+const SELLERS: readonly CallerRole[] = ['seller', 'operator', 'service', 'shop'];
 
 export interface Principals {
   /** The owner of the orders and request ids. */
@@ -17,13 +17,23 @@ export interface Principals {
 
 /**
  * @param buyer The buyer named in the request. If it is empty or the caller's own id, the caller acts for itself.
- * @throws RailkvError PERMISSION_DENIED if the role may not act for others, or INVALID_REQUEST if the name is malformed.
+ * @throws RailkvError PERMISSION_DENIED if the role may not act for others, or INVALID_REQUEST if the name is malformed or
+ *   a shop names no buyer.
  */
 export function actingFor(
   caller: { readonly id: string; readonly role: CallerRole },
   buyer: string | null | undefined,
 ): Principals {
   const { id, role } = caller;
+  // All passengers whose name got lost would otherwise share the shop's own orders.
+  if (role === 'shop' && !buyer)
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      'a shop has no orders of its own: name the buyer in every call',
+      {
+        metadata: { field: 'buyer' },
+      },
+    );
   if (buyer === null || buyer === undefined || buyer === '' || buyer === id)
     return { caller: id, seller: '' };
   if (!SELLERS.includes(role))

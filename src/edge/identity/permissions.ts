@@ -38,6 +38,8 @@ export interface CommandRow extends RpcRow {
 
 const ALL_ROLES: readonly CallerRole[] = ROLES;
 const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
+/** The roles that may use the order service. A `shop` is not among SALES, because at a node it could buy without a price. */
+const CUSTOMERS: readonly CallerRole[] = [...SALES, 'shop'];
 /** The roles that may move money or send notifications for any buyer. */
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
 /** The roles that may sell a ticket without a price where tickets have one. */
@@ -112,21 +114,21 @@ const RPC_ROLES = {
   // The remaining methods belong to the service processes, which check order ownership themselves (acting-for.ts).
   orders: {
     fares: { roles: ALL_ROLES },
-    place: { roles: SALES },
-    identifyPassengers: { roles: [...SALES, 'staff'] },
-    get: { roles: SALES },
-    list: { roles: SALES },
-    cancel: { roles: SALES },
-    quoteRefund: { roles: SALES },
-    refund: { roles: SALES },
+    place: { roles: CUSTOMERS },
+    identifyPassengers: { roles: [...CUSTOMERS, 'staff'] },
+    get: { roles: CUSTOMERS },
+    list: { roles: CUSTOMERS },
+    cancel: { roles: CUSTOMERS },
+    quoteRefund: { roles: CUSTOMERS },
+    refund: { roles: CUSTOMERS },
     refundInFull: { roles: SERVICES, audited: true },
-    setContact: { roles: SALES },
-    getContact: { roles: SALES },
+    setContact: { roles: CUSTOMERS },
+    getContact: { roles: CUSTOMERS },
     eraseBuyer: { roles: SERVICES, audited: true },
   },
   payments: {
-    begin: { roles: SALES },
-    look: { roles: SALES },
+    begin: { roles: CUSTOMERS },
+    look: { roles: CUSTOMERS },
     payBackAgain: { roles: SERVICES, audited: true },
     reconcile: { roles: SERVICES, audited: true },
   },
@@ -135,7 +137,7 @@ const RPC_ROLES = {
     resend: { roles: SERVICES, audited: true },
   },
   calls: {
-    stream: { roles: [...SALES, 'staff'] }, // Each call on the stream is checked against the permissions of its own method.
+    stream: { roles: [...CUSTOMERS, 'staff'] }, // Each call on the stream is checked against the permissions of its own method.
   },
   monitoring: {
     serviceStatus: { roles: WATCHERS },

@@ -11,6 +11,7 @@ import { crossChecks } from './cross-checks.js';
 import { DEFAULT_LIMITS, type Limits } from './limits.js';
 import { clusterSchema, type LOG_LEVELS, type RawCluster } from './schema.js';
 import type { ConfiguredServices } from './services-section.js';
+import type { ConfiguredWeb } from './web-section.js';
 
 export interface ConfiguredNode {
   readonly id: string;
@@ -56,6 +57,8 @@ export interface ClusterConfig {
   readonly limits: Limits;
   /** The settings of `railkv services`. */
   readonly services: ConfiguredServices | undefined;
+  /** The settings of `railkv web`. */
+  readonly web: ConfiguredWeb | undefined;
 }
 
 type Path = readonly (string | number)[];
@@ -128,6 +131,7 @@ function freeze(raw: RawCluster, ackQuorum: number, limits: Limits, file: string
     nodes: Object.freeze(nodes),
     limits,
     services: raw.services && Object.freeze(raw.services),
+    web: raw.web && Object.freeze(raw.web),
   });
 }
 

@@ -5,6 +5,7 @@ import { REPLICAS_MAX } from '../../shard/placement-check.js';
 import { address, file } from './field-schemas.js';
 import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
 import { limit, servicesSchema } from './services-section.js';
+import { webSchema } from './web-section.js';
 
 const name = (what: string) =>
   z
@@ -93,6 +94,7 @@ export const clusterSchema = z.strictObject({
     .max(256, 'must list at most 256 nodes'),
   limits: limitsSchema.default({}),
   services: servicesSchema.optional(),
+  web: webSchema.optional(),
 });
 
 export type RawCluster = z.output<typeof clusterSchema>;

@@ -65,14 +65,18 @@ export class WebhookListener {
   }
 }
 
-function readCertificate({ cert, key }: NonNullable<WebhookListenerOptions['tls']>): ServerCertificate {
+/** @throws TextFileError that names `listener`, if the files cannot be used. */
+export function readCertificate(
+  { cert, key }: NonNullable<WebhookListenerOptions['tls']>,
+  listener = 'the webhook listener',
+): ServerCertificate {
   try {
     const certificate = { cert: readKeyFile(cert), key: readKeyFile(key) };
     createSecureContext(certificate); // Throws if a file is not PEM, or the key belongs to another certificate.
     return certificate;
   } catch (error) {
     throw new TextFileError(
-      `the webhook listener cannot use the certificate ${cert} with the key ${key}: ${describe(error)}`,
+      `${listener} cannot use the certificate ${cert} with the key ${key}: ${describe(error)}`,
     );
   }
 }

@@ -43,7 +43,25 @@ const RETRY_MS = 500;
  * @throws ServicesStartError if the cluster id does not match, or a RailkvError that retrying cannot fix.
  */
 export async function connectCluster(
-  { connect, clusterId, waiting }: ConnectClusterOptions,
+  options: ConnectClusterOptions,
+  env: Pick<Env, 'clock'>,
+): Promise<ConnectedCluster> {
+  const connected = await waitForCluster(options, env);
+  try {
+    checkCluster(connected.clusterId, options.clusterId);
+    return connected;
+  } catch (error) {
+    await connected.railkv.close();
+    throw error;
+  }
+}
+
+/**
+ * Retries until a cluster responds, whatever its id is.
+ * @throws RailkvError that retrying cannot fix.
+ */
+export async function waitForCluster(
+  { connect, waiting }: Omit<ConnectClusterOptions, 'clusterId'>,
   env: Pick<Env, 'clock'>,
 ): Promise<ConnectedCluster> {
   let reported = '';
@@ -51,9 +69,8 @@ export async function connectCluster(
     try {
       const client = await connect();
       try {
-        const { clusterId: found, nodes } = await client.cluster.describe();
-        checkCluster(found, clusterId);
-        return { railkv: client, clusterId: found, nodes };
+        const { clusterId, nodes } = await client.cluster.describe();
+        return { railkv: client, clusterId, nodes };
       } catch (error) {
         await client.close();
         throw error;

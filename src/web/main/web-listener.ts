@@ -2,13 +2,7 @@
  * One HTTP or HTTPS listener of the gateway. It enforces the limits on connections and requests, sets the security headers, removes
  * the path prefix, and passes each request to the hono application that owns its path.
  */
-import {
-  createServer,
-  type IncomingMessage,
-  type Server,
-  type ServerResponse,
-  STATUS_CODES,
-} from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
@@ -47,16 +41,20 @@ export interface ListenerSettings {
 
 /** An application, and the paths that it owns. Its routes include the prefix. */
 export interface Mount {
+  /** The label of the application in the metrics. */
+  readonly name: string;
   /** A first path segment such as `/v1`, or empty for all remaining paths. */
   readonly prefix: string;
   readonly app: Pick<Hono, 'fetch' | 'router'>;
-  /** Set for the API, whose callers need not be browsers and get refusals as RFC 9457 problems. */
+  /** Set for the API, whose callers need not be browsers. */
   readonly forPrograms?: true;
+  /** Renders a refusal in the application's own format. The default is plain text. */
+  readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
 }
 
 export interface ListenerEvents {
   /** @param route The method and the route's pattern, such as `GET /v1/orders/:id`, or `other`. */
-  responded(route: string, status: number, elapsedMs: number): void;
+  responded(app: string, route: string, status: number, elapsedMs: number): void;
   refused(cause: Refusal['cause'] | 'connections'): void;
 }
 
@@ -65,6 +63,10 @@ const HEADER_BYTES_MAX = 16 * 1024;
 const RECEIVE_MS_MAX = 10_000;
 /** A connection without traffic for this long is closed. It exceeds the 60 s after which common load balancers close theirs. */
 const IDLE_MS_MAX = 65_000;
+
+/** The listener reads or discards each body itself. */
+const ADAPTER = { autoCleanupIncoming: false } as const;
+const TEXT = 'text/plain; charset=utf-8';
 
 interface Mounted extends Mount {
   readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
@@ -135,7 +137,7 @@ export class WebListener {
   mount(mounts: readonly Mount[]): void {
     this.#mounts = mounts.map((mount) => ({
       ...mount,
-      handle: getRequestListener(mount.app.fetch, { autoCleanupIncoming: false }),
+      handle: getRequestListener(mount.app.fetch, ADAPTER),
     }));
   }
 
@@ -162,20 +164,19 @@ export class WebListener {
     const { method = 'GET', headers, socket } = request;
     const url = withoutPrefix(request.url ?? '', this.basePath);
     const mount = this.#mounts.find(({ prefix }) => url !== undefined && owns(prefix, url));
-    const forPrograms = mount?.forPrograms === true;
     const refusal =
-      this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, forPrograms) ??
+      this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, mount?.forPrograms === true) ??
       (this.#inProgress >= this.settings.limits.requestsInProgress ? BUSY : undefined);
-    if (refusal !== undefined) return this.#refuse(request, response, refusal, forPrograms);
+    if (refusal !== undefined) return this.#refuse(request, response, refusal, mount);
     if (url === undefined || mount === undefined) {
       response.writeHead(404, { 'content-type': TEXT }).end(`not found: the site is at ${this.publicUrl}/\n`);
-      return this.events.responded('other', 404, 0);
+      return this.events.responded('none', 'other', 404, 0);
     }
     if (!isSafeMethod(method)) {
       // The body is read here, so that a slow sender occupies only a connection. The adapter takes it from `rawBody`.
       const rawBody = await readBody(request, BODY_BYTES_MAX).catch(() => null);
       if (rawBody === null) return void response.destroy();
-      if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, forPrograms);
+      if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, mount);
       Object.assign(request, { rawBody });
     }
     request.url = url;
@@ -186,28 +187,29 @@ export class WebListener {
       this.#inProgress -= 1;
     }
     this.events.responded(
+      mount.name,
       routeOf(mount, method, url),
       response.statusCode,
       this.clock.monotonicMs() - startedMs,
     );
   }
 
-  #refuse(request: IncomingMessage, response: ServerResponse, refusal: Refusal, forPrograms: boolean): void {
+  #refuse(
+    request: IncomingMessage,
+    response: ServerResponse,
+    refusal: Refusal,
+    mount: Mount | undefined,
+  ): void {
     const { cause, status, error } = refusal;
     this.events.refused(cause);
     if (error.retryAfterMs > 0) response.setHeader('retry-after', Math.ceil(error.retryAfterMs / 1_000));
     // Closing the connection saves reading a body that is too large or of unknown length.
     if (cause === 'body' || request.headers['transfer-encoding']) response.setHeader('connection', 'close');
-    const { reason, retry, message } = error;
-    if (forPrograms)
-      response
-        .writeHead(status, { 'content-type': 'application/problem+json' })
-        .end(JSON.stringify({ title: STATUS_CODES[status], status, detail: message, reason, retry }));
-    else response.writeHead(status, { 'content-type': TEXT }).end(`${message}\n`);
+    const render = mount?.refusal;
+    if (render !== undefined) void getRequestListener(() => render(refusal), ADAPTER)(request, response);
+    else response.writeHead(status, { 'content-type': TEXT }).end(`${error.message}\n`);
   }
 }
-
-const TEXT = 'text/plain; charset=utf-8';
 
 /** Whether the path of `url` is `prefix` or lies below it. */
 function owns(prefix: string, url: string): boolean {

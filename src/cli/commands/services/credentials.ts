@@ -71,7 +71,7 @@ export function credentialsOfServices(
  * Returns a getter for the current TLS options, which follows reloads of the files. If the services authenticate with a token,
  * `withCertificate` is false and they send no client certificate to nodes. They may then use any certificate that buyers trust.
  */
-function presentTls({ client }: CredentialFiles, withCertificate: boolean): () => TlsOptions {
+export function presentTls({ client }: CredentialFiles, withCertificate: boolean): () => TlsOptions {
   const read = (): TlsOptions => {
     const { ca, cert, key } = client.current;
     return { ca, ...(withCertificate && { certificate: cert, key }) };

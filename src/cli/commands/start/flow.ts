@@ -23,6 +23,7 @@ import { type Address, addressesOf } from '../../../local-cluster/ports.js';
 import { type Readiness, waitUntilReady } from '../../../local-cluster/readiness.js';
 import type { SidecarRunner } from '../../../local-cluster/sidecars.js';
 import { type Death, Supervisor } from '../../../local-cluster/supervisor.js';
+import type { WebSidecar } from '../../../local-cluster/web-sidecar.js';
 import { addDays } from '../../../proto/dates.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -66,6 +67,8 @@ export interface StartMachine {
   readonly signals: Omit<StopSignals, 'release'>;
   /** Runs the order, payment and notification services and the sandbox bank beside the nodes. If absent, only the nodes run. */
   readonly sidecars?: SidecarRunner | undefined;
+  /** Runs the web gateway. */
+  readonly web?: Pick<WebSidecar, 'start' | 'stop'> | undefined;
 }
 
 const STOP_TIMEOUT_MS = 30_000;
@@ -119,7 +122,7 @@ class Start {
         sidecars && this.#watch(shown),
       ]);
     } catch (error) {
-      await this.#machine.sidecars?.stop();
+      await this.#stopSidecars();
       await this.#supervisor.stop(STOP_TIMEOUT_MS);
       throw error;
     }
@@ -215,7 +218,10 @@ class Start {
     try {
       const { view, published } = await this.#withTimetable(readiness);
       const lines = await client.tickets.lines();
-      const services = await this.#machine.sidecars?.start(client, this.#isFirst);
+      const [services, web] = await Promise.all([
+        this.#machine.sidecars?.start(client, this.#isFirst),
+        this.#machine.web?.start(),
+      ]);
       const cluster = await client.cluster.describe().catch(() => view.cluster); // The services have connected meanwhile.
       const problems = problemsAtStart(await viewSales(client, { ...view, cluster }, {}), services?.problem);
       terminal.out(
@@ -231,6 +237,7 @@ class Start {
             logs: places.logs,
             published,
             services: services?.lines ?? [],
+            web,
             tryNext: [
               ...prelude,
               ...(await suggestCommands(
@@ -331,7 +338,7 @@ class Start {
   async #stop(): Promise<ExitCode> {
     this.#say('stopping all nodes\n');
     void this.#machine.signals.insisted.then(() => this.#supervisor.kill());
-    await this.#machine.sidecars?.stop();
+    await this.#stopSidecars();
     const outcome = await this.#supervisor.stop(STOP_TIMEOUT_MS);
     this.#say(
       outcome === 'stopped'
@@ -339,6 +346,12 @@ class Start {
         : 'stopped; some nodes had to be killed, which loses nothing acknowledged\n',
     );
     return EXIT.ok;
+  }
+
+  /** Stops the gateway first, because its requests in progress need the services. */
+  async #stopSidecars(): Promise<void> {
+    await this.#machine.web?.stop();
+    await this.#machine.sidecars?.stop();
   }
 
   #say(text: string): void {

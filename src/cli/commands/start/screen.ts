@@ -5,6 +5,7 @@
 
 import type { ClusterView } from '../../../health/cluster-view.js';
 import type { Problem } from '../../../health/problem.js';
+import type { WebReport } from '../../../local-cluster/web-sidecar.js';
 import type { ConfiguredNode } from '../../../server/config/cluster-config.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
@@ -23,6 +24,7 @@ export interface Screen {
   readonly published: string | undefined;
   /** Status lines about the services and the sandbox bank. */
   readonly services: readonly string[];
+  readonly web?: WebReport | undefined;
   readonly tryNext: readonly string[];
   readonly elapsedMs: number;
 }
@@ -48,6 +50,7 @@ export function renderScreen(screen: Screen, colours: Colours): string {
     '\n  Try next, in another terminal:\n',
     ...screen.tryNext.map((command) => `    ${colours.cyan(command)}\n`),
     '\n',
+    screen.web === undefined ? '' : `${indent(renderWeb(screen.web, colours))}\n`,
     `ready: ${plural(screen.pids.size, 'node')}, ${plural(view.groups.length, 'group')} with leaders in ${formatElapsed(screen.elapsedMs)}${attention}; Ctrl-C stops all\n`,
   ].join('');
 }
@@ -57,6 +60,18 @@ export const renderProblem = ({ message, next }: Problem, colours: Colours): str
 
 export const renderResolved = ({ kind }: Problem, colours: Colours): string =>
   `${colours.green('resolved:')} ${kind}\n`;
+
+function renderWeb(web: WebReport, colours: Colours): string {
+  if ('failure' in web) return `${colours.red('The shop and the console are not served:')} ${web.failure}\n`;
+  const width = Math.max(web.shop.length, web.console.length);
+  const row = (name: string, url: string, use: string): string =>
+    `  ${colours.bold(name.padEnd(7))}  ${colours.bold(colours.cyan(url.padEnd(width)))}  ${use}\n`;
+  return [
+    'Open in a browser:\n',
+    row('Shop', web.shop, 'buy a ticket (HTTP API: /v1/docs)'),
+    row('Console', web.console, 'watch the cluster'),
+  ].join('');
+}
 
 function renderNodes(screen: Screen, colours: Colours): string {
   return renderTable(

@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { parseDocument } from 'yaml';
+import { type Document, isMap, isScalar, parseDocument, visit } from 'yaml';
 import type { SecurityOptions } from '../../../client/index.js';
 import { parseAddress } from '../../../edge/address.js';
 import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
@@ -50,6 +50,7 @@ export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
 
   const document = parseDocument(readTextFile(path));
   document.commentBefore = ` Generated from ${path} by every railkv start --secure. Edit that file instead of this one.`;
+  resolvePaths(document, dirname(path));
   document.delete('insecure');
   document.set('dataDirectory', places.data);
   document.set('security', {
@@ -61,6 +62,21 @@ export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
   const secure = join(base, 'secure.yaml');
   writeFileSync(secure, String(document));
   return readClusterFile(secure);
+}
+
+/** The keys of the sections `services` and `web` whose value is a path, or else `env:NAME`. */
+const PATH_KEY = /^(cert|key|fares|rules|secret|messages|sessionKeys|nameKey|\w+(From|Cert))$/;
+
+/** Makes relative paths absolute, because the derived file is in another folder than the original. */
+function resolvePaths(document: Document, folder: string): void {
+  for (const section of [document.get('services'), document.get('web')].filter(isMap))
+    visit(section, {
+      Pair(_, { key, value }) {
+        if (!isScalar(key) || !PATH_KEY.test(String(key.value)) || !isScalar(value)) return;
+        const path = String(value.value);
+        if (!path.startsWith('env:')) value.value = resolve(folder, path);
+      },
+    });
 }
 
 function tls(certs: string, use: 'peer' | 'client'): Record<'ca' | 'cert' | 'key', string> {

@@ -9,8 +9,9 @@ import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluste
 import { createNodes } from '../../../local-cluster/create-nodes.js';
 import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
 import { spawnServe } from '../../../local-cluster/node-process.js';
-import { checkPortsFree, freePort } from '../../../local-cluster/ports.js';
+import { checkPortsFree, freePort, isFree } from '../../../local-cluster/ports.js';
 import { Sidecars } from '../../../local-cluster/sidecars.js';
+import { WebSidecar } from '../../../local-cluster/web-sidecar.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { CliHost } from '../../host.js';
@@ -28,6 +29,7 @@ interface StartValues extends TimetableValues {
   readonly config?: string;
   readonly restart?: true;
   readonly sample: boolean;
+  readonly web: boolean;
   readonly wait: string;
   readonly secure?: true;
   readonly ca?: string;
@@ -44,6 +46,8 @@ Further dates of the sample or the feed are published at each start and every ho
 Ctrl-C or SIGTERM stops all nodes cleanly. A second signal kills them, which loses nothing that was acknowledged.
 The order, payment and notification services run too, with a bank that takes no real money (.railkv/bank). Notifications to buyers
 are shown on the screen.
+The web gateway serves the shop and the HTTP API on port 7500, and the console on port 7501. It takes free ports instead if those are
+in use, or if the nodes are not on their default ports. The web section of the cluster file sets other addresses.
 A node that dies is reported but not restarted, so that you can try a failure: kill -9 PID, keep buying, and restart the node with
 railkv serve --node ID. With --restart it is restarted automatically.
 --secure creates CAs and certificates (.railkv/certs) and a cluster file that uses them (.railkv/secure.yaml). The screen then shows
@@ -60,7 +64,8 @@ export function addStart(parent: Command, cli: Cli): void {
     )
     .option('--restart', 'restart a node when it dies')
     .option('--no-sample', 'publish no sample timetable, and no further dates of it')
-    .option('--no-services', 'run only the nodes, without the order, payment and notification services')
+    .option('--no-services', 'run only the nodes, without the services and the web gateway')
+    .option('--no-web', 'run no web gateway')
     .option('--secure', 'create certificates for this machine, and run the cluster with TLS')
     .option('--wait <duration>', 'how long to wait for the cluster to become ready', '2m');
   addTimetableOptions(command);
@@ -120,6 +125,7 @@ export function addStart(parent: Command, cli: Cli): void {
               wait,
               signals,
               sidecars: values.services ? sidecarsOf(file, timetable.fares, host, terminal) : undefined,
+              web: values.services && values.web ? webOf(file, host, terminal) : undefined,
             },
           );
           return { human: '', json: {}, exitCode };
@@ -133,6 +139,10 @@ export function addStart(parent: Command, cli: Cli): void {
 function sidecarsOf(file: ClusterFile, fares: string, { main }: CliHost, terminal: Terminal): Sidecars {
   const rules = join(packageRoot(main), 'examples', 'sample-rules.yaml');
   return new Sidecars({ file, main, fares, rules, freePort, wait, say: (text) => terminal.out(text) });
+}
+
+function webOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): WebSidecar {
+  return new WebSidecar({ file, main, isFree, freePort, wait, say: (text) => terminal.out(text) });
 }
 
 /** Returns the shell `export` line that other commands need in order to connect to a secure cluster. */

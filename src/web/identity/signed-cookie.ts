@@ -1,0 +1,53 @@
+/**
+ * A cookie whose value the gateway signs, so that any gateway with the same keys can trust it without storing anything. The
+ * visitor can read the value, but cannot change it or extend its life.
+ */
+import type { Context } from 'hono';
+import { deleteCookie, getSignedCookie, setSignedCookie } from 'hono/cookie';
+import type { Gateway } from '../gateway.js';
+
+/** The first key signs, and every key verifies. A key is rotated by adding the new one before removing the old one. */
+export type SessionKeys = readonly [string, ...string[]];
+
+export const SESSION_MS = 12 * 3_600_000;
+
+export class SignedCookie<Value> {
+  readonly #name: string;
+  readonly #attributes: { path: '/'; httpOnly: true; sameSite: 'Lax'; secure: boolean };
+
+  constructor(
+    name: string,
+    private readonly keys: SessionKeys,
+    private readonly gateway: Pick<Gateway, 'clock' | 'publicUrl'>,
+  ) {
+    // The prefix stops other hosts of the domain from setting the cookie. It needs HTTPS, which only a loopback address may lack.
+    const secure = gateway.publicUrl.startsWith('https:');
+    this.#name = secure ? `__Host-${name}` : name;
+    this.#attributes = { path: '/', httpOnly: true, sameSite: 'Lax', secure };
+  }
+
+  async set(context: Context, value: Value, lifeMs: number): Promise<void> {
+    // The name is signed too, so that a buyer's session cannot be presented as a session of the console.
+    const signed = JSON.stringify([this.#name, this.gateway.clock.wallMs() + lifeMs, value]);
+    await setSignedCookie(context, this.#name, Buffer.from(signed).toString('base64url'), this.keys[0], {
+      ...this.#attributes,
+      maxAge: Math.ceil(lifeMs / 1_000),
+    });
+  }
+
+  /** Returns undefined if the cookie is missing, altered or expired. */
+  async get(context: Context): Promise<Value | undefined> {
+    for (const key of this.keys) {
+      const text = await getSignedCookie(context, key, this.#name);
+      if (!text) continue;
+      const signed = Buffer.from(text, 'base64url').toString();
+      const [name, untilMs, value] = JSON.parse(signed) as [string, number, Value];
+      return name === this.#name && untilMs > this.gateway.clock.wallMs() ? value : undefined;
+    }
+    return undefined;
+  }
+
+  clear(context: Context): void {
+    deleteCookie(context, this.#name, this.#attributes);
+  }
+}

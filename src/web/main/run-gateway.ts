@@ -1,0 +1,171 @@
+/**
+ * Runs a gateway process: the shop and the API on one listener, the console on a second, and metrics and health checks on a third.
+ * It stores nothing, so any number of gateways can serve one cluster, and a crash loses nothing.
+ */
+import { randomBytes } from 'node:crypto';
+import type { RailkvClient } from '../../client/index.js';
+import { HttpServer, type ServerCertificate } from '../../edge/http/http-server.js';
+import { describe } from '../../env/describe.js';
+import type { Env, Timer } from '../../env/env.js';
+import { apiApp } from '../api/app.js';
+import { problemResponse, RequestError } from '../api/problem.js';
+import { consoleApp } from '../console/app.js';
+import { registerProblemMetrics } from '../console/metrics.js';
+import { ClusterPoller } from '../console/poller.js';
+import type { Gateway } from '../gateway.js';
+import { assetsApp } from '../http/assets.js';
+import type { Refusal } from '../http/request-guard.js';
+import { guardConsole } from '../identity/console-guard.js';
+import { type IdentitySettings, shopIdentity } from '../identity/shop-identity.js';
+import { Sales } from '../sales/sales.js';
+import { readAssets } from './asset-files.js';
+import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
+import { WebMetrics } from './web-metrics.js';
+
+export interface SiteOptions {
+  /** The listen address. With port 0 the system picks a free port. */
+  readonly address: string;
+  /** The default is the bound address. */
+  readonly publicUrl: string | undefined;
+  /** Resolves once the cluster has responded. The shop and the console connect with different roles. */
+  connect(): Promise<RailkvClient>;
+}
+
+export interface GatewayOptions extends IdentitySettings {
+  /** An absent site is not served. */
+  readonly shop: SiteOptions | undefined;
+  readonly console: SiteOptions | undefined;
+  /** The listen address for metrics and health checks. */
+  readonly http: string;
+  /** Reads the HTTPS certificate. It is called again every minute, because public certificates are renewed every few weeks. */
+  readonly certificate: (() => ServerCertificate) | undefined;
+  readonly trustedProxies: readonly string[];
+  readonly limits: ListenerLimits & IdentitySettings['limits'];
+}
+
+export interface RunningGateway {
+  readonly env: Env;
+  /** The public URLs of the sites, and the URL of the metrics. */
+  readonly urls: { readonly shop?: string; readonly console?: string; readonly metrics: string };
+  /** Finishes the requests in progress, and closes the listeners and the connections to the cluster. */
+  stop(): Promise<void>;
+}
+
+/** It exceeds the SDK's timeout for a command, so that an order in progress gets its response. */
+const DRAIN_MS = 12_000;
+const CERTIFICATE_RELOAD_MS = 60_000;
+
+/**
+ * Starts the gateway, waiting indefinitely for the nodes of the cluster.
+ * @throws ListenError or RailkvError, after closing everything that was opened.
+ */
+export async function runGateway(options: GatewayOptions, env: Env): Promise<RunningGateway> {
+  const run = new GatewayRun(options, env);
+  try {
+    return await run.start();
+  } catch (error) {
+    await run.stop();
+    throw error;
+  }
+}
+
+class GatewayRun {
+  readonly #metrics = new WebMetrics();
+  readonly #assets: Mount = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets()) };
+  readonly #http: HttpServer;
+  readonly #listeners: WebListener[] = [];
+  readonly #clients: RailkvClient[] = [];
+  #poller: ClusterPoller | undefined;
+  #reload: Timer | undefined;
+  #notReady: string | undefined = 'the cluster has not answered yet';
+
+  constructor(
+    private readonly options: GatewayOptions,
+    private readonly env: Env,
+  ) {
+    const { registry } = this.#metrics;
+    this.#http = new HttpServer({
+      metrics: async () => ({ contentType: registry.contentType, text: await registry.metrics() }),
+      notReady: () => this.#notReady,
+    });
+  }
+
+  async start(): Promise<RunningGateway> {
+    const { options, env } = this;
+    const http = await this.#http.listen(options.http);
+    const shop = options.shop && (await this.#serve(options.shop, (gateway) => this.#shop(gateway)));
+    const console =
+      options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
+    this.#reloadCertificateLater();
+    this.#notReady = undefined;
+    env.log.info({ shop: shop?.address, console: console?.address, http }, 'gateway listening');
+    const urls = {
+      ...(shop && { shop: `${shop.publicUrl}/` }),
+      ...(console && { console: `${console.publicUrl}/` }),
+      metrics: `http://${http}/metrics`,
+    };
+    return { env, urls, stop: () => this.stop() };
+  }
+
+  async #serve(site: SiteOptions, mountsOf: (gateway: Gateway) => readonly Mount[]): Promise<WebListener> {
+    const { trustedProxies, limits, certificate } = this.options;
+    const { clock, log } = this.env;
+    const railkv = await site.connect();
+    this.#clients.push(railkv);
+    const settings = { ...site, trustedProxies, limits, certificate: certificate?.() };
+    const listener = await WebListener.open(settings, clock, this.#metrics);
+    this.#listeners.push(listener);
+    const { publicUrl, basePath } = listener;
+    const newKey = (): string => randomBytes(12).toString('hex');
+    listener.mount([this.#assets, ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey })]);
+    return listener;
+  }
+
+  #shop(gateway: Gateway): Mount[] {
+    const { identity, auth } = shopIdentity(gateway, this.options);
+    const sales = new Sales(gateway);
+    this.#metrics.watchCache(() => sales.cacheCounters());
+    const refusal = ({ error, status }: Refusal): Response =>
+      problemResponse(gateway, new RequestError(error.reason, error.message, { status }));
+    return [
+      { name: 'api', prefix: '/v1', app: apiApp(gateway, sales, identity), forPrograms: true, refusal },
+      ...(auth ? [{ name: 'auth', prefix: '/auth', app: auth }] : []),
+    ];
+  }
+
+  #console(gateway: Gateway): Mount[] {
+    const { verifyToken, sessionKeys } = this.options;
+    this.#poller = new ClusterPoller(gateway);
+    this.#poller.start();
+    registerProblemMetrics(this.#poller, this.#metrics.registry);
+    const app = consoleApp(gateway, this.#poller);
+    if (verifyToken === undefined) return [{ name: 'console', prefix: '', app }];
+    const { auth, pages } = guardConsole(app, gateway, verifyToken, sessionKeys);
+    return [
+      { name: 'auth', prefix: '/auth', app: auth },
+      { name: 'console', prefix: '', app: pages },
+    ];
+  }
+
+  #reloadCertificateLater(): void {
+    const { certificate } = this.options;
+    if (certificate === undefined) return;
+    this.#reload = this.env.clock.after(CERTIFICATE_RELOAD_MS, () => {
+      try {
+        const current = certificate();
+        for (const listener of this.#listeners) listener.setCertificate(current);
+      } catch (error) {
+        this.env.log.warn({ error: describe(error) }, 'certificate reload failed, keeping the previous one');
+      }
+      this.#reloadCertificateLater();
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#notReady = 'the gateway is shutting down';
+    this.#reload?.cancel();
+    this.#poller?.stop();
+    await Promise.all(this.#listeners.map((listener) => listener.close(DRAIN_MS)));
+    await Promise.all([...this.#clients.map((client) => client.close()), this.#http.close()]);
+  }
+}

@@ -1,0 +1,62 @@
+/** The Prometheus metrics of a gateway. docs/metrics.md lists the names. */
+import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import type { ListenerEvents } from './web-listener.js';
+
+const SECONDS = [0.001, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
+
+export class WebMetrics implements ListenerEvents {
+  readonly registry = new Registry();
+  readonly #requests = new Histogram({
+    name: 'railkv_web_request_seconds',
+    help: 'Duration of HTTP requests, by application, route and status',
+    labelNames: ['app', 'route', 'status'],
+    buckets: SECONDS,
+    registers: [this.registry],
+  });
+  readonly #refusals = new Counter({
+    name: 'railkv_web_refusals_total',
+    help: 'Requests and connections that were refused before they reached an application, by cause',
+    labelNames: ['cause'],
+    registers: [this.registry],
+  });
+
+  constructor() {
+    collectDefaultMetrics({ register: this.registry });
+    // promtool rejects these gauges for their suffix. The same counts remain available by type, without the suffix.
+    for (const kind of ['handles', 'requests', 'resources'])
+      this.registry.removeSingleMetric(`nodejs_active_${kind}_total`);
+  }
+
+  /** Exports the counters of the caches for public reads, which are read at each scrape. */
+  watchCache(read: () => Readonly<Record<'hits' | 'loads' | 'bytes', number>>): void {
+    const registers = [this.registry];
+    const count = (kind: 'hits' | 'loads', help: string) =>
+      new Counter({
+        name: `railkv_web_cache_${kind}_total`,
+        help,
+        registers,
+        collect() {
+          this.reset();
+          this.inc(read()[kind]);
+        },
+      });
+    count('hits', 'Public reads that were served from the cache, or that shared a load in progress');
+    count('loads', 'Public reads that were sent to the cluster');
+    new Gauge({
+      name: 'railkv_web_cache_bytes',
+      help: 'Estimated size of the cached results',
+      registers,
+      collect() {
+        this.set(read().bytes);
+      },
+    });
+  }
+
+  responded(app: string, route: string, status: number, elapsedMs: number): void {
+    this.#requests.observe({ app, route, status }, elapsedMs / 1_000);
+  }
+
+  refused(cause: string): void {
+    this.#refusals.inc({ cause });
+  }
+}

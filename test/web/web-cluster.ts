@@ -1,0 +1,123 @@
+/** Runs `railkv start` in a temporary folder: a cluster with the sample timetable, the services, the sandbox bank and one gateway. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect, type RailkvClient } from '../../src/client/index.js';
+import type { CallerRole } from '../../src/proto/principal.js';
+import { railkv, type Said, type Watched } from '../cluster/faults/command-line.js';
+import { freePorts } from '../cluster/node-processes.js';
+
+export interface WebClusterOptions {
+  /** The default is 1. Every node holds a replica of each line. */
+  readonly nodes?: number;
+  /** Runs `railkv start --secure`. */
+  readonly secure?: boolean;
+  /** The default is `paid`. */
+  readonly sales?: 'open' | 'notify' | 'paid';
+  /** Keys of the cluster file's `web` section. Unless `limits` is given, the rate limits are too high for a test to reach. */
+  readonly web?: Readonly<Record<string, unknown>>;
+  /** More lines of the cluster file. */
+  readonly yaml?: string;
+  /** More options of `railkv start`, such as `--no-sample`. */
+  readonly args?: readonly string[];
+}
+
+export interface WebCluster {
+  /** The URLs of the gateway's sites, without a trailing slash. */
+  readonly shop: string;
+  readonly console: string;
+  /** The URL of the gateway's metrics. */
+  readonly metrics: string;
+  /** The working directory of all commands, with cluster.yaml and, on a secure cluster, certs/. */
+  readonly directory: string;
+  /** The `railkv start` process. */
+  readonly start: Watched;
+  /** Returns the process id that a node had at the start. */
+  pidOf(node: string): number;
+  /** Runs a command against the cluster: as an operator, and on an insecure cluster under the name `DEFAULT_BUYER`. */
+  run(...args: string[]): Promise<Said>;
+  /** Connects an SDK client, which `stop` closes. On an insecure cluster the role is only the caller's name. */
+  connect(role?: CallerRole): Promise<RailkvClient>;
+  /** Starts one more gateway with the shop and the API, which `stop` ends. */
+  addGateway(...args: string[]): Promise<{ readonly shop: string; readonly process: Watched }>;
+  /** Stops every process and removes the folder. */
+  stop(): Promise<void>;
+}
+
+/** The buyer of requests that name none, on an insecure cluster. */
+export const DEFAULT_BUYER = 'visitor';
+
+const NO_LIMITS = { requestsPerAddress: 1_000_000, changesPerBuyer: 1_000_000, changesPerSeller: 1_000_000 };
+
+export async function startWebCluster(options: WebClusterOptions = {}): Promise<WebCluster> {
+  const { nodes = 1, secure = false, sales = 'paid' } = options;
+  const directory = mkdtempSync(join(tmpdir(), 'railkv-web-'));
+  const addresses = (await freePorts(nodes * 3 + 1)).map((port) => `127.0.0.1:${port}`);
+  const http = addresses.pop();
+  const members = Array.from({ length: nodes }, (_, at) => {
+    const [peer, client = '', http] = addresses.slice(at * 3);
+    return { id: `n${at + 1}`, peer, client, http };
+  });
+  const lines = [
+    `cluster: { name: test, replicas: ${nodes}, sales: ${sales} }`,
+    'insecure: true',
+    'dataDirectory: data',
+    `nodes: ${JSON.stringify(members)}`,
+    `web: ${JSON.stringify({ http, limits: NO_LIMITS, ...options.web })}`,
+    options.yaml ?? '',
+  ];
+  writeFileSync(join(directory, 'cluster.yaml'), lines.join('\n'));
+
+  const config = ['--config', secure ? 'secure.yaml' : 'cluster.yaml'];
+  const place = { cwd: directory, env: { RAILKV_CALLER: DEFAULT_BUYER } };
+  const start = railkv(['start', ...(secure ? ['--secure'] : []), ...(options.args ?? [])], place);
+  const gateways: Watched[] = [];
+  const clients: RailkvClient[] = [];
+  const stop = async (): Promise<void> => {
+    await Promise.all(clients.map((client) => client.close()));
+    for (const { child } of [...gateways, start]) child.kill('SIGTERM');
+    await Promise.all([...gateways, start].map(({ ended }) => ended));
+    rmSync(directory, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+  };
+  const shown = (pattern: RegExp): string => {
+    const found = pattern.exec(start.out)?.[1];
+    if (found === undefined) throw new Error(`the start screen lacks ${pattern}:\n${start.out}${start.err}`);
+    return found;
+  };
+  const read = (name: string): string => readFileSync(join(directory, 'certs', name), 'utf8');
+  try {
+    await start.printed(/^ready: /m);
+    return {
+      shop: shown(/^ +Shop +(\S+)\/ /m),
+      console: shown(/^ +Console +(\S+)\/ /m),
+      metrics: `http://${http}/metrics`,
+      directory,
+      start,
+      pidOf: (node) => Number(shown(new RegExp(`^ +${node}(?: +\\S+){3} +(\\d+) `, 'm'))),
+      run: (...args) =>
+        railkv([...args, ...config, ...(secure ? ['--cert', 'certs/operator.crt'] : [])], place).ended,
+      async connect(role = 'operator') {
+        const tls = () => ({
+          ca: read('client-ca.crt'),
+          certificate: read(`${role}.crt`),
+          key: read(`${role}.key`),
+        });
+        const seeds = members.map(({ client }) => client);
+        const client = await connect({ seeds, caller: role, ...(secure && { tls: tls() }) });
+        clients.push(client);
+        return client;
+      },
+      async addGateway(...args) {
+        const free = ['--shop', '127.0.0.1:0', '--http', '127.0.0.1:0'];
+        const process = railkv(['web', ...config, '--only', 'shop', ...free, ...args], place);
+        gateways.push(process);
+        const [, shop = ''] = await process.printed(/^ready: shop (\S+)\/ /m);
+        return { shop, process };
+      },
+      stop,
+    };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
