@@ -7,9 +7,10 @@ import type { Clock } from '../../../env/env.js';
 import type { HttpRequest, HttpResponse } from '../../http-exchange.js';
 import { type Bank, BankRefusal } from './bank.js';
 import type { Account } from './book.js';
-import { cardOf } from './cards.js';
+import { type Card, cardOf } from './cards.js';
 import { type FaultProfile, SLOW_MS } from './fault-profile.js';
-import { payPage } from './page.js';
+import { PAGE_POLICY, payPage } from './page.js';
+import { pageLanguage } from './page-texts.js';
 
 /** Returned in place of a response to make the listener drop the connection. */
 export const CUT = 'cut';
@@ -49,7 +50,7 @@ export class BankApi {
     const { pathname, searchParams } = new URL(request.url, 'http://bank');
     const [what, payment = '', step] = pathname.split('/').slice(1).map(decoded);
     try {
-      if (what === 'pay') return await this.#paymentPage(request, payment);
+      if (what === 'pay') return await this.#paymentPage(request, payment, searchParams.get('lang'));
       if (request.headers['authorization'] !== `Bearer ${this.secret}`)
         return json(401, {
           error: { code: 'UNAUTHENTICATED', message: "send the bank's secret as a bearer token" },
@@ -104,25 +105,29 @@ export class BankApi {
   async #paymentPage(
     { method, headers, body }: HttpRequest,
     payment: string,
+    selectedLanguage: string | null,
   ): Promise<HttpResponse | typeof CUT> {
+    const page = async (status: number, account: Account, tried?: Card): Promise<HttpResponse> => {
+      const language = pageLanguage(selectedLanguage, account.returnUrl, headers['accept-language']);
+      return html(status, await payPage(account, language, tried));
+    };
     const wantsJson = headers['accept']?.includes('application/json') === true;
     if (method !== 'POST') {
       const account = await this.bank.get(payment);
-      return wantsJson ? this.#shown(account) : html(200, payPage(account));
+      return wantsJson ? this.#shown(account) : await page(200, account);
     }
     const asked = new URLSearchParams(body).get('card') || 'good';
     const card = asked === 'good' ? this.mood.card() : asked;
     try {
       const account = await this.bank.pay(payment, card);
       if (cardOf(card).silent === true) return CUT;
-      const problem = cardOf(card).declined;
-      if (wantsJson) return json(200, { ...this.#seen(account), declined: problem });
+      if (wantsJson) return json(200, { ...this.#seen(account), declined: cardOf(card).declined });
       if (account.state === 'paid' && account.returnUrl !== undefined)
         return { status: 303, headers: { location: new URL(account.returnUrl).href }, body: '' };
-      return html(200, payPage(account, problem));
+      return await page(200, account, cardOf(card));
     } catch (error) {
       if (wantsJson || !(error instanceof BankRefusal) || error.code !== 'CANNOT_PAY') throw error;
-      return html(409, payPage(await this.bank.get(payment), error.message));
+      return await page(409, await this.bank.get(payment));
     }
   }
 
@@ -167,7 +172,7 @@ const html = (status: number, body: string): HttpResponse => ({
   status,
   headers: {
     'content-type': 'text/html; charset=utf-8',
-    'content-security-policy': "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'",
+    'content-security-policy': PAGE_POLICY,
     ...PRIVATE,
   },
   body,

@@ -1,42 +1,69 @@
 /** The payment page of the sandbox bank, in plain HTML without scripts. */
+import { html, raw } from 'hono/html';
 import { formatAmount } from '../../../client/currency.js';
 import type { Account } from './book.js';
-import { CARDS } from './cards.js';
+import { CARDS, type Card, type CardName } from './cards.js';
+import { ICON, STYLE } from './page-style.js';
+import { PAGE_TEXTS, type PageLanguage, type PageTexts } from './page-texts.js';
 
-const STATES = {
-  open: 'to pay',
-  pending: 'pending at the bank: reload this page in a moment',
-  paid: 'paid',
-  closed: 'closed: the time to pay is over',
-} as const;
+/**
+ * The policy has no `form-action`, because browsers also apply it to the redirect to the shop, whose address may be one that a policy
+ * cannot name, such as `[::1]`.
+ */
+export const PAGE_POLICY =
+  "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; frame-ancestors 'none'";
 
-/** @param problem Why the last payment attempt failed. */
-export function payPage(
-  { amount, currency, order, state, id, returnUrl }: Account,
-  problem?: string,
-): string {
-  const cards = Object.entries(CARDS).map(
-    ([name, { does }]) => `<p><button name="card" value="${name}">${name}</button> ${does}</p>`,
-  );
-  return `<!doctype html>
-<html lang="en">
+/** @param tried The card that the payer has just used. */
+export async function payPage(account: Account, language: PageLanguage, tried?: Card): Promise<string> {
+  const { order, state, returnUrl } = account;
+  const texts: PageTexts = PAGE_TEXTS[language];
+  const other = language === 'en' ? 'zh' : 'en';
+  const amount = formatAmount(account.amount, account.currency);
+  const self = `?lang=${language}`;
+  const link = (href: string | undefined, label: string, isPrimary = false) =>
+    href !== undefined && html`<a class="button${isPrimary ? ' primary' : ''}" href="${href}">${label}</a>`;
+  const problem = tried?.declined === undefined ? tried?.lateMs && texts.late : texts.declined;
+  const actions =
+    state === 'open'
+      ? html`${problem && html`<p class="problem" role="alert">${problem}</p>`}
+<form method="post" action="${self}"><button class="primary" name="card" value="good">${texts.pay(amount)}</button></form>
+${link(returnUrl, texts.giveUp)}`
+      : html`<p>${texts.explanations[state]}</p>
+${state === 'pending' && link(self, texts.reload, true)}${link(returnUrl, texts.back, state !== 'pending')}`;
+  const page = await html`<!doctype html>
+<html lang="${texts.tag}">
 <head>
 <meta charset="utf-8">
-<meta name="viewport" content="width=device-width">
-<title>Sandbox bank</title>
-<style>body { font: 1em/1.5 system-ui; max-width: 40em; margin: 2em auto; padding: 0 1em } button { min-width: 8em }</style>
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${texts.headings[state]} · railkv ${texts.bank}</title>
+<link rel="icon" href="${ICON}">
+<style>${raw(STYLE)}</style>
 </head>
 <body>
-<h1>${text(formatAmount(amount, currency))}</h1>
-<p>for ${text(order.reference)}: <strong>${STATES[state]}</strong></p>
-${problem === undefined ? '' : `<p role="alert">${text(problem)}</p>\n`}${
-  state === 'open'
-    ? `<form method="post" action="/pay/${encodeURIComponent(id)}">\n<p>No real money moves here. Pay with a card that</p>\n${cards.join('\n')}\n</form>\n`
-    : ''
-}${returnUrl === undefined ? '' : `<p><a href="${text(returnUrl)}">Back to the shop</a></p>\n`}</body>
+<header><div>
+<img src="${ICON}" alt="" width="32" height="32"><strong>railkv</strong><span>${texts.bank}</span>
+<a href="?lang=${other}" lang="${PAGE_TEXTS[other].tag}">${PAGE_TEXTS[other].name}</a>
+</div></header>
+<main>
+<p class="warning">${texts.warning}</p>
+<section>
+<h1 class="${state}">${texts.headings[state]}</h1>
+<p class="amount">${amount}</p>
+<p class="order">${texts.order} ${order.reference}</p>
+${actions}
+</section>
+${state === 'open' && otherCards(texts, self)}
+</main>
+</body>
 </html>
 `;
+  return page.toString();
 }
 
-const ESCAPES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
-const text = (raw: string): string => raw.replace(/[&<>"]/g, (character) => ESCAPES[character] ?? '');
+function otherCards(texts: PageTexts, action: string) {
+  const names = (Object.keys(CARDS) as CardName[]).filter((name) => name !== 'good');
+  return html`<details><summary>${texts.otherCards}</summary>
+<form method="post" action="${action}">
+${names.map((name) => html`<button name="card" value="${name}"><span lang="en">${name}</span> <small>${texts.card(name)}</small></button>`)}
+</form></details>`;
+}
