@@ -9,7 +9,7 @@ export function parsePassengers(texts: readonly string[]): Passenger[] {
   if (texts.length === 0 || texts.length > PASSENGERS_MAX) {
     throw new UsageError(
       texts.length === 0 ? 'no passenger was given' : `${texts.length} passengers are too many for one order`,
-      `give --passenger ID once for each, at most ${PASSENGERS_MAX} times`,
+      `give --passenger ID or --document NUMBER once for each, at most ${PASSENGERS_MAX} times`,
     );
   }
   const passengers = texts.map(parsePassenger);

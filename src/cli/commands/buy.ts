@@ -14,6 +14,7 @@ import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';
+import { documentOption, identified } from '../documents.js';
 import type { Invocation } from '../invocation.js';
 import {
   buyerOf,
@@ -53,7 +54,8 @@ const DEFAULT_HOLD = '10m';
 
 interface BuyValues extends JourneyValues, NoPriceValues {
   readonly class: string;
-  readonly passenger: readonly string[];
+  readonly passenger?: readonly string[];
+  readonly document?: readonly string[];
   readonly seat?: readonly string[];
   readonly kind?: readonly string[];
   readonly hold?: string | true;
@@ -83,6 +85,7 @@ export function addBuy(parent: Command, cli: Cli): void {
         [
           'railkv buy --train G1 --date +14d --from 北京南 --to 上海虹桥 --class second --passenger P1001:window',
           'railkv buy --train G1 --date +14d --from 北京南 --to 南京南 --class first --passenger A --passenger B',
+          'railkv buy --train G1 --date +14d --from Beijing --to Shanghai --class second --document E12345678',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger A --passenger B --seat 4-12A,4-12B --kind B=child',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --request-id my-app-4711 -o json',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --as kiosk-7 --buyer alice',
@@ -120,10 +123,16 @@ export function addHold(parent: Command, cli: Cli): void {
 function purchaseOptions(command: Command): Command {
   journeyOptions(command)
     .requiredOption('--class <class>', 'seat class, such as second, first or business')
-    .requiredOption(
+    .option(
       '--passenger <id[:window|aisle]>',
       'passenger id and seat preference; repeat for each passenger',
       collect,
+    )
+    .addOption(
+      documentOption(
+        '<number[:window|aisle]>',
+        "the number of a passenger's identity document; repeat for each",
+      ).argParser(collect),
     )
     .option(
       '--seat <seat>',
@@ -138,7 +147,7 @@ const collect = (value: string, before: readonly string[] = []): string[] => [..
 
 function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | undefined): Promise<void> {
   return cli.run(command, 'changes', async (invocation) => {
-    const passengers = withChoices(parsePassengers(values.passenger), values);
+    const named = withChoices(parsePassengers(values.document ?? values.passenger ?? []), values);
     checkCard(values.card);
     const { noPrice = false } = noPriceOf(values);
     if (noPrice && values.card !== undefined)
@@ -152,6 +161,7 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
       throw new UsageError('the hold duration must be greater than 0', 'give a duration such as 10m');
     if (holdMs !== undefined && holdMs > HOLD_MAX_MS)
       throw new UsageError(`${hold} is longer than a hold may last`, 'hold for 24h at most');
+    const passengers = values.document === undefined ? named : await identified(named, invocation);
     const client = await invocation.client();
     const offer = await findOffer(client, choice, invocation);
     const request = {

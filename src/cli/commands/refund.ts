@@ -13,6 +13,7 @@ import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { confirm } from '../confirm.js';
+import { documentOption, passengerIdsOf } from '../documents.js';
 import type { Invocation, Result } from '../invocation.js';
 import {
   buyerOf,
@@ -28,6 +29,7 @@ import { checkReference } from '../references.js';
 interface RefundValues {
   readonly requestId?: string;
   readonly passenger?: readonly string[];
+  readonly document?: readonly string[];
   readonly buyer?: string;
   readonly yes?: true;
   /** False with `--no-fee`. */
@@ -42,6 +44,7 @@ export function addRefund(parent: Command, cli: Cli): void {
     .description('Refund the tickets of a whole order, or of some of its passengers.')
     .argument('<reference>', 'the order reference: LINE/TRAIN/DATE/ID')
     .option('--passenger <id...>', 'only the tickets of these passengers')
+    .addOption(documentOption('<number...>', "the numbers of the passengers' identity documents"))
     .option('--no-fee', 'for operators: refund the whole fare, also after departure; needs --reason')
     .option('--reason <text>', 'why no fee is charged, for the audit record')
     .option('--yes', 'accept the quoted refund amount without asking');
@@ -53,10 +56,14 @@ export function addRefund(parent: Command, cli: Cli): void {
         'railkv refund jinghu/G1/2026-12-01/4711 --buyer alice --no-fee --reason "four hours late"',
       ]),
     )
-    .action((reference: string, values: RefundValues) =>
+    .action((reference: string, given: RefundValues) =>
       cli.run(command, 'changes', async (invocation) => {
         checkReference(reference);
-        const reason = reasonForNoFee(values);
+        const reason = reasonForNoFee(given);
+        const values =
+          given.document === undefined
+            ? given
+            : { ...given, passenger: await passengerIdsOf(given.document, invocation) };
         const client = await invocation.client();
         const call = { ...invocation.call, ...buyerOf(values) };
         const which = values.passenger === undefined ? call : { ...call, passengers: values.passenger };

@@ -1,12 +1,19 @@
 /** `railkv passengers`: lists the passengers of a run by coach and seat, or finds the tickets of one passenger on a date. */
 import type { Command } from 'commander';
-import type { ListedOrder, RailkvClient, RunDetail, Ticket } from '../../../client/index.js';
+import {
+  type ListedOrder,
+  normalizeDocument,
+  type RailkvClient,
+  type RunDetail,
+  type Ticket,
+} from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
+import { documentOption, passengerIdsOf } from '../../documents.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
@@ -19,7 +26,8 @@ interface PassengersValues {
   readonly train?: string;
   readonly line?: string;
   readonly at?: string;
-  readonly passenger?: string;
+  readonly passenger?: string | undefined;
+  readonly document?: string;
   readonly output: string;
 }
 
@@ -37,7 +45,7 @@ interface Listing {
   readonly remarks: readonly string[];
 }
 
-const NOTES = `The list has the sold and held tickets. It needs the role staff, operator or service, and is audited. Without --train, --passenger searches every train that begins its journey on the date, which --line makes faster.`;
+const NOTES = `The list has the sold and held tickets. It needs the role staff, operator or service, and is audited. Without --train, --passenger and --document search every train that begins its journey on the date, which --line makes faster.`;
 
 export function addPassengers(parent: Command, cli: Cli): void {
   const command = parent
@@ -48,18 +56,25 @@ export function addPassengers(parent: Command, cli: Cli): void {
     .requiredOption('--date <date>', 'date on which the train begins its journey')
     .option('--line <line>', 'the line (default: search all lines)')
     .option('--at <station>', 'only passengers who board, alight or stay on board at this station')
-    .option('--passenger <id>', 'only the tickets of this passenger');
+    .option('--passenger <id>', 'only the tickets of this passenger')
+    .addOption(documentOption('<number>', "the number of the passenger's identity document"));
   const lines = [
     'railkv passengers --train G1 --date tomorrow',
     'railkv passengers --train G1 --date today --at 南京南 -o csv > G1.csv',
     'railkv passengers --passenger alice --date tomorrow',
+    'railkv passengers --document E12345678 --date tomorrow',
   ];
   csvOption(clusterOptions(timezoneOption(command)))
     .addHelpText('after', examples(lines, NOTES))
-    .action((values: PassengersValues) =>
+    .action((given: PassengersValues) =>
       cli.run(command, 'reads', async (invocation) => {
-        checkDate(values.date);
-        const { train, passenger, at } = values;
+        checkDate(given.date);
+        const [passenger] =
+          given.document === undefined
+            ? [given.passenger]
+            : await passengerIdsOf([given.document], invocation);
+        const values = { ...given, passenger };
+        const { train, at } = values;
         if (train !== undefined)
           return resultOf(
             await ofRun(await invocation.client(), train, values, invocation),
@@ -69,7 +84,7 @@ export function addPassengers(parent: Command, cli: Cli): void {
         if (passenger === undefined || at !== undefined)
           throw new UsageError(
             at === undefined ? 'neither a train nor a passenger was given' : '--at needs a train',
-            'list a train with --train NUMBER, or search all trains with --passenger ID',
+            'list a train with --train NUMBER, or search all trains with --passenger ID or --document NUMBER',
           );
         return resultOf(
           await ofPassenger(await invocation.client(), passenger, values, invocation),
@@ -205,6 +220,11 @@ const PASSENGER_FIELDS: readonly Field[] = [
   'reference',
 ];
 
+const TRY_DOCUMENT =
+  'to find a ticket that was bought with a document number, as in the shop, use --document';
+
+const looksLikeDocument = (id = ''): boolean => /\d/.test(normalizeDocument(id) ?? '');
+
 function resultOf(
   { date, seated, remarks }: Listing,
   values: PassengersValues,
@@ -213,9 +233,11 @@ function resultOf(
   const passengers = seated.map((each) => fieldsOf(each, invocation.timezone));
   const held = passengers.filter(({ state }) => state === 'held').length;
   const count = `${plural(passengers.length, 'ticket')} on ${date}${held > 0 ? `, ${held} of them only held` : ''}`;
+  const mayBeDocument =
+    passengers.length === 0 && values.document === undefined && looksLikeDocument(values.passenger);
   return {
     human: render(passengers, values, invocation),
-    aside: [count, ...remarks].map((line) => `${line}\n`).join(''),
+    aside: [count, ...remarks, ...(mayBeDocument ? [TRY_DOCUMENT] : [])].map((line) => `${line}\n`).join(''),
     json: { date, passengers, remarks },
   };
 }

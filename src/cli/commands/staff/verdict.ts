@@ -1,5 +1,5 @@
 /** The verdict of `railkv check` on one barcode, as text and as JSON. Online and offline checks share it. */
-import type { ListedOrder, SignedTicket } from '../../../client/index.js';
+import { documentEnding, type ListedOrder, type SignedTicket } from '../../../client/index.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -71,7 +71,9 @@ function ticketLine({ signed, facts }: Verdict): string | undefined {
   const run = `${signed.run.train}  ${signed.run.date}`;
   if (facts === undefined) return `${run}  ${signed.fromStation} - ${signed.toStation}  ${signed.class}`;
   const fare = facts.kind === undefined ? '' : `  ${facts.kind}`;
-  return `${run}  ${facts.from} - ${facts.to}  ${facts.class}  coach ${facts.coach} seat ${facts.seat}  ${facts.passenger}${fare}`;
+  const ending = documentEnding(facts.passenger);
+  const passenger = ending === undefined ? facts.passenger : `document ending in ${ending}`;
+  return `${run}  ${facts.from} - ${facts.to}  ${facts.class}  coach ${facts.coach} seat ${facts.seat}  ${passenger}${fare}`;
 }
 
 export function verdictResult(found: Verdict, { colours, timezone }: Invocation) {
