@@ -18,7 +18,7 @@ const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
 export type CommandBody = Omit<pb.Command.$Properties, 'requestId' | 'notAfterMs' | '$unknowns'>;
 
 type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'> &
-  NoPriceOption & { readonly auditReason?: string };
+  NoPriceOption & { readonly auditReason?: string; readonly auditSeller?: string };
 
 /** The fields that GetOutcome needs to identify a command. */
 export interface CommandIdentity {
@@ -49,7 +49,9 @@ export class Command implements CommandIdentity {
      */
     readonly needsRecord: boolean,
     /** The details that the node writes to its audit log for this command. Undefined for a routine command. */
-    readonly declared: { readonly noPrice: boolean; readonly auditReason: string } | undefined,
+    readonly declared:
+      | { readonly noPrice: boolean; readonly auditReason: string; readonly auditSeller: string }
+      | undefined,
   ) {}
 
   /**
@@ -60,7 +62,14 @@ export class Command implements CommandIdentity {
     env: ClientEnv,
     subject: Subject,
     body: CommandBody,
-    { requestId: given, buyer = '', soleAttempt = false, noPrice = false, auditReason = '' }: Identity,
+    {
+      requestId: given,
+      buyer = '',
+      soleAttempt = false,
+      noPrice = false,
+      auditReason = '',
+      auditSeller = '',
+    }: Identity,
     timeoutMs: number,
     notAfterMsMin = 0,
   ): Command {
@@ -81,7 +90,7 @@ export class Command implements CommandIdentity {
       bytes,
       repeated,
       repeated && !soleAttempt,
-      noPrice || auditReason !== '' ? { noPrice, auditReason } : undefined,
+      noPrice || auditReason !== '' || auditSeller !== '' ? { noPrice, auditReason, auditSeller } : undefined,
     );
   }
 

@@ -19,6 +19,8 @@ export interface AuditLine {
   readonly act: string;
   /** The owner of the order, if the caller acted on a buyer's behalf. */
   readonly buyer?: string;
+  /** The seller or shop that called the order service, if the caller is that service. */
+  readonly seller?: string;
   /** The subject of the action: a run, an order, a key, or the request as JSON. */
   readonly on: string;
   /** The request id, if the action is a command. */
@@ -55,7 +57,8 @@ const KINDS: ReadonlyMap<number, CommandKind> = new Map(
 /**
  * Builds the audit record of an encoded command.
  * @param buyer The buyer on whose behalf the command is sent, or empty if the caller acts for itself.
- * @param declared What the caller declared about the command: that it sells without a price, or why it refunds without a fee.
+ * @param declared What the caller declared about the command: that it sells without a price, why it refunds without a fee, or whose
+ *   call it is carrying out.
  * @returns undefined, without decoding, for routine commands that callers send for themselves, such as purchases.
  */
 export function auditedCommand(
@@ -63,15 +66,22 @@ export function auditedCommand(
   from: string,
   command: Uint8Array,
   buyer: string,
-  declared?: Pick<pb.Routed.$Properties, 'noPrice' | 'auditReason'> | null,
+  declared?: Pick<pb.Routed.$Properties, 'noPrice' | 'auditReason' | 'auditSeller'> | null,
 ): AuditedAct | undefined {
   const noPrice = declared?.noPrice === true;
-  // Other roles could use the reason to fill the administrative log with routine refunds.
-  const reason = (caller.role === 'service' || caller.role === 'operator') && declared?.auditReason;
+  // Other roles could use the reason to fill the administrative log with routine refunds, or name another seller than themselves.
+  const isTrusted = caller.role === 'service' || caller.role === 'operator';
+  const reason = isTrusted && declared?.auditReason;
+  const seller = isTrusted && declared?.auditSeller;
   const forOther = buyer !== '' && buyer !== caller.id;
   const act = (forOther || noPrice || reason ? KINDS : AUDITED).get(bodyField(command));
   if (act === undefined) return undefined;
-  const named = forOther ? { buyer: buyer.slice(0, BUYER_LENGTH_MAX) } : {};
+  const named = forOther
+    ? {
+        buyer: buyer.slice(0, BUYER_LENGTH_MAX),
+        ...(seller && { seller: seller.slice(0, BUYER_LENGTH_MAX) }),
+      }
+    : {};
   const who = { caller: caller.id, role: caller.role, from, act, ...named, ...(noPrice && { noPrice }) };
   try {
     const decoded = pb.Command.decode(command);

@@ -12760,6 +12760,9 @@ export namespace railkv {
             /** Routed auditReason. */
             auditReason: string;
 
+            /** Routed auditSeller. */
+            auditSeller: string;
+
             /**
              * Creates a new Routed instance using the specified properties.
              * @param [properties] Properties to set
@@ -12809,6 +12812,9 @@ export namespace railkv {
 
                 /** Routed auditReason */
                 auditReason?: (string|null);
+
+                /** Routed auditSeller */
+                auditSeller?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

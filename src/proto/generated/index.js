@@ -32336,6 +32336,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [buyer] Routed buyer
              * @property {boolean|null} [noPrice] Routed noPrice
              * @property {string|null} [auditReason] Routed auditReason
+             * @property {string|null} [auditSeller] Routed auditSeller
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -32416,6 +32417,14 @@ export const railkv = $root.railkv = (() => {
             Routed.prototype.auditReason = "";
 
             /**
+             * Routed auditSeller.
+             * @member {string} auditSeller
+             * @memberof railkv.v1.Routed
+             * @instance
+             */
+            Routed.prototype.auditSeller = "";
+
+            /**
              * Creates a new Routed instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Routed
@@ -32459,6 +32468,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.noPrice);
                 if (message.auditReason != null && message.auditReason !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.auditReason);
+                if (message.auditSeller != null && message.auditSeller !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.auditSeller);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32552,6 +32563,15 @@ export const railkv = $root.railkv = (() => {
                                 message.auditReason = value;
                             else
                                 delete message.auditReason;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.auditSeller = value;
+                            else
+                                delete message.auditSeller;
                             continue;
                         }
                     }

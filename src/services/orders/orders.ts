@@ -125,7 +125,12 @@ export class Orders implements OrdersService, HasFaults, Worker {
   ): Promise<pb.PlacedOrder.$Properties> {
     const buyer = buyerOf(caller, request);
     return placedOrder(
-      await this.#placing.place(buyer, request, this.options.tariff(), this.#call(deadlineMs)),
+      await this.#placing.place(
+        buyer,
+        request,
+        this.options.tariff(),
+        this.#change(caller, request, deadlineMs),
+      ),
     );
   }
 
@@ -199,9 +204,8 @@ export class Orders implements OrdersService, HasFaults, Worker {
     request: pb.GetPlacedRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
-    const buyer = buyerOf(caller, request);
-    const { tickets } = this.options.railkv;
-    return placedOrder(await tickets.cancel(request.reference ?? '', { ...this.#call(deadlineMs), buyer }));
+    const call = { ...this.#change(caller, request, deadlineMs), buyer: buyerOf(caller, request) };
+    return placedOrder(await this.options.railkv.tickets.cancel(request.reference ?? '', call));
   }
 
   async quoteRefund(
@@ -289,7 +293,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
       buyer: buyerOf(caller, request),
       asked: request.passengerIds ?? [],
       rules: this.options.tariff().rules,
-      call: this.#call(deadlineMs),
+      call: this.#change(caller, request, deadlineMs),
     };
   }
 
@@ -336,6 +340,15 @@ export class Orders implements OrdersService, HasFaults, Worker {
       if (!(error instanceof RailkvError) || !WITHOUT_PRICE.has(error.reason)) throw error;
       return [];
     }
+  }
+
+  /** Returns the options of the commands that change an order. The node adds the seller to its audit record of each command. */
+  #change(
+    caller: Caller,
+    { buyer }: { readonly buyer?: string | null },
+    deadlineMs: number,
+  ): CallOptions & { readonly auditSeller: string } {
+    return { ...this.#call(deadlineMs), auditSeller: actingFor(caller, buyer).seller };
   }
 
   #call(deadlineMs: number): CallOptions {
