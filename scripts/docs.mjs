@@ -1,9 +1,10 @@
-// Generates docs/reference/ from the doc comments of the SDK and the proto files.
+// Generates docs/reference/ from the doc comments of the SDK and the proto files, and docs/openapi.json from the HTTP API's schemas.
 // With --check it writes nothing, and fails if the committed pages are out of date.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { grpcReference } from './docs/grpc-reference.mjs';
+import { openApiReference } from './docs/openapi-reference.mjs';
 import { sdkReference } from './docs/sdk-reference.mjs';
 
 const NOTICE =
@@ -13,6 +14,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const pages = {
   'docs/reference/sdk.md': NOTICE + (await sdkReference(root)),
   'docs/reference/grpc.md': NOTICE + grpcReference(root),
+  'docs/openapi.json': await openApiReference(root),
 };
 
 for (const [name, text] of Object.entries(pages)) {

@@ -205,8 +205,14 @@ export interface TicketsApi {
   /** Lists all lines, sorted by their id (`line`). */
   lines(options?: CallOptions): Promise<readonly Line[]>;
 
-  /** Looks up stations by code or name, and returns the lines that serve each. */
-  stations(asked: readonly string[], options?: ReadCallOptions): Promise<readonly StationLines[]>;
+  /**
+   * Looks up stations by code or name, and returns the lines that serve each.
+   * @param options.wider Also returns the stations whose names begin with a given name, as in `search`.
+   */
+  stations(
+    asked: readonly string[],
+    options?: ReadCallOptions & { readonly wider?: boolean },
+  ): Promise<readonly StationLines[]>;
 
   /**
    * Suggests stations while a user types: those with a name or code that begins with the text, or else those with a similar name. An

@@ -31,6 +31,8 @@ interface Journey {
   readonly date: string;
   readonly train?: string | undefined;
   readonly line?: string | undefined;
+  /** Also matches the stations whose names begin with `from` or `to`, as a `wider` search does. */
+  readonly wider?: boolean;
 }
 
 const CONCURRENCY = 16;
@@ -40,13 +42,13 @@ const ORIGIN_DAYS = [-1, 0];
 /** @returns The trains in order of departure. The list is empty if the cluster does not respond, because it is only a remark. */
 export async function cancelledTrains(
   { tickets }: RailkvClient,
-  { from, to, date, train, line }: Journey,
+  { from, to, date, train, line, wider = false }: Journey,
   call: { readonly timeoutMs?: number },
 ): Promise<readonly CancelledTrain[]> {
   const options = { ...call, read: 'stale' } as const;
   const found: CancelledTrain[] = [];
   try {
-    const stations = await tickets.stations([from, to], options);
+    const stations = await tickets.stations([from, to], { ...options, wider });
     const origins = stations.filter(({ asked }) => asked === from);
     const destinations = stations.filter(({ asked }) => asked === to);
     const lines = [...new Set(origins.flatMap((each) => each.lines))].filter(

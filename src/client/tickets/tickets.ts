@@ -208,8 +208,11 @@ export class Tickets implements TicketsApi {
     return response.lines.map(lineFrom);
   }
 
-  stations(asked: readonly string[], options: ReadCallOptions = {}): Promise<readonly StationLines[]> {
-    return this.searcher.stations(asked, this.context.readDeadline(options), options.read);
+  stations(
+    asked: readonly string[],
+    options: ReadCallOptions & { readonly wider?: boolean } = {},
+  ): Promise<readonly StationLines[]> {
+    return this.searcher.stations(asked, this.context.readDeadline(options), options.read, options.wider);
   }
 
   suggestStations(

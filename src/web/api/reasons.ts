@@ -99,7 +99,7 @@ export const REASON_TEXTS = {
   ALREADY_CANCELLED: text('Order cancelled', 'The order was cancelled. Order again, with a new key.'),
   NOT_A_HOLD: text(
     'Order already sold',
-    'The order is sold, so it cannot be paid or cancelled. To return its tickets, refund it.',
+    'The order is sold, so it cannot be cancelled. To return its tickets, refund it.',
   ),
   NO_PRICE: text('Nothing to pay', 'The order has no price, so it needs no payment.'),
   NOT_SOLD: text(

@@ -14,7 +14,7 @@ import { isoIn } from '../../text/time-zones.js';
 import type { BuyerOrder, BuyerOrderPage, OfferDetail, OfferList, PricedOffer } from '../sales/types.js';
 import type * as schemas from './schemas.js';
 
-type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
+export type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
 type Journey = Pick<Offer, 'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay'>;
 
 const UTC = 'UTC';
@@ -155,6 +155,8 @@ export const refundQuoteJson = (quote: RefundQuote): Json<'refundQuote'> => ({
   fee: quote.fee,
   refundAmount: quote.back,
   currency: quote.currency || undefined,
+  feePercent: quote.feePercent,
+  waiver: quote.waiver,
   explanation: quote.rule,
   validUntil: timeIfAny({}, quote.goodUntilMs),
 });

@@ -39,7 +39,7 @@ const name = (description: string, example: string) =>
 
 export const EXAMPLE_OFFER_ID = 'amluZ2h1CkcxCjIwMjYtMTItMDIKMApWTlAKMwpBT0g';
 export const EXAMPLE_ORDER_ID = 'amluZ2h1L0cxLzIwMjYtMTItMDIvZjgxZDRmYWU';
-const EXAMPLE_PASSENGER_ID = '123X~k3v9q2m8x7c4b6n1';
+const EXAMPLE_PASSENGER_ID = '123X~5d41402abc4b2a76';
 
 const currency = text('The ISO 4217 code of the currency.', 'CNY');
 const seatClass = text('The seat class.', 'second');
@@ -335,7 +335,7 @@ export const paymentRequest = named(
   z.strictObject({
     returnUrl: about(
       z.url({ protocol: /^https?$/, error: 'must be an http or https URL' }).max(1_000),
-      'The page to which the provider leads the buyer back. The first request for a payment decides it.',
+      'The page to which the provider leads the buyer back. The first request decides it. Only a seller may name another site.',
       'https://agency.example/thanks',
     ).optional(),
   }),
@@ -370,6 +370,12 @@ export const refundQuote = named(
     fee: count('The cancellation fee.', 2_765),
     refundAmount: count('The amount that is returned: `paidAmount` minus `fee`.', 52_535),
     currency: text('The ISO 4217 code of the currency. Absent for a free order.', 'CNY').optional(),
+    feePercent: about(z.number().min(0), 'The fee as a percentage of the fares.', 5).optional(),
+    waiver: about(
+      z.enum(['delayed', 'retimed', 'just-paid']),
+      'Why no fee is charged: the train is late, its times were changed, or the order was paid a moment ago.',
+      'delayed',
+    ).optional(),
     explanation: text('The rule that sets the fee, in English.', 'less 5 %'),
     validUntil: time('When the quote expires, in UTC.', '2026-11-30T01:00:00+00:00').optional(),
   }),

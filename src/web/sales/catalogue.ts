@@ -62,10 +62,9 @@ export class Catalogue {
 
   stations(text: string): Promise<StationMatches> {
     return this.#stations.get(text, async () => {
-      const found = await this.gateway.railkv.tickets.stations([text]);
-      const matches = found.flatMap(({ station }) => station ?? []);
-      const exact = matches.length > 0;
-      return { exact, stations: exact ? matches : found.flatMap(({ near }) => near) };
+      const stations = await this.gateway.railkv.tickets.suggestStations(text);
+      const exact = stations.some(({ code, name, also = [] }) => [code, name, ...also].includes(text));
+      return { exact, stations };
     });
   }
 
@@ -107,7 +106,7 @@ export class Catalogue {
     const [offers, cancelled] = await Promise.all([
       this.#priced(found.offers),
       this.#cancelled.get(key, () =>
-        cancelledTrains(railkv, { from, to, date }, { timeoutMs: CANCELLED_TIMEOUT_MS }),
+        cancelledTrains(railkv, { from, to, date, wider: true }, { timeoutMs: CANCELLED_TIMEOUT_MS }),
       ),
     ]);
     return {

@@ -4,6 +4,7 @@
  */
 import { LRUCache } from 'lru-cache';
 import {
+  normalizeDocument,
   type OrderContact,
   type Passenger,
   type PaymentLink,
@@ -15,11 +16,13 @@ import {
   type SeatMap,
   type Trip,
 } from '../../client/index.js';
+import { isLoopback } from '../../edge/address.js';
+import { DOCUMENT_SHAPE } from '../../proto/passenger-document.js';
 import type { Buyer, Gateway } from '../gateway.js';
 import { Catalogue } from './catalogue.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from './ids.js';
 import type { CacheCounters } from './load-cache.js';
-import { invalidField } from './public-error.js';
+import { invalidField, PublicError } from './public-error.js';
 import type {
   BuyerOrder,
   BuyerOrderPage,
@@ -151,6 +154,11 @@ export class Sales {
    * @throws RailkvError with the reasons of `orders.pay`.
    */
   async pay(buyer: Buyer, id: string, returnUrl?: string): Promise<PaymentLink> {
+    if (returnUrl !== undefined && buyer.seller === undefined && !this.#isHarmless(returnUrl))
+      throw new PublicError(
+        'PERMISSION_DENIED',
+        'only a seller may have the provider lead to another site: leave out returnUrl',
+      );
     const options = { buyer: buyer.name, ...(returnUrl !== undefined && { returnUrl }) };
     return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), options);
   }
@@ -217,8 +225,17 @@ export class Sales {
     return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
   }
 
+  /** Whether an address stays on this site or on the visitor's own machine, so that a payment link cannot lure a visitor elsewhere. */
+  #isHarmless(url: string): boolean {
+    if (!URL.canParse(url)) return false;
+    const { origin, hostname } = new URL(url);
+    return origin === new URL(this.gateway.publicUrl).origin || isLoopback(hostname);
+  }
+
   /** Replaces document numbers with passenger ids, which the order service derives so that they are the same on every channel. */
   async #identify(passengers: readonly OrderPassenger[]): Promise<Passenger[]> {
+    const at = passengers.findIndex(({ document }) => document !== undefined && !normalizeDocument(document));
+    if (at >= 0) throw invalidField(`passengers[${at}].document`, `a document number has ${DOCUMENT_SHAPE}`);
     const documents = passengers.flatMap(({ document }) => document ?? []);
     const ids = documents.length === 0 ? [] : [...(await this.gateway.railkv.orders.passengerIds(documents))];
     return passengers.map(({ document, id, kind, seat, preference }) => ({
