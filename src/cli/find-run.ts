@@ -10,6 +10,7 @@ import { matchesTrainLoosely, matchingTrains } from '../proto/train-names.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { UsageError } from '../text/usage-error.js';
+import { isArchivedDate, trainArchived } from './archived-date.js';
 import type { Invocation } from './invocation.js';
 import { onLocalDate } from './local-date.js';
 
@@ -23,7 +24,7 @@ interface Asked {
 }
 
 /**
- * @throws CommandFailed RUN_NOT_FOUND if no train matches.
+ * @throws CommandFailed RUN_NOT_FOUND if no train matches, or RUN_RETIRED if the runs of the date are archived.
  * @throws UsageError if several trains match.
  */
 export async function findRun(
@@ -53,6 +54,7 @@ export async function findRun(
   const meant = exact.length > 0 ? exact : [...found];
   const [first, second] = meant.sort((a, b) => compareText(a.line, b.line));
   if (first === undefined) {
+    if (await isArchivedDate(client, date, line, invocation)) throw trainArchived(train, date);
     throw new CommandFailed(
       'RUN_NOT_FOUND',
       `no train ${train} begins its journey on ${date}${line === undefined ? '' : ` on line ${line}`}`,

@@ -9,6 +9,7 @@ import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
+import { isArchivedDate, trainArchived } from './archived-date.js';
 import { checkDate, parseTime } from './dates.js';
 import type { Invocation, Result } from './invocation.js';
 import { onLocalDate, zoneOfOffers } from './local-date.js';
@@ -74,6 +75,7 @@ export async function findOffer(
         `the Raft group of line ${silent.line} did not respond: ${silent.message}`,
       );
     }
+    if (await isArchivedDate(client, date, line, invocation)) throw trainArchived(train, date);
     const listTrains = `list the trains: railkv query --from ${shellWord(from)} --to ${shellWord(to)} --date ${date}`;
     const [cancelled] = await cancelledTrains(client, { ...choice, date }, invocation.call);
     if (cancelled !== undefined)

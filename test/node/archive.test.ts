@@ -1,5 +1,5 @@
 /** Tests archiving on a whole node with its order service: interruptions, a full disk, lookups in the files, and 400 days of operation. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -8,11 +8,16 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import '../../src/cli/commands/archive/archive.js';
 import '../../src/cli/commands/archive/archived-order.js';
 import '../../src/cli/commands/order.js';
+import '../../src/cli/commands/run/run.js';
+import '../../src/cli/commands/seats.js';
+import '../../src/cli/commands/staff/passengers.js';
+import '../../src/cli/commands/staff/report.js';
 import { ArchiveFolder, type ArchiveWriter } from '../../src/cli/commands/archive/archive-files.js';
 import { type ArchiveClient, archiveRuns, departedRuns } from '../../src/cli/commands/archive/archiver.js';
 import { each, FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import { ManyRuns } from '../../src/client/staff/many-runs.js';
 import { silentLogger } from '../../src/env/env.js';
 import { addDays, DAY_MS } from '../../src/proto/dates.js';
 import { pruneBuyerLists } from '../../src/services/orders/list-pruning.js';
@@ -102,9 +107,9 @@ function clientWith(replaced: Partial<ArchiveClient['tickets']> = {}) {
         (Reflect.get(replaced, name) as unknown) ??
         (Reflect.get(api, name) as (() => unknown) | undefined)?.bind(api),
     });
-  const calls = bound(tickets);
+  const { lines, runs, run, search, seal, retire } = bound(tickets);
   return {
-    tickets: { lines: calls.lines, runs: calls.runs, run: calls.run, seal: calls.seal, retire: calls.retire },
+    tickets: { lines, runs, run, search, seal, retire },
     staff: bound(staff),
     kv: bound(kv),
     cluster: bound(nodes),
@@ -158,6 +163,64 @@ describe('railkv archive', () => {
     expect((await command('archive', folder)).stdout).toContain('no run was archived');
     writeFileSync(files()[0]!, 'rotten');
     expect((await command('order', reference, '--archive', folder)).stderr).toContain('ARCHIVE_CORRUPT');
+  });
+
+  it('says that a run is archived wherever it would be missing', async () => {
+    await twoDeparted();
+    const warnings = async (): Promise<boolean[]> => {
+      const found: boolean[] = [];
+      for (const [by, day] of [
+        ['travel', 1],
+        ['sale', 0],
+        ['cash', 0],
+        ['travel', 30],
+      ] as const)
+        found.push(
+          (await command('report', '--by', by, '--date', dateOf(day))).stderr.includes(
+            `archived runs of ${LINE}`,
+          ),
+        );
+      return found;
+    };
+    expect(await warnings()).toEqual([false, false, false, false]);
+    await command('archive', folder);
+    expect(await warnings()).toEqual([true, true, true, false]);
+    const G1 = ['--train', 'G1', '--date', dateOf(1)];
+    for (const args of [
+      ['passengers'],
+      ['run', 'cancel', '--reason', 'x', '--yes'],
+      ['seats', '--from', 'VNP', '--to', 'AOH'],
+    ])
+      expect((await command(...args, ...G1)).stderr).toContain('RUN_RETIRED');
+    expect((await command('passengers', '--train', 'G1', '--date', dateOf(2))).stderr).toContain(
+      'RUN_NOT_FOUND',
+    );
+    expect((await command('passengers', '--passenger', 'p-a', '--date', dateOf(1))).stderr).toContain(
+      'have been archived',
+    );
+  });
+
+  it('does not fail a report whose runs it retires meanwhile', async () => {
+    await twoDeparted();
+    const { tickets, staff } = railkv;
+    let archiving: Promise<unknown> | undefined;
+    const late = {
+      async *orders(run: RunKey) {
+        archiving ??= archive(new ArchiveFolder(folder, 'sim'));
+        await archiving;
+        yield* staff.orders(run);
+      },
+    };
+    expect(await finish(new ManyRuns(tickets, late).report({ date: dateOf(1) }))).toMatchObject({
+      runs: [],
+      archivedLines: [LINE],
+    });
+  });
+
+  it('does not report an order as missing if a folder of the archive cannot be read', async () => {
+    symlinkSync('loop', join(folder, 'loop'));
+    const { stderr } = await command('order', `${LINE}/G1/${dateOf(1)}/a`, '--archive', folder);
+    expect(stderr).toContain('may contain the order');
   });
 
   it('keeps a run that owes a refund, and says why', async () => {

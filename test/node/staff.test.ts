@@ -8,6 +8,8 @@ import { FakeTerminal, type Ran, runWith } from '../../src/cli/testing/fakes.js'
 import { BarcodeVerifier, type Order } from '../../src/client/index.js';
 import { ensureBarcodeKey, newBarcodeKey } from '../../src/local-cluster/barcode-key.js';
 import { BarcodeSigner } from '../../src/proto/barcode.js';
+import { DAY_MS } from '../../src/proto/dates.js';
+import { salesToWire } from '../../src/proto/placement-names.js';
 import { readRules } from '../../src/services/orders/rules.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
@@ -112,6 +114,18 @@ describe('railkv passengers', () => {
     );
     expect((await railkv('passengers', '--date', RUN.date)).code).toBe(2);
   });
+
+  it('shows reduced fares and delays, in a table only if there are any', async () => {
+    await cluster.finish(buy(['adult']));
+    expect((await railkv('passengers', ...G1)).stdout).not.toMatch(/KIND|ARRIVES/);
+    const { tickets } = shop.railkv;
+    const journey = { from: 'VNP', to: 'AOH', date: RUN.date, train: 'G1', class: 'second' };
+    await cluster.finish(tickets.buy({ ...journey, passengers: [{ id: 'kid', kind: 'child' }] }));
+    const stops = [0, 0, 600, 1_200].map((delayS) => ({ arrivalS: delayS, departureS: delayS }));
+    await cluster.finish(tickets.setDelays(RUN, { stops, reason: '' }));
+    expect((await railkv('passengers', ...G1)).stdout).toMatch(/kid +child .* on time +\+20 min +sold/);
+    expect((await railkv('passengers', ...G1, '-o', 'csv')).stdout).toMatch(/,kid,child,.*,0,1200,sold,/);
+  });
 });
 
 describe('railkv report', () => {
@@ -144,12 +158,38 @@ describe('railkv report', () => {
       JSON.parse((await railkv('report', '--by', 'sale', '--date', date, '-o', 'json')).stdout) as unknown;
     expect(await bySale('today')).toMatchObject({ totals, load: null });
     expect(await bySale('tomorrow')).toMatchObject({ runs: [] });
+    expect((await railkv('report', '--by', 'cash')).stderr).toContain(
+      'no time was recorded for the money of 1 order',
+    );
     expect((await railkv('report', '--date', RUN.date)).stdout).toContain(
       'CNY 608.30 (fares CNY 553.00, fees CNY 55.30)',
     );
     expect((await railkv('report', '--date', RUN.date, '-o', 'csv')).stdout).toContain(
       'jinghu,G1,2026-12-02,no,1,1,0,1,1,0.0020,0.0020,CNY,1106.00,553.00,55.30,608.30,497.70,497.70,0.00\r\n',
     );
+  });
+
+  it('counts money by cash on the day on which it moves', async () => {
+    shop.rules = readRules('{ refundFee: [{ before: 0m, percent: 10 }], freeRefund: off }', 'rules');
+    const cash = async (...more: string[]) => await railkv('report', '--by', 'cash', ...more);
+    await cluster.finish(shop.railkv.operations.setSettings({ sales: salesToWire('told') }));
+    await cluster.run(2_000);
+    const { reference } = await paid('family', 'ann', 'bob');
+    await refund(reference, 'bob');
+    expect((await cash('-o', 'csv')).stdout).toContain('jinghu,G1,2026-12-02,CNY,1106.00,0.00,1106.00\r\n');
+    for (const clock of [shop.clock, ...cluster.nodes.map((node) => node.clock)]) clock.offsetMs = DAY_MS;
+    const { ledger } = shop.railkv;
+    await cluster.finish(ledger.moneyBack(reference, { debt: 1, refund: 'r1' }, { buyer: ALICE.id }));
+    const { stdout, stderr } = await cash();
+    expect([stdout, stderr]).toEqual([
+      expect.stringMatching(/received +CNY 0.00\s+refunded +CNY 497.70\s+net +CNY -497.70/),
+      '',
+    ]);
+    expect(JSON.parse((await cash('--date', '2026-12-01', '-o', 'json')).stdout)).toMatchObject({
+      money: [{ currency: 'CNY', received: 2 * FARE, refunded: 0, net: 2 * FARE }],
+      undatedOrders: 0,
+      archivedLines: [],
+    });
   });
 });
 
@@ -169,6 +209,9 @@ describe('railkv check', () => {
     expect(await verdict(new BarcodeSigner(createPrivateKey(newBarcodeKey())).sign(ticket), ...G1)).toBe(
       'forged 1',
     );
+    const signer = new BarcodeSigner(createPrivateKey(readFileSync(ensureBarcodeKey(directory))));
+    const ofAbsentRun = signer.sign({ ...ticket, run: { ...RUN, date: '2026-01-01' } });
+    expect(await verdict(ofAbsentRun, ...G1)).toBe('wrong-train 1');
     const { staff } = shop.railkv;
     expect(await cluster.finish(staff.check({ ...ticket, createdMs: 1 }))).toEqual({ verdict: 'not-found' });
     await expect(cluster.finish(shop.quote(reference))).rejects.toMatchObject({ reason: 'ALREADY_CHECKED' });

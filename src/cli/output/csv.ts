@@ -2,8 +2,10 @@
  * Formats `-o csv` output for spreadsheets. It has a byte order mark, without which Excel reads UTF-8 in the local code page. Text that a
  * spreadsheet would run as a formula, or convert to a number or date, gets a leading apostrophe.
  */
+
 import type { Command } from 'commander';
 import { stringify } from 'csv-stringify/sync';
+import { formatAmount } from '../../client/index.js';
 
 /** A string is text, which may come from a user. A `value` is a date or decimal number that railkv has formatted, and is not escaped. */
 export type CsvCell = string | number | { readonly value: string } | undefined;
@@ -44,3 +46,8 @@ export function csvOption(command: Command): Command {
   option.choices([...(option.argChoices ?? []), 'csv']);
   return command;
 }
+
+/** An amount in the currency's smallest unit as a decimal number, such as `553.00`. */
+export const amountCell = (amount: number, currency: string): CsvCell => ({
+  value: formatAmount(amount, currency).slice(currency.length + 1),
+});

@@ -1,14 +1,24 @@
 /**
- * The staff's calls that span many runs: the sales report and the search for a passenger. Both read run by run, because totals or an
+ * The staff's calls that span many runs: the reports and the search for a passenger. They read run by run, because totals or an
  * index across runs would have to be written by every sale.
  */
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { TicketsApi } from '../api.js';
 import type { ReadCallOptions } from '../call-options.js';
-import type { Order, RunSummary } from '../types/ticket-types.js';
-import type { ManyRunsOptions, ReportPeriod, RunReport, SalesReport } from './report-types.js';
+import type { Order, RunKey, RunSummary } from '../types/ticket-types.js';
+import { archivedLines } from './archived-lines.js';
+import { CashTally } from './cash-tally.js';
+import type {
+  CashPeriod,
+  CashReport,
+  ManyRunsOptions,
+  ReportPeriod,
+  RunReport,
+  SalesReport,
+} from './report-types.js';
 import { loadOf, SalesTally, segmentsOf } from './sales-tally.js';
 import type { ListedOrder, StaffApi } from './staff-api.js';
 
@@ -16,6 +26,7 @@ import type { ListedOrder, StaffApi } from './staff-api.js';
  * How many runs or lines are read concurrently. The limit is low, because the nodes must load each run from disk while they serve sales.
  */
 const CONCURRENCY = 8;
+const LAST_DATE_MS = Date.parse('9999-12-31');
 
 export class ManyRuns {
   constructor(
@@ -25,60 +36,110 @@ export class ManyRuns {
 
   async find(passenger: string, date: string, options: ManyRunsOptions): Promise<ListedOrder[]> {
     const found: ListedOrder[] = [];
-    await eachRun(await this.#runs(date, options), options, async ({ run }) => {
+    const runs = await this.#runs(await this.#lines(options), date, options);
+    await eachRun(runs, options, async ({ run }) => {
       for await (const order of this.staff.orders(run, { ...readOf(options), passenger })) found.push(order);
     });
     return found.sort((a, b) => a.departureMs - b.departureMs || compareText(a.reference, b.reference));
   }
 
   async report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport> {
-    const { date, mayHaveOrders, includes } = selectionOf(request);
+    const { date, firstDate, mayHaveOrders, includes } = selectionOf(request);
     const read = readOf(request);
     const all = new SalesTally();
     const runs: RunReport[] = [];
-    const summaries = (await this.#runs(date, request)).filter(mayHaveOrders);
+    const lines = await this.#lines(request);
+    const summaries = (await this.#runs(lines, date, request)).filter(mayHaveOrders);
     await eachRun(summaries, request, async ({ run, cancelled = false }) => {
-      const tally = new SalesTally();
-      let isListed = date !== undefined;
-      for await (const order of this.staff.orders(run, read)) {
-        if (!includes(order)) continue;
-        isListed = true;
-        tally.add(order);
-        all.add(order);
-      }
+      const orders = (await this.#orders(run, read)).filter(includes);
       const segments = date === undefined ? [] : segmentsOf(await this.tickets.run(run, read));
-      if (isListed) runs.push({ run, cancelled, ...tally.totals, segments, ...loadOf(segments) });
+      if (date === undefined && orders.length === 0) return;
+      const tally = new SalesTally();
+      for (const order of orders) for (const each of [tally, all]) each.add(order);
+      runs.push({ run, cancelled, ...tally.totals, segments, ...loadOf(segments) });
     });
-    runs.sort(
-      ({ run: a }, { run: b }) =>
-        compareText(a.line, b.line) || compareText(a.train, b.train) || compareText(a.date, b.date),
-    );
-    return { runs, totals: all.totals, ...loadOf(runs.flatMap(({ segments }) => segments)) };
+    return {
+      runs: runs.sort(byRun),
+      totals: all.totals,
+      ...loadOf(runs.flatMap(({ segments }) => segments)),
+      archivedLines: await archivedLines(this.tickets, lines, firstDate, read),
+    };
+  }
+
+  async cashReport(request: CashPeriod & ManyRunsOptions): Promise<CashReport> {
+    if (!(request.fromMs < request.untilMs))
+      throw new RailkvError('INVALID_REQUEST', 'a cash report needs a fromMs before untilMs');
+    const read = readOf(request);
+    const all = new CashTally(request);
+    const runs: CashReport['runs'][number][] = [];
+    const lines = await this.#lines(request);
+    // Runs that arrived long ago are read too, because staff can refund their tickets.
+    await eachRun(await this.#runs(lines, undefined, request), request, async ({ run }) => {
+      const tally = new CashTally(request);
+      for (const order of await this.#orders(run, read)) for (const each of [tally, all]) each.add(order);
+      const { money } = tally;
+      if (money.length > 0) runs.push({ run, money });
+    });
+    return {
+      runs: runs.sort(byRun),
+      money: all.money,
+      undatedOrders: all.undated,
+      archivedLines: await archivedLines(this.tickets, lines, firstDateOnSale(request.fromMs), read),
+    };
+  }
+
+  /** Reads all orders before any is counted, so that a run that is retired meanwhile is not counted in part. */
+  async #orders(run: RunKey, read: ReadCallOptions): Promise<Order[]> {
+    const orders: Order[] = [];
+    for await (const order of this.staff.orders(run, read)) orders.push(order);
+    return orders;
+  }
+
+  async #lines(options: ManyRunsOptions): Promise<string[]> {
+    if (options.line !== undefined) return [options.line];
+    return (await this.tickets.lines(readOf(options))).map(({ line }) => line);
   }
 
   /** @param date undefined for the runs of all dates */
-  async #runs(date: string | undefined, options: ManyRunsOptions): Promise<RunSummary[]> {
+  async #runs(
+    lines: readonly string[],
+    date: string | undefined,
+    options: ManyRunsOptions,
+  ): Promise<RunSummary[]> {
     // ListRuns would read an empty date as all dates.
     if (date === '') throw new RailkvError('INVALID_REQUEST', 'the date is empty: write it as YYYY-MM-DD');
     const read = readOf(options);
-    const { line } = options;
-    const lines = line === undefined ? (await this.tickets.lines(read)).map((each) => each.line) : [line];
     const runs: RunSummary[] = [];
-    await inParallel(lines, CONCURRENCY, async (each) => {
-      for await (const run of this.tickets.runs(each, { ...read, ...(date && { date }) })) runs.push(run);
+    await inParallel(lines, CONCURRENCY, async (line) => {
+      for await (const run of this.tickets.runs(line, { ...read, ...(date && { date }) })) runs.push(run);
     });
     return runs;
   }
 }
 
+const byRun = ({ run: a }: { run: RunKey }, { run: b }: { run: RunKey }): number =>
+  compareText(a.line, b.line) || compareText(a.train, b.train) || compareText(a.date, b.date);
+
+/** The earliest date whose runs are on sale at a time. It allows a day for time zones and overnight trains. */
+const firstDateOnSale = (atMs: number): string =>
+  new Date(Math.min(Math.max(0, atMs - DAY_MS), LAST_DATE_MS)).toISOString().slice(0, 10);
+
 interface Selection {
   readonly date: string | undefined;
+  /** The earliest date of a run that may have selected orders. */
+  readonly firstDate: string;
   readonly mayHaveOrders: (run: RunSummary) => boolean;
   readonly includes: (order: Order) => boolean;
 }
 
 function selectionOf(period: ReportPeriod): Selection {
-  if ('date' in period) return { date: period.date || '', mayHaveOrders: () => true, includes: () => true };
+  if ('date' in period)
+    return {
+      date: period.date || '',
+      firstDate: period.date,
+      mayHaveOrders: () => true,
+      includes: () => true,
+    };
   const { placedFromMs, placedUntilMs } = period;
   if (!(placedFromMs < placedUntilMs))
     throw new RailkvError(
@@ -87,6 +148,7 @@ function selectionOf(period: ReportPeriod): Selection {
     );
   return {
     date: undefined,
+    firstDate: firstDateOnSale(placedFromMs),
     // Nothing is sold after a run has arrived. An amended run may have had a later arrival time when it was sold.
     mayHaveOrders: ({ arrivalMs, planVersion }) => arrivalMs >= placedFromMs || planVersion !== undefined,
     includes: ({ createdMs }) => createdMs >= placedFromMs && createdMs < placedUntilMs,
@@ -97,6 +159,7 @@ function readOf({ timeoutMs, signal, read = 'linearizable' }: ManyRunsOptions): 
   return { read, ...(timeoutMs !== undefined && { timeoutMs }), ...(signal && { signal }) };
 }
 
+/** Skips a run that is retired after it was listed, so that a report can run beside `railkv archive`. */
 async function eachRun(
   runs: readonly RunSummary[],
   { onProgress }: ManyRunsOptions,
@@ -105,7 +168,9 @@ async function eachRun(
   let done = 0;
   onProgress?.(done, runs.length);
   await inParallel(runs, CONCURRENCY, async (run) => {
-    await read(run);
+    await read(run).catch((error: unknown) => {
+      if (!(error instanceof RailkvError && error.reason === 'RUN_RETIRED')) throw error;
+    });
     done += 1;
     onProgress?.(done, runs.length);
   });

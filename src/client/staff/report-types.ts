@@ -1,4 +1,4 @@
-/** The request and result types of `staff.report`. Amounts are integers in the currency's smallest unit. */
+/** The request and result types of `staff.report` and `staff.cashReport`. Amounts are integers in the currency's smallest unit. */
 import type { ReadCallOptions } from '../call-options.js';
 import type { RunKey } from '../types/ticket-types.js';
 
@@ -96,4 +96,38 @@ export interface SalesReport {
   readonly totals: SalesTotals;
   /** The load of all runs together. Absent if no run has one. */
   readonly load?: Load;
+  /** The lines on which runs that may belong in this report have been archived. The report is incomplete unless this is empty. */
+  readonly archivedLines: readonly string[];
+}
+
+/** The time that a cash report covers. */
+export interface CashPeriod {
+  /** The first millisecond of the period, since the epoch. */
+  readonly fromMs: number;
+  /** The first millisecond after the period. */
+  readonly untilMs: number;
+}
+
+/** The money that moved in one currency. */
+export interface CashTotals {
+  /** The ISO 4217 currency code. */
+  readonly currency: string;
+  /** The payments that were received, including those that bought nothing. */
+  readonly received: number;
+  /** The refunds that were sent, minus those that failed after they had been sent. It can be negative. */
+  readonly refunded: number;
+  /** `received` - `refunded`. */
+  readonly net: number;
+}
+
+/** The result of `staff.cashReport`. */
+export interface CashReport {
+  /** The runs whose money moved in the period, sorted by line, train and date. */
+  readonly runs: readonly { readonly run: RunKey; readonly money: readonly CashTotals[] }[];
+  /** The sums over all runs, sorted by currency. */
+  readonly money: readonly CashTotals[];
+  /** The number of orders with money that is in no cash report, because the orders have no change history for it. */
+  readonly undatedOrders: number;
+  /** The lines on which runs that were on sale in the period have been archived. The report is incomplete unless this is empty. */
+  readonly archivedLines: readonly string[];
 }

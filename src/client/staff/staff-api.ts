@@ -2,7 +2,7 @@
 import type { SignedTicket } from '../../proto/barcode.js';
 import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { Order, RunKey } from '../types/ticket-types.js';
-import type { ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
+import type { CashPeriod, CashReport, ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
 
 export type * from './report-types.js';
 
@@ -48,11 +48,18 @@ export interface StaffApi {
   ): Promise<readonly ListedOrder[]>;
 
   /**
-   * Adds up the tickets, money and load of a day's runs, as they are now. It fails if any run cannot be read, and does not include
-   * archived runs. Runs are read one after another, so a report is not a snapshot while they are on sale.
+   * Adds up the tickets, money and load of a day's runs, as they are now. It fails if any run cannot be read, and names the lines
+   * whose runs are missing because they are archived. Runs are read one after another, so a report is not a snapshot while they are on sale.
    * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
    */
   report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport>;
+
+  /**
+   * Adds up the payments that were received and the refunds that were sent in a period, whenever their orders were placed. It reads every
+   * run in the store.
+   * @throws RailkvError INVALID_REQUEST, LINE_NOT_FOUND or VERSION_TOO_OLD.
+   */
+  cashReport(request: CashPeriod & ManyRunsOptions): Promise<CashReport>;
 
   /**
    * Records that a ticket was shown, and returns whether it is valid. Of several concurrent checks of a ticket, exactly one is `valid`.

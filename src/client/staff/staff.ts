@@ -16,7 +16,7 @@ import { orderFrom } from '../tickets/ticket-results.js';
 import type { RunKey } from '../types/ticket-types.js';
 import { checkResultFrom } from './check-results.js';
 import { ManyRuns } from './many-runs.js';
-import type { ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
+import type { CashPeriod, CashReport, ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
 import type { CheckResult, ListedOrder, StaffApi } from './staff-api.js';
 
 export class Staff implements StaffApi {
@@ -40,6 +40,10 @@ export class Staff implements StaffApi {
 
   report(request: ReportPeriod & ManyRunsOptions): Promise<SalesReport> {
     return this.#runs.report(request);
+  }
+
+  cashReport(request: CashPeriod & ManyRunsOptions): Promise<CashReport> {
+    return this.#runs.cashReport(request);
   }
 
   async check(

@@ -5,7 +5,7 @@
  * It gets its name only after it has been synced and read back.
  */
 import { createHash, randomUUID } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -15,6 +15,8 @@ import { describe } from '../../../env/describe.js';
 import { ARCHIVE_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes } from '../../../text/format.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { whyUnreadable } from '../../../text/why-unreadable.js';
 
 /** The record of a run comes before those of its orders. */
 export type ArchiveRecord = { readonly run: Omit<RunDetail, 'asOf'> } | { readonly order: ListedOrder };
@@ -170,16 +172,18 @@ export interface ArchivedOrder {
 
 /**
  * Finds the orders with this id. There are several if buyers chose the same id, or if the run was archived more than once.
- * @throws CommandFailed ARCHIVE_CORRUPT, because a file that cannot be read may have the order
+ * @throws CommandFailed ARCHIVE_CORRUPT, or UsageError if a folder or file cannot be read, because either may have the order
  */
 export async function findArchived(
   directory: string,
   { line, train, date, orderId }: RunKey & { readonly orderId: string },
 ): Promise<ArchivedOrder[]> {
   const found: ArchivedOrder[] = [];
-  for (const cluster of (await readdir(directory)).sort()) {
+  for (const cluster of await namesIn(directory)) {
+    // The root of a file system has a folder `lost+found` that only root can read.
+    if (cluster !== slugOf(cluster)) continue;
     const folder = join(directory, cluster, slugOf(date));
-    for (const name of existsSync(folder) ? (await readdir(folder)).sort() : []) {
+    for (const name of await namesIn(folder)) {
       const [, slug, hash = ''] = FILE_NAME.exec(name) ?? [];
       if (slug !== slugOf(line)) continue;
       const file = join(folder, name);
@@ -188,8 +192,27 @@ export async function findArchived(
         const { order } = record;
         if (order.orderId === orderId && order.run.train === train && order.run.line === line)
           found.push({ cluster, file, order });
+      }).catch((error: unknown) => {
+        throw error instanceof CommandFailed ? error : unreadable(file, error);
       });
     }
   }
   return found;
 }
+
+/** Lists a folder, which need not exist. */
+async function namesIn(folder: string): Promise<string[]> {
+  try {
+    return (await readdir(folder)).sort();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
+    throw unreadable(folder, error);
+  }
+}
+
+const unreadable = (path: string, error: unknown): UsageError =>
+  new UsageError(
+    `cannot read ${path}, which may contain the order: ${whyUnreadable(error)}`,
+    'run the command as the user who wrote the archive',
+  );

@@ -5,6 +5,7 @@ import {
   BarcodeVerifier,
   type CheckResult,
   type ListedOrder,
+  type RailkvClient,
   RailkvError,
   type SignedTicket,
 } from '../../../client/index.js';
@@ -38,6 +39,8 @@ interface CheckValues {
 }
 
 const DEFAULT_KEYS = join(DEFAULT_DIRECTORY, BARCODE_PUBLIC_FILE);
+
+const RUN_IS_ABSENT: ReadonlySet<string> = new Set(['RUN_RETIRED', 'RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
 
 const FORGED = {
   malformed: 'this is not a railkv barcode, or it was not scanned completely',
@@ -143,13 +146,27 @@ async function online(code: string, values: CheckValues, invocation: Invocation)
   const { ticket: signed, fault } = new BarcodeVerifier(trustedKeys(values, invocation)).verify(code);
   if (signed === undefined) return { verdict: 'forged', why: FORGED[fault] };
   const client = await invocation.client();
-  const { stops, timezone } = await client.tickets.run(signed.run, invocation.call);
-  const zone = invocation.isZoneNamed ? invocation.timezone : (stops[0]?.timezone ?? timezone);
+  const zone = invocation.isZoneNamed ? invocation.timezone : await zoneOf(client, signed, invocation);
   const date = parseDate(values.date, dateIn(zone, invocation.terminal.now()));
   const { line = signed.run.line } = values;
   if (!matchesTrainLoosely(signed.run.train, train) || signed.run.date !== date || signed.run.line !== line)
     return wrongTrain(signed, train, date);
   return verdictOf(await client.staff.check(signed, { ...invocation.call, ...requestIdOf(values) }), signed);
+}
+
+/** The time zone of the run's first stop. The ticket of a run that is not in the store still needs a verdict, which is usually wrong-train. */
+async function zoneOf(
+  { tickets }: RailkvClient,
+  { run }: SignedTicket,
+  invocation: Invocation,
+): Promise<string> {
+  try {
+    const { stops, timezone } = await tickets.run(run, invocation.call);
+    return stops[0]?.timezone ?? timezone;
+  } catch (error) {
+    if (error instanceof RailkvError && RUN_IS_ABSENT.has(error.reason)) return invocation.timezone;
+    throw error;
+  }
 }
 
 function verdictOf({ verdict, order }: CheckResult, signed: SignedTicket): Verdict {

@@ -11,6 +11,7 @@ import { compareText } from '../../../env/sorted.js';
 import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { isArchivedDate } from '../../archived-date.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
 import { documentOption, passengerIdsOf } from '../../documents.js';
@@ -18,6 +19,7 @@ import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
 import { csvOption, renderCsv } from '../../output/csv.js';
+import { minutesLate } from '../../output/delay.js';
 import { renderTable, right } from '../../output/table.js';
 import { dayOf, readRuns } from './reading-runs.js';
 
@@ -128,8 +130,12 @@ async function ofPassenger(
   const orders = await readRuns(values.line, invocation, (options) =>
     client.staff.findTickets({ ...options, passenger, date }),
   );
-  const remarks =
-    orders.length > 0 ? [] : ['an overnight train counts for the date on which it begins its journey'];
+  const remarks = [
+    ...(orders.length > 0 ? [] : ['an overnight train counts for the date on which it begins its journey']),
+    ...((await isArchivedDate(client, date, values.line, invocation))
+      ? ['runs of this date have been archived, and were not searched']
+      : []),
+  ];
   return { date, seated: orders.flatMap((order) => seatedOf(order, passenger)), remarks };
 }
 
@@ -178,9 +184,12 @@ function fieldsOf({ order, ticket, there }: Seated, timezone: string) {
     seat: ticket.seat,
     class: order.class,
     passenger: ticket.passengerId,
+    kind: ticket.kind,
     from: order.from.name,
     to: order.to.name,
     departure: isoIn(order.from.timezone ?? timezone, order.departureMs),
+    departureDelayS: order.delay?.departureS,
+    arrivalDelayS: order.delay?.arrivalS,
     state: ticket.state,
     at: there,
     buyer: order.buyer,
@@ -199,22 +208,40 @@ const CSV_FIELDS: readonly Field[] = [
   'seat',
   'class',
   'passenger',
+  'kind',
   'from',
   'to',
   'departure',
+  'departureDelayS',
+  'arrivalDelayS',
   'state',
   'at',
   'buyer',
   'reference',
 ];
-const TRAIN_FIELDS: readonly Field[] = ['coach', 'seat', 'class', 'passenger', 'from', 'to', 'state', 'at'];
+const TRAIN_FIELDS: readonly Field[] = [
+  'coach',
+  'seat',
+  'class',
+  'passenger',
+  'kind',
+  'from',
+  'to',
+  'departureDelayS',
+  'arrivalDelayS',
+  'state',
+  'at',
+];
 const PASSENGER_FIELDS: readonly Field[] = [
   'train',
   'coach',
   'seat',
   'class',
+  'kind',
   'from',
   'to',
+  'departureDelayS',
+  'arrivalDelayS',
   'state',
   'buyer',
   'reference',
@@ -224,6 +251,10 @@ const TRY_DOCUMENT =
   'to find a ticket that was bought with a document number, as in the shop, use --document';
 
 const looksLikeDocument = (id = ''): boolean => /\d/.test(normalizeDocument(id) ?? '');
+const DELAY_HEADINGS: Partial<Record<Field, string>> = {
+  departureDelayS: 'DEPARTS',
+  arrivalDelayS: 'ARRIVES',
+};
 
 function resultOf(
   { date, seated, remarks }: Listing,
@@ -244,21 +275,26 @@ function resultOf(
 
 function render(passengers: readonly Fields[], values: PassengersValues, invocation: Invocation): string {
   if (invocation.json) return '';
-  const isCsv = values.output === 'csv';
-  const shown = values.passenger === undefined ? TRAIN_FIELDS : PASSENGER_FIELDS;
-  const fields = (isCsv ? CSV_FIELDS : shown).filter((field) => field !== 'at' || values.at !== undefined);
-  if (isCsv) {
+  if (values.output === 'csv') {
+    const fields = CSV_FIELDS.filter((field) => field !== 'at' || values.at !== undefined);
     const rows = passengers.map((each) =>
       fields.map((field) => (field === 'date' ? { value: each.date } : each[field])),
     );
     return renderCsv(fields, rows, invocation.terminal.outIsTty);
   }
   if (passengers.length === 0) return '';
+  // A table leaves out the columns that no ticket has, such as the delays of a train that is on time.
+  const fields = (values.passenger === undefined ? TRAIN_FIELDS : PASSENGER_FIELDS).filter((field) =>
+    passengers.some((each) => each[field] !== undefined),
+  );
+  const headingOf = (field: Field): string => DELAY_HEADINGS[field] ?? field.toUpperCase();
+  const cellOf = (value: Fields[Field], field: Field): string =>
+    typeof value === 'number' && field in DELAY_HEADINGS ? minutesLate(value) : String(value ?? '');
   return renderTable(
     fields.map((field) =>
-      field === 'coach' || field === 'seat' ? right(field.toUpperCase()) : field.toUpperCase(),
+      field === 'coach' || field === 'seat' ? right(headingOf(field)) : headingOf(field),
     ),
-    passengers.map((each) => fields.map((field) => String(each[field] ?? ''))),
+    passengers.map((each) => fields.map((field) => cellOf(each[field], field))),
     invocation.colours,
   );
 }

@@ -1,32 +1,36 @@
-/** `railkv report`: a day's tickets, revenue, refunds and load factors, for each run and in total. */
+/** `railkv report`: a day's tickets, revenue, refunds and load factors, or its cash book, for each run and in total. */
 import { type Command, Option } from 'commander';
 import {
+  type CashPeriod,
   formatAmount,
   type Load,
   type MoneyTotals,
-  type ReportPeriod,
   type RunReport,
   type SalesReport,
 } from '../../../client/index.js';
+import { DAY_MS } from '../../../proto/dates.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
-import type { Invocation } from '../../invocation.js';
+import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, timezoneOption } from '../../options.js';
-import { type CsvCell, csvOption, renderCsv } from '../../output/csv.js';
+import { amountCell, type CsvCell, csvOption, renderCsv } from '../../output/csv.js';
 import type { Json } from '../../output/json.js';
 import { renderFacts, renderTable, right } from '../../output/table.js';
+import { cashCsv, cashJson, cashText, undatedWarning } from './cash-report.js';
 import { dayOf, readRuns } from './reading-runs.js';
 
 interface ReportValues {
   readonly date: string;
-  readonly by: 'travel' | 'sale';
+  readonly by: 'travel' | 'sale' | 'cash';
   readonly line?: string;
   readonly output: string;
 }
 
-const NOTES = `The report shows the orders as they are now, so a later refund changes it. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are not included. The command needs the role staff, operator or service.`;
+const LINES_NAMED_MAX = 5;
+
+const NOTES = `A report by travel or sale shows the orders as they are now, so a later refund changes it. A report by cash shows the money that was received and refunded on the day. Revenue is the fares of the sold tickets plus the fees that were kept from refunded ones. LOAD is the share of seats sold, weighted by running time, and PEAK is that share on the fullest segment. The table leaves out runs without tickets or money; JSON and CSV have them. Archived runs are not included, and a warning says so. The command needs the role staff, operator or service.`;
 
 export function addReport(parent: Command, cli: Cli): void {
   const command = parent
@@ -37,52 +41,66 @@ export function addReport(parent: Command, cli: Cli): void {
     .addOption(
       new Option(
         '--by <day>',
-        'travel: the trains that begin their journey that day; sale: the orders placed that day, which reads every run on sale',
+        'travel: the trains that begin their journey that day; sale: the orders placed that day, which reads every run on sale; cash: the payments and refunds of that day, which reads every run',
       )
-        .choices(['travel', 'sale'])
+        .choices(['travel', 'sale', 'cash'])
         .default('travel'),
     )
     .option('--line <line>', 'only this line');
   const lines = [
     'railkv report --date tomorrow',
     'railkv report --by sale --line jinghu',
+    'railkv report --by cash',
     'railkv report --date 2026-12-01 -o csv > 2026-12-01.csv',
   ];
   csvOption(clusterOptions(timezoneOption(command)))
     .addHelpText('after', examples(lines, NOTES))
-    .action((values: ReportValues) =>
-      cli.run(command, 'reads', async (invocation) => {
-        checkDate(values.date);
-        const { by, line } = values;
-        const client = await invocation.client();
-        const { date, timezone } = await dayOf(client, values.date, line, invocation);
-        const period = by === 'travel' ? { date } : placedOn(date, timezone);
-        const report = await readRuns(line, invocation, (options) =>
-          client.staff.report({ ...options, ...period }),
-        );
-        if (invocation.json) return { human: '', json: { date, by, timezone, ...reportJson(report) } };
-        const heading = by === 'travel' ? `travel on ${date}` : `orders placed on ${date} (${timezone})`;
-        return {
-          human: values.output === 'csv' ? csvOf(report, invocation) : textOf(heading, report, invocation),
-          ...(report.runs.length === 0 && {
-            aside: `no run in the store has ${heading}; archived runs are not included\n`,
-          }),
-          json: undefined,
-        };
-      }),
+    .action((values: ReportValues) => cli.run(command, 'reads', (invocation) => report(values, invocation)));
+}
+
+async function report(values: ReportValues, invocation: Invocation): Promise<Result> {
+  checkDate(values.date);
+  const { by, line } = values;
+  const isCsv = values.output === 'csv';
+  const client = await invocation.client();
+  const { date, timezone } = await dayOf(client, values.date, line, invocation);
+  const day = localDay(date, timezone);
+  if (by === 'cash') {
+    const cash = await readRuns(line, invocation, (options) =>
+      client.staff.cashReport({ ...options, ...day }),
     );
+    const heading = `money moved on ${date} (${timezone})`;
+    return {
+      human: isCsv ? cashCsv(cash, invocation) : cashText(heading, cash, invocation),
+      aside: archivedWarning(cash.archivedLines) + undatedWarning(cash),
+      json: { date, by, timezone, ...cashJson(cash), archivedLines: [...cash.archivedLines] },
+    };
+  }
+  const period = by === 'travel' ? { date } : { placedFromMs: day.fromMs, placedUntilMs: day.untilMs };
+  const sales = await readRuns(line, invocation, (options) => client.staff.report({ ...options, ...period }));
+  const heading = by === 'travel' ? `travel on ${date}` : `orders placed on ${date} (${timezone})`;
+  return {
+    human: isCsv ? csvOf(sales, invocation) : textOf(heading, sales, invocation),
+    aside: archivedWarning(sales.archivedLines) || (sales.runs.length === 0 ? `no run has ${heading}\n` : ''),
+    json: { date, by, timezone, ...reportJson(sales), archivedLines: [...sales.archivedLines] },
+  };
+}
+
+function archivedWarning(lines: readonly string[]): string {
+  if (lines.length === 0) return '';
+  const which = lines.length > LINES_NAMED_MAX ? plural(lines.length, 'line') : lines.join(', ');
+  return `warning: the report may be incomplete, because it leaves out the archived runs of ${which}\n`;
 }
 
 const QUARTER_HOUR_MS = 15 * 60_000;
-const DAY_MS = 24 * 3_600_000;
 
 /** The time from one local midnight to the next. It is found by search, because the offset of a time zone may change during the day. */
-function placedOn(date: string, timezone: string): ReportPeriod {
-  let placedFromMs = Date.parse(date) - DAY_MS;
-  while (dateIn(timezone, placedFromMs) < date) placedFromMs += QUARTER_HOUR_MS;
-  let placedUntilMs = placedFromMs;
-  while (dateIn(timezone, placedUntilMs) === date) placedUntilMs += QUARTER_HOUR_MS;
-  return { placedFromMs, placedUntilMs };
+function localDay(date: string, timezone: string): CashPeriod {
+  let fromMs = Date.parse(date) - DAY_MS;
+  while (dateIn(timezone, fromMs) < date) fromMs += QUARTER_HOUR_MS;
+  let untilMs = fromMs;
+  while (dateIn(timezone, untilMs) === date) untilMs += QUARTER_HOUR_MS;
+  return { fromMs, untilMs };
 }
 
 function reportJson({ runs, totals, load }: SalesReport): Record<string, Json> {
@@ -116,15 +134,12 @@ function csvOf({ runs }: SalesReport, { terminal }: Invocation): string {
         at === 0 && ratio !== undefined ? { value: ratio.toFixed(4) } : undefined,
       ),
       amounts?.currency,
-      ...AMOUNTS.map((name) => amounts && { value: decimalOf(amounts[name], amounts.currency) }),
+      ...AMOUNTS.map((name) => amounts && amountCell(amounts[name], amounts.currency)),
     ]);
   });
   const columns = ['line', 'train', 'date', 'cancelled', ...COUNTS, 'load', 'peak', 'currency', ...AMOUNTS];
   return renderCsv(columns, rows, terminal.outIsTty);
 }
-
-const decimalOf = (amount: number, currency: string): string =>
-  formatAmount(amount, currency).slice(currency.length + 1);
 
 function textOf(heading: string, report: SalesReport, { colours, terminal }: Invocation): string {
   const { runs, totals, load } = report;

@@ -1,0 +1,47 @@
+/** Formats `railkv report --by cash`: the money that was received and refunded on one day. */
+import { type CashReport, type CashTotals, formatAmount } from '../../../client/index.js';
+import { plural } from '../../../text/format.js';
+import type { Invocation } from '../../invocation.js';
+import { amountCell, renderCsv } from '../../output/csv.js';
+import type { Json } from '../../output/json.js';
+import { renderFacts, renderTable, right } from '../../output/table.js';
+
+const AMOUNTS = ['received', 'refunded', 'net'] as const;
+
+export const cashJson = ({ runs, money, undatedOrders }: CashReport): Record<string, Json> => ({
+  runs: runs.map((each) => ({ ...each.run, money: each.money.map((sums) => ({ ...sums })) })),
+  money: money.map((sums) => ({ ...sums })),
+  undatedOrders,
+});
+
+export function cashCsv({ runs }: CashReport, { terminal }: Invocation): string {
+  const rows = runs.flatMap(({ run, money }) =>
+    money.map((sums) => [
+      run.line,
+      run.train,
+      { value: run.date },
+      sums.currency,
+      ...AMOUNTS.map((name) => amountCell(sums[name], sums.currency)),
+    ]),
+  );
+  return renderCsv(['line', 'train', 'date', 'currency', ...AMOUNTS], rows, terminal.outIsTty);
+}
+
+export function cashText(heading: string, report: CashReport, { colours, terminal }: Invocation): string {
+  const amount = (sums: CashTotals, name: (typeof AMOUNTS)[number]): string =>
+    formatAmount(sums[name], sums.currency);
+  const rows = report.runs.flatMap(({ run, money }) =>
+    money.map((sums) => [run.line, run.train, run.date, ...AMOUNTS.map((name) => amount(sums, name))]),
+  );
+  const columns = ['LINE', 'TRAIN', 'DATE', ...AMOUNTS.map((name) => right(name.toUpperCase()))];
+  const table = rows.length === 0 ? '' : `${renderTable(columns, rows, colours)}\n`;
+  const facts = AMOUNTS.map(
+    (name) => [name, report.money.map((sums) => amount(sums, name)).join(', ') || '0'] as const,
+  );
+  return `${table}${colours.bold(heading)}\n${renderFacts(facts, colours, terminal.columns)}`;
+}
+
+export const undatedWarning = ({ undatedOrders }: CashReport): string =>
+  undatedOrders === 0
+    ? ''
+    : `warning: the report may be incomplete, because no time was recorded for the money of ${plural(undatedOrders, 'order')}. Times are recorded after railkv sales notify\n`;
