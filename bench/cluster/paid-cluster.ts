@@ -15,6 +15,8 @@ export interface PaidCluster {
   readonly client: RailkvClient;
   /** The services and the bank. */
   readonly services: readonly Beside[];
+  /** The address of the services' metrics. */
+  readonly servicesHttp: string;
 }
 
 /** @param dist The build of the nodes, the services and the bank. */
@@ -61,7 +63,7 @@ export async function startPaidCluster(directory: string, dist: string, lines: n
     each.start();
     await each.untilReady();
   }
-  return { nodes, client, services };
+  return { nodes, client, services, servicesHttp: http };
 }
 
 export const newWebhookSecret = (): string => `whsec_${randomBytes(32).toString('base64')}`;

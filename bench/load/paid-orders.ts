@@ -7,8 +7,10 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { inParallel } from '../../src/env/in-parallel.js';
+import { offerIdOf } from '../../src/web/sales/ids.js';
 import { newWebhookSecret } from '../cluster/paid-cluster.js';
 import { purchase } from '../cluster/trains.js';
+import { HttpClient } from '../web/http-client.js';
 import type { Open } from './load-process.js';
 import { expectSoldOut, sdkOf } from './sdk-requests.js';
 
@@ -19,6 +21,8 @@ export interface PaidOrderOptions {
   /** `sold-out`: the order service must refuse every order. */
   readonly work: 'paid' | 'sold-out';
   readonly runs: readonly RunKey[];
+  /** The origin of a web gateway. If it is given, paid orders are placed and paid through its HTTP API. */
+  readonly gateway?: string;
 }
 
 export const paidOrders = join(import.meta.dirname, 'paid-orders.js');
@@ -108,16 +112,44 @@ function payByCard(url: string): Promise<void> {
   });
 }
 
-export const open: Open<PaidOrderOptions> = async ({ dist, seeds, work, runs }, caller) => {
+/** Returns a function that places the nth order over HTTP, at the price that a search would show, and returns its payment link. */
+async function httpCheckout(
+  http: HttpClient,
+  { orders }: RailkvClient,
+  runs: readonly RunKey[],
+): Promise<(n: number, buyer: string) => Promise<{ readonly url: string }>> {
+  // All legs of all trains have the same fare.
+  const [fares] = await orders.fares([purchase(runs, 0, '').offer]);
+  const price = fares?.classes[0]?.amount;
+  return async (n, buyer) => {
+    const wanted = purchase(runs, n, buyer);
+    const order = { offer: offerIdOf(wanted.offer), class: wanted.class, passengers: [{ id: buyer }], price };
+    const headers = { 'railkv-buyer': buyer };
+    const { id } = await http.post<{ id: string }>(
+      '/v1/orders',
+      { ...headers, 'idempotency-key': buyer },
+      order,
+    );
+    return await http.post(`/v1/orders/${id}/payment`, headers, {});
+  };
+}
+
+export const open: Open<PaidOrderOptions> = async ({ dist, seeds, work, runs, gateway }, caller) => {
   const client = await (await sdkOf(dist)).connect({ seeds, caller: 'shop' });
-  const close = (): Promise<void> => client.close();
+  const http = gateway === undefined ? undefined : new HttpClient(gateway);
+  const close = (): Promise<void> => {
+    http?.close();
+    return client.close();
+  };
   const place = (n: number, buyer: string) => client.orders.place({ ...purchase(runs, n, buyer), buyer });
   if (work === 'sold-out') return { send: (n) => expectSoldOut(place(n, `${caller}-${n}`)), close };
   await buyers.prepare(client);
+  const sdkCheckout = async (n: number, buyer: string) =>
+    client.orders.pay((await place(n, buyer)).order.reference, { buyer });
+  const checkout = http === undefined ? sdkCheckout : await httpCheckout(http, client, runs);
   const send = async (n: number): Promise<void> => {
     const buyer = await buyers.take(client);
-    const { order } = await place(n, buyer);
-    const { url } = await client.orders.pay(order.reference, { buyer });
+    const { url } = await checkout(n, buyer);
     await buyers.notifiedOf(buyer, () => payByCard(url));
   };
   return { send, close };

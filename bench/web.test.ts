@@ -1,0 +1,17 @@
+/** Runs the web benchmark in its shortest form. Speed is not asserted. */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+import { projectRoot } from '../test/cluster/project-root.js';
+
+it('every kind of load of the web benchmark gets its responses', async () => {
+  const short = '--seconds 0.3 --turns 1 --mix-seconds 0.5 --search-rate 200 -o json'.split(' ');
+  const main = join(projectRoot, 'dist/bench/main.js');
+  const { stdout } = await promisify(execFile)(process.execPath, [main, '--web', ...short]);
+  const { rows, verdicts } = JSON.parse(stdout) as { rows: object[]; verdicts: string[] };
+  expect(rows).toHaveLength(6);
+  for (const row of rows)
+    expect(row).toEqual(expect.objectContaining({ p50Ms: expect.any(Number), failures: {} }));
+  expect(verdicts.at(-1)).toContain('0 orders failed');
+}, 300_000);

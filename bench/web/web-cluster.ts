@@ -1,0 +1,98 @@
+/** The system of the web benchmark: a cluster that sells for money, one gateway in front of it, and the bare server beside it. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RunKey } from '../../src/client/index.js';
+import { freePorts } from '../../test/cluster/node-processes.js';
+import { Beside } from '../../test/cluster/orders/beside.js';
+import { ownDist, profileFlags } from '../cluster/builds.js';
+import { startPaidCluster } from '../cluster/paid-cluster.js';
+import { publishTrain } from '../cluster/trains.js';
+import { dismissLoadOf } from '../load/drive.js';
+
+/** Every search finds all trains: 16, like one between two large cities. */
+const LINES = 2;
+const TRAINS_PER_LINE = 8;
+const PAIRS = 100;
+
+export interface WebCluster {
+  readonly seeds: readonly string[];
+  readonly runs: readonly RunKey[];
+  /** The origins of the two HTTP servers. */
+  readonly gateway: string;
+  readonly bare: string;
+  /** One search for each of 100 station pairs. The bare server sends the response to the first. */
+  readonly searchPaths: readonly string[];
+  /** The gateway, the bare server, and then the nodes, the bank and the services. */
+  readonly pids: readonly number[];
+  /** Returns how many calls the nodes, the services and the gateway have refused as busy, including calls that the SDK then retried. */
+  busyRefusals(): Promise<number>;
+  stop(): Promise<void>;
+}
+
+export async function startWebCluster(directory: string): Promise<WebCluster> {
+  const { nodes, client, services, servicesHttp } = await startPaidCluster(directory, ownDist, LINES);
+  const { processes } = nodes;
+  const runs = [...nodes.runs];
+  const lines = runs.map(({ line }) => line);
+  for (let train = 2; train <= TRAINS_PER_LINE; train += 1)
+    runs.push(...(await publishTrain(client, lines, `G${train}`)));
+  const searchPaths = Array.from({ length: PAIRS }, (_, at) => {
+    return `/v1/offers?from=S${at % 10}&to=S${10 + Math.floor(at / 10)}&date=${runs[0]?.date}`;
+  });
+
+  const [shopPort, httpPort, barePort] = await freePorts(3);
+  const [gateway, bare] = [`http://127.0.0.1:${shopPort}`, `http://127.0.0.1:${barePort}`];
+  const config = join(directory, 'web.yaml');
+  const section = 'web: { limits: { requestsPerAddress: 1000000 } }\n';
+  writeFileSync(config, `${readFileSync(processes.configPath, 'utf8')}\n${section}`);
+  const flags = ['--only', 'shop', '--shop', `127.0.0.1:${shopPort}`, '--http', `127.0.0.1:${httpPort}`];
+  const hasPrices = (origin: string) => async (): Promise<boolean> => {
+    const { data } = (await (await fetch(origin + searchPaths[0])).json()) as {
+      data: { currency?: string }[];
+    };
+    return data.length === runs.length && data.every(({ currency }) => currency !== undefined);
+  };
+  const servers = [
+    new Beside(
+      'the gateway',
+      [...profileFlags(), join(ownDist, 'src/cli/main.js'), 'web', '--config', config, ...flags],
+      processes.logPath('gateway'),
+      hasPrices(gateway),
+    ),
+    new Beside(
+      'the bare server',
+      [join(import.meta.dirname, 'bare-server.js'), String(barePort), gateway + searchPaths[0]],
+      processes.logPath('bare'),
+      hasPrices(bare),
+    ),
+  ];
+  for (const server of servers) {
+    server.start();
+    await server.untilReady();
+  }
+
+  const pids = [...servers.map(({ pid }) => pid), ...nodes.pids, ...services.map(({ pid }) => pid)];
+  const metrics = [...processes.nodes.map(({ http }) => http), servicesHttp, `127.0.0.1:${httpPort}`];
+  return {
+    seeds: processes.seeds,
+    runs,
+    gateway,
+    bare,
+    searchPaths,
+    pids,
+    async busyRefusals() {
+      const pages = await Promise.all(
+        metrics.map(async (http) => (await fetch(`http://${http}/metrics`)).text()),
+      );
+      const counts = pages
+        .join('\n')
+        .matchAll(/^railkv_\w+_total\{.*(?:reason="SERVER_BUSY"|cause="busy").*\} (\d+)$/gm);
+      return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
+    },
+    async stop() {
+      dismissLoadOf(pids);
+      await Promise.all([client.close(), ...[...servers, ...services].map((each) => each.end('SIGTERM'))]);
+      await nodes.stop();
+    },
+  };
+}
