@@ -1,0 +1,54 @@
+/**
+ * The ticket shop: pages that are rendered on the server and work without JavaScript. Every path begins with its language. A form posts
+ * to the address of the page that shows it, so the language link and a sign-in can always lead back to the current address.
+ */
+import { type Context, Hono } from 'hono';
+import type { Gateway, Identity } from '../gateway.js';
+import type { Sales } from '../sales/sales.js';
+import { showBooking, submitBooking } from './pages/booking.js';
+import { saveContact, showContact } from './pages/contact.js';
+import { errorPage, notFoundPage } from './pages/errors.js';
+import { cancelOrder, goToBank, showOrder } from './pages/order.js';
+import { showOrders } from './pages/orders.js';
+import { confirmRefund, showRefund } from './pages/refund.js';
+import { Starters, showSearch, suggestStations } from './pages/search.js';
+import { showTrains } from './pages/trains.js';
+import { LANGUAGES } from './texts/language.js';
+import { View } from './view.js';
+
+type Handler = (view: View) => Response | Promise<Response>;
+
+export function shopApp(gateway: Gateway, sales: Sales, identity: Identity): Hono {
+  const shop = { gateway, sales, identity };
+  const starters = new Starters(shop);
+  const serve = (handler: Handler) => async (context: Context) => {
+    const view = new View(shop, context);
+    try {
+      return await handler(view);
+    } catch (error) {
+      return await errorPage(view, error);
+    }
+  };
+  const routes: readonly (readonly [method: string, path: string, handler: Handler])[] = [
+    ['GET', '', toFirstPage],
+    ['GET', '/', (view) => showSearch(view, starters)],
+    ['GET', '/stations', suggestStations],
+    ['GET', '/trains', (view) => showTrains(view, starters)],
+    ['GET', '/book/:offer', showBooking],
+    ['POST', '/book/:offer', submitBooking],
+    ['GET', '/orders', showOrders],
+    ['GET', '/orders/:id', showOrder],
+    ['POST', '/orders/:id', cancelOrder],
+    ['GET', '/orders/:id/pay', goToBank],
+    ['GET', '/orders/:id/refund', showRefund],
+    ['POST', '/orders/:id/refund', confirmRefund],
+    ['GET', '/contact', showContact],
+    ['POST', '/contact', saveContact],
+  ];
+  const app = new Hono().get('/', serve(toFirstPage)).notFound(serve(notFoundPage));
+  for (const language of LANGUAGES)
+    for (const [method, path, handler] of routes) app.on(method, `/${language}${path}`, serve(handler));
+  return app;
+}
+
+const toFirstPage: Handler = (view) => view.context.redirect(view.link('/'));

@@ -1,0 +1,59 @@
+/**
+ * Turns a draft into an order. The idempotency key decides what a retry means: it is kept while an attempt may have placed the order,
+ * and replaced after a certain refusal, because the store would repeat that refusal for the old key.
+ */
+import { html } from 'hono/html';
+import { RailkvError } from '../../../client/index.js';
+import { message, render } from '../parts/layout.js';
+import { isRefusal, isUncertain } from '../texts/error-texts.js';
+import type { View } from '../view.js';
+import {
+  checkDraft,
+  type Draft,
+  draftFields,
+  draftLink,
+  editDraft,
+  orderRequestOf,
+  readDraft,
+} from './draft.js';
+import { logFault } from './errors.js';
+import { redirectToOrder } from './order.js';
+import { passengersPage } from './passengers.js';
+
+export async function showBooking(view: View): Promise<Response> {
+  await view.buyer();
+  return await passengersPage(view, readDraft(view));
+}
+
+export async function submitBooking(view: View): Promise<Response> {
+  const form = await view.form();
+  const draft = readDraft(view, form);
+  const edit = form.get('edit');
+  const fields = edit === null ? checkDraft(view, draft) : undefined;
+  if (edit !== null || fields !== undefined) {
+    // These pages show only public data and the posted form. They skip the session, so that they do not use up the buyer's rate limit.
+    view.isSignedIn = true;
+    return await passengersPage(view, editDraft(draft, edit ?? ''), { fields });
+  }
+  try {
+    return redirectToOrder(view, await view.shop.sales.place(await view.buyer(), orderRequestOf(draft)));
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return await afterFailure(view, draft, error);
+  }
+}
+
+async function afterFailure(view: View, draft: Draft, failure: RailkvError): Promise<Response> {
+  logFault(view, failure);
+  if (isRefusal(failure))
+    return await passengersPage(view, { ...draft, key: view.shop.gateway.newKey() }, { failure });
+  if (draft.uncertain || isUncertain(failure)) return await checkingPage(view, draft);
+  return await passengersPage(view, draft, { failure });
+}
+
+/** The page makes no call, because the cluster may be unavailable, and offers only to send the same draft again. */
+function checkingPage(view: View, draft: Draft): Response | Promise<Response> {
+  const { checkingOrder: title, checkingOrderDetail, checkAgain } = view.texts;
+  const form = html`<form method="post" action="${draftLink(view, draft)}">${draftFields({ ...draft, uncertain: true })}<button class="button primary">${checkAgain}</button></form>`;
+  return render(view, { title, content: message('clock', title, checkingOrderDetail, form), status: 202 });
+}

@@ -1,0 +1,167 @@
+/** The page of one order: its payment while it is held, its tickets once it is sold, and its history. */
+import { html } from 'hono/html';
+import { currencyOfChange } from '../../../client/currency.js';
+import { type Order, type OrderState, RailkvError } from '../../../client/index.js';
+import { isoIn, timeIn } from '../../../text/time-zones.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder } from '../../sales/sales.js';
+import { icon } from '../parts/icons.js';
+import { departureDate, remarks, timeline, timezoneOf, trainsLink } from '../parts/journey.js';
+import { badge, errorNotice, notice, render, steps, type Tone } from '../parts/layout.js';
+import { ticketCard } from '../parts/ticket.js';
+import { CHANGE_NAMES } from '../texts/texts.js';
+import type { Html, View } from '../view.js';
+import { pageStatusOf } from './errors.js';
+
+const STATES = {
+  held: { tone: 'warn', name: 'stateHeld', title: 'titleHeld' },
+  sold: { tone: 'good', name: 'stateSold', title: 'titleSold' },
+  expired: { tone: 'plain', name: 'stateExpired', title: 'titleExpired' },
+  cancelled: { tone: 'plain', name: 'stateCancelled', title: 'titleCancelled' },
+  refunded: { tone: 'plain', name: 'stateRefunded', title: 'titleRefunded' },
+} as const satisfies Record<OrderState, { tone: Tone; name: string; title: string }>;
+
+export const stateBadge = ({ texts }: View, state: OrderState): Html =>
+  badge(STATES[state].tone, texts[STATES[state].name]);
+
+export const orderIdOf = ({ context }: View): string => context.req.param('id') ?? '';
+
+export const showOrder = async (view: View): Promise<Response> => await orderPage(view, await view.buyer());
+
+/** The buyer reaches the bank by a link and not by a form, because the content security policy stops a form at another site. */
+export async function goToBank(view: View): Promise<Response> {
+  const { gateway, sales } = view.shop;
+  const id = orderIdOf(view);
+  const returnUrl = `${gateway.publicUrl}/${view.language}/orders/${id}?from=bank`;
+  return await actOnOrder(view, async (buyer) =>
+    view.context.redirect((await sales.pay(buyer, id, returnUrl)).url, 303),
+  );
+}
+
+export const cancelOrder = (view: View): Promise<Response> =>
+  actOnOrder(view, async (buyer) =>
+    redirectToOrder(view, await view.shop.sales.cancel(buyer, orderIdOf(view))),
+  );
+
+export const redirectToOrder = (view: View, { id }: BuyerOrder): Response =>
+  view.context.redirect(view.link(`/orders/${id}`), 303);
+
+/** Runs an action on the request's order. If it fails, the order's page shows the error above the order as it is now. */
+export async function actOnOrder(view: View, action: (buyer: Buyer) => Promise<Response>): Promise<Response> {
+  const buyer = await view.buyer();
+  try {
+    return await action(buyer);
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    // If the order cannot be read either, the first error is the one that the buyer needs, because it may be UNKNOWN.
+    return await orderPage(view, buyer, error).catch(() => Promise.reject(error));
+  }
+}
+
+async function orderPage(view: View, buyer: Buyer, failure?: RailkvError): Promise<Response> {
+  const { texts } = view;
+  const placed = await view.shop.sales.order(buyer, orderIdOf(view));
+  const { order } = placed;
+  await view.translate([order.from, order.to]);
+  const title = texts[STATES[order.state].title];
+  const content = html`<div class="wrap narrow page stack">
+${order.state === 'held' && steps(view, 'stepPayment')}${order.state === 'sold' && steps(view, 'stepTicket')}
+<div class="row spread screen-only"><h1>${title}</h1>${stateBadge(view, order.state)}</div>
+${failure && errorNotice(view, failure)}
+${news(view, order)}
+${order.state === 'held' && payment(view, placed)}
+${order.state === 'sold' && tickets(view, placed)}
+${details(view, placed)}
+${history(view, order)}
+</div>`;
+  return await render(view, { title, content, status: failure ? pageStatusOf(failure) : 200 });
+}
+
+/** What the railway has changed since the order was placed, and the state of each refund. */
+function news(view: View, order: Order): Html {
+  const { texts, format } = view;
+  const { withdrawn, boughtTimes, changes = [], money } = order;
+  const isLive = order.state === 'sold' || order.state === 'held';
+  const before =
+    boughtTimes &&
+    `${format.moment(timezoneOf(order), boughtTimes.departureMs)} – ${format.moment(timezoneOf(order, order.to), boughtTimes.arrivalMs)}`;
+  const refunds = money?.debts.map(({ state, amount, currency = money.currency }) => {
+    const sum = format.money(amount, currency);
+    if (state === 'failed') return notice('warn', texts.refundFailed(sum));
+    return state === 'back'
+      ? notice('good', texts.refundPaid(sum))
+      : notice('plain', texts.refundPending(sum));
+  });
+  return html`${withdrawn !== undefined && notice('warn', texts.withdrawn(withdrawn))}
+${isLive && before && notice('warn', texts.retimed(before))}
+${isLive && changes.some(({ kind }) => kind === 'reseated') && notice('warn', texts.reseated)}
+${refunds}`;
+}
+
+function payment(view: View, { id, order, price, payByMs = 0 }: BuyerOrder): Html {
+  const { texts, format, nowMs } = view;
+  const { money } = order;
+  const link = view.link(`/orders/${id}`);
+  const timezone = timezoneOf(order);
+  const canPay = money !== undefined && nowMs < payByMs;
+  const awaitsBank = money?.payment !== undefined && (!canPay || view.context.req.query('from') === 'bank');
+  const again = html`<a href="${link}?from=bank" data-awaits-bank>${texts.checkAgain}</a>`;
+  return html`${awaitsBank && notice('plain', html`${texts.awaitingBank} ${again}`)}
+<section class="card stack">
+${
+  canPay &&
+  html`<div class="row spread"><h2>${texts.payBy(timeIn(timezone, payByMs))} <span class="hint">UTC${isoIn(timezone, payByMs).slice(-6)}</span></h2>
+<p class="row with-script lead">${icon('clock')}${texts.timeLeft} <span class="countdown" role="timer" data-left-ms="${payByMs - nowMs}"></span></p></div>
+<p class="hint">${texts.payHint}</p>`
+}
+<div class="row actions">
+${canPay && html`<a class="button primary" href="${link}/pay" rel="nofollow">${texts.payAmount(format.money(price, money.currency))}</a>`}
+<form method="post" action="${link}"><button class="button">${texts.cancelOrder}</button></form>
+</div>
+</section>`;
+}
+
+function tickets(view: View, placed: BuyerOrder): Html {
+  const { texts } = view;
+  const { id, order, barcodes } = placed;
+  return html`<p class="lead">${barcodes ? texts.showTicket : texts.showId}</p>
+${remarks(view, order)}
+${order.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, placed, ticket))}
+<div class="row actions screen-only">
+<button class="button with-script" type="button" data-print>${icon('print')}${texts.print}</button>
+<a class="button" href="${view.link(`/orders/${id}/refund`)}">${icon('refund')}${texts.refundTickets}</a>
+</div>`;
+}
+
+/** The passengers with their seats and fares. A sold order shows its journey on the tickets instead. */
+function details(view: View, { order, price }: BuyerOrder): Html {
+  const { texts, format } = view;
+  const { money, state } = order;
+  const rows = order.tickets.map(
+    (ticket, at) =>
+      html`<div><dt><b>${format.passenger(ticket.passengerId)}</b> ${ticket.state !== state && stateBadge(view, ticket.state)}<br>
+<span class="hint">${format.fareKind(ticket.kind)} · ${format.seatClass(order.class)} · ${texts.seatInCoach(ticket.coach, ticket.seat)}</span></dt>
+<dd>${money && format.money(money.fares[at] ?? 0, money.currency)}</dd></div>`,
+  );
+  return html`<section class="card stack screen-only">
+<div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
+${state !== 'sold' && timeline(view, order)}${state === 'held' && remarks(view, order)}
+<dl class="sums">${rows}${money && html`<div class="total"><dt>${texts.total}</dt><dd>${format.money(price, money.currency)}</dd></div>`}</dl>
+<p class="hint">${texts.reference} <span class="reference">${order.reference}</span></p>
+${state !== 'held' && state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
+</section>`;
+}
+
+function history(view: View, order: Order): Html | undefined {
+  const { texts, format } = view;
+  const entries = (order.changes ?? []).flatMap((change) => {
+    const name = CHANGE_NAMES.get(change.kind)?.[view.language];
+    if (name === undefined) return [];
+    const amount = change.amount ? ` · ${format.money(change.amount, currencyOfChange(change, order))}` : '';
+    return [
+      html`<li>${name}${amount}<br><span class="hint">${format.moment(timezoneOf(order), change.atMs)}${change.reason && ` · ${change.reason}`}</span></li>`,
+    ];
+  });
+  if (entries.length < 2) return undefined;
+  return html`<section class="card stack screen-only"><h2>${texts.history}</h2><ol class="history">${entries}</ol></section>`;
+}

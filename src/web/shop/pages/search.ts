@@ -1,0 +1,100 @@
+/** The first page, with the search form and journeys to start from, and the station suggestions that its script asks for. */
+import { html } from 'hono/html';
+import { RailkvError, type SampleJourney, stationName } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { LoadCache } from '../../sales/load-cache.js';
+import type { OfferQuery } from '../../sales/sales.js';
+import { type IconName, icon } from '../parts/icons.js';
+import { render } from '../parts/layout.js';
+import { type SearchErrors, STATION_LENGTH_MAX, searchForm } from '../parts/search-form.js';
+import type { Html, Shop, View } from '../view.js';
+
+const JOURNEYS_MS = 60_000;
+
+/** Journeys that a visitor who knows no station can open with one click. */
+export class Starters {
+  readonly #cache: LoadCache<readonly SampleJourney[]>;
+
+  constructor(private readonly shop: Shop) {
+    this.#cache = new LoadCache(shop.gateway.clock, {
+      ttlMs: JOURNEYS_MS,
+      bytesMax: 65_536,
+      bytesOf: () => 1,
+    });
+  }
+
+  /** Returns undefined if the cluster does not respond, because the search form is useful without the journeys. */
+  async journeys(): Promise<readonly SampleJourney[] | undefined> {
+    try {
+      return await this.#cache.get('', () => this.#load());
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      return error.reason === 'RUN_NOT_FOUND' ? [] : undefined;
+    }
+  }
+
+  async #load(): Promise<readonly SampleJourney[]> {
+    const { gateway, sales } = this.shop;
+    const journeys = await gateway.railkv.tickets.sampleJourneys();
+    // The cache keeps an error for only a second, so the first trains appear as soon as they are published.
+    if (journeys.length === 0) throw new RailkvError('RUN_NOT_FOUND', 'no train will run');
+    // A journey's date is that of its next train, which may be the last of the day. The following day has a fuller list.
+    const fuller = async (journey: SampleJourney): Promise<SampleJourney> => {
+      const date = addDays(journey.date, 1);
+      const { offers } = await sales.search({ from: journey.from.code, to: journey.to.code, date });
+      return offers.some(({ sale }) => sale === 'open') ? { ...journey, date } : journey;
+    };
+    return await Promise.all(journeys.map(fuller));
+  }
+}
+
+export async function showSearch(view: View, starters: Starters): Promise<Response> {
+  await view.visitor();
+  const journeys = await starters.journeys();
+  const date = journeys?.[0]?.date ?? dateIn('UTC', view.nowMs);
+  return await searchPage(view, { from: '', to: '', date }, journeys);
+}
+
+export function searchPage(
+  view: View,
+  query: OfferQuery,
+  journeys: readonly SampleJourney[] | undefined,
+  errors?: SearchErrors,
+): Response | Promise<Response> {
+  const { texts } = view;
+  const promise = (name: IconName, title: string, detail: string): Html =>
+    html`<li>${icon(name)}<p><b>${title}</b><br><span class="hint">${detail}</span></p></li>`;
+  const content = html`<div class="hero"><div class="wrap"><h1>${texts.headline}</h1><p>${texts.tagline}</p></div></div>
+<div class="wrap stack home">
+${searchForm(view, query, errors)}
+${journeys && starterList(view, journeys)}
+<ul class="tiles promises">
+${promise('seat', texts.promiseSeat, texts.promiseSeatDetail)}
+${promise('ticket', texts.promiseTicket, texts.promiseTicketDetail)}
+${promise('refund', texts.promiseRefund, texts.promiseRefundDetail)}
+</ul>
+</div>`;
+  return render(view, { title: texts.findTrains, content, status: errors ? 400 : 200 });
+}
+
+const ROUTE_LINE = html`<svg class="route-line" viewBox="0 0 12 38" aria-hidden="true"><path d="M6 6v26"/><circle cx="6" cy="6" r="4"/><circle cx="6" cy="32" r="4"/></svg>`;
+
+function starterList(view: View, journeys: readonly SampleJourney[]): Html {
+  const { texts, language } = view;
+  if (journeys.length === 0) return html`<p class="lead">${texts.noTimetable}</p>`;
+  const links = journeys.map(({ from, to, date }) => {
+    const [origin, destination] = [stationName(from, language), stationName(to, language)];
+    return html`<li><a class="card route" href="${view.link('/trains', { from: from.code, to: to.code, date })}">${ROUTE_LINE}<span><span>${origin}</span> <span class="unseen">${texts.to}</span> <span>${destination}</span></span><small class="hint">${view.format.date(date, 'short')}</small>${icon('arrow')}</a></li>`;
+  });
+  return html`<section class="stack"><h2>${texts.sampleJourneys}</h2><ul class="tiles">${links}</ul></section>`;
+}
+
+/** Responds with a JSON array of the station names that fit the text typed so far. */
+export async function suggestStations({ shop, context, language }: View): Promise<Response> {
+  const text = (context.req.query('q') ?? '').trim();
+  const isSearchable = text !== '' && text.length <= STATION_LENGTH_MAX;
+  const stations = isSearchable ? (await shop.sales.stations(text)).stations : [];
+  const names = new Set(stations.map((station) => stationName(station, language)));
+  return context.json([...names], 200, { 'cache-control': 'public, max-age=60' });
+}

@@ -1,0 +1,109 @@
+/** What the shop's handlers and templates know about one request: its language, its visitor, and how to link to other pages. */
+import type { Context } from 'hono';
+import type { html } from 'hono/html';
+import { type Station, stationName } from '../../client/index.js';
+import type { Buyer, Gateway, Identity } from '../gateway.js';
+import type { Sales } from '../sales/sales.js';
+import { FORMAT_IN, type Format } from './texts/format.js';
+import { isLanguage, type Language } from './texts/language.js';
+import { TEXTS_IN, type Texts } from './texts/texts.js';
+
+/** Markup made by the `html` template tag, which escapes every string that is put into it. */
+export type Html = ReturnType<typeof html>;
+
+export interface Shop {
+  readonly gateway: Gateway;
+  readonly sales: Sales;
+  readonly identity: Identity;
+}
+
+/** Thrown when a page needs a buyer and the visitor has not signed in. */
+export class SignInRequired extends Error {}
+
+/** A stop of a train, whose name is in the timetable's language. */
+interface NamedStop {
+  readonly station: string;
+  readonly name: string;
+}
+
+/** Each station costs one cached lookup, so a train with very many stops has only its first ones translated. */
+const TRANSLATED_STATIONS_MAX = 64;
+
+export class View {
+  readonly language: Language;
+  readonly texts: Texts;
+  readonly format: Format;
+  /** The path and query of this page after its language, such as `/orders?cursor=20`. */
+  readonly here: string;
+  /** Undefined until the session has been read. */
+  isSignedIn: boolean | undefined;
+  #stations: ReadonlyMap<string, Station> = new Map();
+
+  constructor(
+    readonly shop: Shop,
+    readonly context: Context,
+  ) {
+    const { pathname, search } = new URL(context.req.url);
+    const first = pathname.split('/')[1];
+    this.language = isLanguage(first) ? first : preferredLanguage(context);
+    this.texts = TEXTS_IN[this.language];
+    this.format = FORMAT_IN[this.language];
+    this.here = isLanguage(first) ? `${pathname.slice(first.length + 1)}${search}` : '/';
+  }
+
+  get nowMs(): number {
+    return this.shop.gateway.clock.wallMs();
+  }
+
+  /** Returns the address of a page in this language. */
+  link(path: string, query?: Record<string, string> | [string, string][]): string {
+    const search = new URLSearchParams(query).toString();
+    return `${this.shop.gateway.basePath}/${this.language}${path}${search && `?${search}`}`;
+  }
+
+  asset(name: string): string {
+    return `${this.shop.gateway.basePath}/assets/${name}`;
+  }
+
+  /** Returns the link that signs the visitor in and leads back to this page, or undefined if the cluster needs no sign-in. */
+  signInUrl(): string | undefined {
+    return this.shop.identity.signInUrl(`/${this.language}${this.here}`);
+  }
+
+  /** Reads the session. In a POST, this counts against the buyer's rate limit. */
+  async visitor(): Promise<Buyer | undefined> {
+    const buyer = await this.shop.identity.buyerOfSession(this.context);
+    this.isSignedIn = buyer !== undefined;
+    return buyer;
+  }
+
+  /** @throws SignInRequired */
+  async buyer(): Promise<Buyer> {
+    const buyer = await this.visitor();
+    if (buyer === undefined) throw new SignInRequired();
+    return buyer;
+  }
+
+  async form(): Promise<URLSearchParams> {
+    return new URLSearchParams(await this.context.req.text());
+  }
+
+  /** Loads the translations for `nameOf`. A station whose translations do not come keeps the timetable's own name. */
+  async translate(stops: readonly NamedStop[]): Promise<void> {
+    const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
+    const found = await Promise.allSettled(codes.map((code) => this.shop.sales.stations(code)));
+    const stations = found.flatMap((each) => (each.status === 'fulfilled' ? each.value.stations : []));
+    this.#stations = new Map(stations.map((station) => [station.code, station]));
+  }
+
+  nameOf({ station, name }: NamedStop): string {
+    const known = this.#stations.get(station);
+    return known === undefined ? name || station : stationName(known, this.language);
+  }
+}
+
+/** Browsers list the visitor's languages best first. */
+function preferredLanguage({ req }: Context): Language {
+  const accepted = (req.header('accept-language') ?? '').toLowerCase().split(',');
+  return accepted.map((tag) => tag.trim().split(/[-;]/)[0]).find(isLanguage) ?? 'en';
+}
