@@ -18,6 +18,8 @@ import type { Refusal } from '../http/request-guard.js';
 import { guardConsole } from '../identity/console-guard.js';
 import { type IdentitySettings, shopIdentity } from '../identity/shop-identity.js';
 import { Sales } from '../sales/sales.js';
+import { shopApp } from '../shop/app.js';
+import { refusalPage } from '../shop/pages/errors.js';
 import { readAssets } from './asset-files.js';
 import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
 import { WebMetrics } from './web-metrics.js';
@@ -130,6 +132,12 @@ class GatewayRun {
     return [
       { name: 'api', prefix: '/v1', app: apiApp(gateway, sales, identity), forPrograms: true, refusal },
       ...(auth ? [{ name: 'auth', prefix: '/auth', app: auth }] : []),
+      {
+        name: 'shop',
+        prefix: '',
+        app: shopApp(gateway, sales, identity),
+        refusal: (refused) => refusalPage(gateway, refused),
+      },
     ];
   }
 
