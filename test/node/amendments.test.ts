@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { planHash, type RunDetail } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
+import { REDELIVERY_MS } from '../../src/server/host/outbox/group-dispatcher.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { notAfter } from '../sim/sample-commands.js';
@@ -36,6 +37,13 @@ const buy = (passenger: string) =>
   shop.railkv.tickets.buy({ ...JOURNEY, train: RUN.train, class: 'second', passengers: [passenger] });
 const wait = (ms: number): Promise<void> =>
   cluster.finish(new Promise((resolve) => shop.clock.after(ms, resolve)));
+
+const laterStops = async () =>
+  (await read()).stops.map((stop) => ({
+    ...stop,
+    arrivalS: stop.arrivalS + 60,
+    departureS: stop.departureS + 60,
+  }));
 
 async function adjusted(): Promise<RunDetail> {
   for (;;) {
@@ -88,6 +96,33 @@ describe('cancelling a run', () => {
     expect(await reasonOf(shop.railkv.tickets.cancelRun(STORM))).toBe('VERSION_TOO_OLD');
     stream.end();
     expect(await reasonOf(shop.railkv.tickets.cancelRun(STORM))).toBe('done');
+  });
+
+  it('gives its notifications only to services that know amendments, and the other ones to any', async () => {
+    await start({ sales: 'told' });
+    const bought = await cluster.finish(Promise.all(Array.from({ length: 20 }, (_, at) => buy(`p${at}`))));
+    await cluster.finish(shop.railkv.tickets.amend({ ...STORM, baseVersion: 1, stops: await laterStops() }));
+    await adjusted();
+    const unaffected = await cluster.finish(buy('later'));
+    const subscribe = (name: string, level: number, room: number) => {
+      const received: pb.OwedOrder.$Properties[] = [];
+      const stream = cluster.leaderOf(group)!.services.owed.follow(({ orders }) => received.push(...orders!));
+      const send = (request: pb.FollowRequest.$Properties): void =>
+        stream.take(pb.FollowRequest.decode(pb.FollowRequest.encode(request).finish()));
+      send({ kinds: [pb.OwedKind.OWED_KIND_MESSAGES], name, level, room });
+      return { send, references: () => received.map(({ order }) => order?.reference) };
+    };
+
+    const old = subscribe('old', 0, 100);
+    await wait(1_000);
+    expect(old.references()).toEqual([unaffected.reference]);
+    // A retry pass that meets a service without credit must wait for it, and not skip to the next pass.
+    const current = subscribe('current', LEVEL_OF.lifeCycle, 2);
+    await cluster.run(2 * REDELIVERY_MS + 5_000);
+    current.send({ room: 100 });
+    await wait(1_000);
+    expect(current.references()).toEqual(expect.arrayContaining(bought.map(({ reference }) => reference)));
+    expect(new Set(old.references())).toEqual(new Set([unaffected.reference]));
   });
 
   it('is refused below its cluster level, as are sale times, by the SDK and by the leader', async () => {

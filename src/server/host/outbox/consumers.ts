@@ -120,17 +120,29 @@ export class Consumers {
     return false;
   }
 
+  /** Whether consumers that support the cluster level are subscribed, but none of them has credit. */
+  lacksCredit(kind: Kind, level: number): boolean {
+    const able = this.#subscribers(kind, level);
+    return able.length > 0 && !able.some((follower) => follower.canTake(kind));
+  }
+
+  #subscribers(kind: Kind, level: number): Consumer[] {
+    return [...this.all].filter((follower) => follower.subscribesTo(kind) && follower.level >= level);
+  }
+
   /**
    * Chooses the consumer for a task.
+   * @param level the cluster level that the consumer must support
    * @param order the order's unique name
    * @param tried a consumer that did not acknowledge this task. It is chosen only if there is no other subscriber.
    * @returns undefined if no eligible consumer has credit
    */
-  choose(kind: Kind, order: string, tried?: Consumer): Consumer | undefined {
-    const others = [...this.all].filter((follower) => follower !== tried && follower.subscribesTo(kind));
+  choose(kind: Kind, level: number, order: string, tried?: Consumer): Consumer | undefined {
+    const able = this.#subscribers(kind, level);
+    const others = able.filter((follower) => follower !== tried);
     let best: Consumer | undefined;
     let bestRank = -1;
-    for (const follower of others.length === 0 ? this.all : others) {
+    for (const follower of others.length === 0 ? able : others) {
       if (!follower.canTake(kind)) continue;
       const rank = hash(`${follower.name}\0${order}`);
       if (rank > bestRank) [best, bestRank] = [follower, rank];

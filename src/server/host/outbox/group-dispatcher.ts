@@ -8,10 +8,14 @@
  * The pending tasks are part of the replicated state. This class keeps only cursors and the tasks in flight, in memory, so a new
  * leader simply starts from the beginning. It takes tasks from three sources, in this order: tasks that came back from a
  * consumer, new tasks, and a periodic retry pass over all older tasks.
+ *
+ * A notification service gives up the kinds of message that it does not know, so such a task goes only to a service that is new enough. If
+ * none is subscribed, the task is skipped and stays pending for a later retry pass.
  */
 import type { Clock } from '../../../env/env.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import type { BucketId, RowKey } from '../../../store/state/bucket.js';
+import { levelToNotify } from '../../../store/tickets/orders/order-history.js';
 import {
   listOwed,
   type OwedOrder,
@@ -103,7 +107,10 @@ export class GroupDispatcher {
     const { answerable } = replica.raft;
     for (let left = TASKS_PER_TURN; left > 0; left -= 1) {
       if (!followers.hasCredit(kind)) return 'no room';
-      if (!this.#dispatchReturned(answerable) && !this.#dispatchNew(answerable)) {
+      if (this.#dispatchReturned(answerable)) continue;
+      const fresh = this.#dispatchNew(answerable);
+      if (fresh === 'no room') return fresh;
+      if (fresh === 'nothing to do') {
         this.#list();
         const rest = this.#retry(answerable);
         return rest === 'nothing to do' && this.#returned.length > 0 ? 'no room' : rest;
@@ -158,15 +165,16 @@ export class GroupDispatcher {
     return false;
   }
 
-  #dispatchNew(answerable: LogIndex): boolean {
+  #dispatchNew(answerable: LogIndex): 'handled' | 'nothing to do' | 'no room' {
     for (;;) {
       const owed = this.#next(this.#cursor);
-      if (owed === undefined || owed.index > answerable) return false;
+      if (owed === undefined || owed.index > answerable) return 'nothing to do';
+      if (this.#mustWait(owed)) return 'no room';
       this.#cursor = owed.number;
       const given = this.#inFlight.get(nameOf(owed));
       if (given === undefined) {
         this.#dispatch(owed);
-        return true;
+        return 'handled';
       }
       given.hasChanged = true;
     }
@@ -188,7 +196,7 @@ export class GroupDispatcher {
         this.#pass = undefined;
         return 'nothing to do';
       }
-      if (!this.followers.hasRetryCredit(this.kind)) return 'no room';
+      if (!this.followers.hasRetryCredit(this.kind) || this.#mustWait(owed)) return 'no room';
       pass.at = owed.number;
       if (owed.index <= answerable && !this.#inFlight.has(nameOf(owed))) this.#dispatch(owed);
     }
@@ -199,10 +207,20 @@ export class GroupDispatcher {
     return this.#machine && owedOrders(this.#machine, this.kind, after, 1)[0];
   }
 
+  #levelFor({ order }: OwedOrder): number {
+    return this.kind === 'messages' ? levelToNotify(order) : 0;
+  }
+
+  /** Whether the task has to wait for credit, because only consumers that are too old for it have any. */
+  #mustWait(owed: OwedOrder): boolean {
+    const level = this.#levelFor(owed);
+    return level > 0 && this.followers.lacksCredit(this.kind, level);
+  }
+
   /** @returns false if no eligible consumer has credit */
   #dispatch(owed: OwedOrder, tried?: Consumer): boolean {
     const name = nameOf(owed);
-    const follower = this.followers.choose(this.kind, name, tried);
+    const follower = this.followers.choose(this.kind, this.#levelFor(owed), name, tried);
     if (follower === undefined) return false;
     const { run, key, buyer, order, sinceMs } = owed;
     const again = tried !== undefined || sinceMs <= this.followers.lastDisconnectMs;

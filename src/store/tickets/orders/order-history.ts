@@ -4,6 +4,7 @@
  */
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
+import { LEVEL_OF } from '../../../proto/versions.js';
 import { ORDER_CHANGES_MAX } from '../limits.js';
 import type { RunPlan } from '../run-plan.js';
 
@@ -34,6 +35,14 @@ export const CHANGES = {
   reseated: kind(14, 'reseated', true),
   delayed: kind(20, 'delayed', true),
 } as const satisfies Record<string, ChangeKind>;
+
+const OF_LIFE_CYCLE: ReadonlySet<string> = new Set(
+  [CHANGES.withdrawn, CHANGES.retimed, CHANGES.reseated, CHANGES.delayed].map(({ word }) => word),
+);
+
+/** The cluster level that a notification service must support to send all pending notifications of an order, or 0 if any service can. */
+export const levelToNotify = ({ changes, told }: pb.Order.$Properties): number =>
+  changes?.slice(told ?? 0).some(({ kind }) => OF_LIFE_CYCLE.has(kind ?? '')) ? LEVEL_OF.lifeCycle : 0;
 
 const BY_NUMBER = new Map<number, ChangeKind>(Object.values(CHANGES).map((each) => [each.number, each]));
 export const changeKind = (number: number): ChangeKind | undefined => BY_NUMBER.get(number);
