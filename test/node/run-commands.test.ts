@@ -4,6 +4,7 @@ import { runCli } from '../../src/cli/program.js';
 import { FakeTerminal } from '../../src/cli/testing/fakes.js';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { Contacts } from '../../src/services/contacts.js';
@@ -251,5 +252,18 @@ describe('sale times', () => {
     expect((await railkv(`sale times ${TRAIN} --opens 08:00`)).code).toBe(EXIT.usage);
     await railkv(`sale times ${TRAIN} --clear`);
     expect((await read()).sale).toBeUndefined();
+  });
+});
+
+describe('a cancellation that is entered after the arrival', () => {
+  it('refunds the passengers only if --since dates it before their arrival', async () => {
+    await railkv(BUY);
+    for (const { clock } of [shop, ...cluster.nodes]) clock.offsetMs = 2 * DAY_MS;
+    await cluster.run(10_000);
+    const late = await railkv(`${CANCEL} --dry-run`);
+    expect(late.out).toContain('no passenger is affected');
+    expect(late.err).toContain('give --since');
+    expect((await railkv(`${CANCEL} --since 48h --dry-run`)).out).toContain('1 order will be withdrawn');
+    expect((await railkv(`${CANCEL} --since soon --dry-run`)).code).toBe(EXIT.usage);
   });
 });

@@ -217,6 +217,17 @@ describe('railkv check', () => {
     await expect(cluster.finish(shop.quote(reference))).rejects.toMatchObject({ reason: 'ALREADY_CHECKED' });
   });
 
+  it('lets only staff refund a checked ticket, also if the order service is bypassed', async () => {
+    const { reference, codes } = await paid('one', 'ann');
+    expect(await verdict(codes[0] ?? '', ...G1)).toBe('valid 0');
+    const refund = (evenIfChecked: boolean) =>
+      cluster.finish(
+        shop.railkv.ledger.refund(reference, { owed: FARE, evenIfChecked }, { buyer: ALICE.id }),
+      );
+    await expect(refund(false)).rejects.toMatchObject({ reason: 'ALREADY_CHECKED' });
+    expect(await refund(true)).toMatchObject({ state: 'refunded' });
+  });
+
   it('accepts a reseated ticket once, whether checks are concurrent or retried', async () => {
     const [code = ''] = (await paid('one', 'ann')).codes;
     const { tickets, staff } = shop.railkv;

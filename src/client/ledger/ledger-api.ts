@@ -37,7 +37,7 @@ export interface LedgerApi {
 
   /**
    * Cancels sold tickets and records that the amount `refund.owed` must be refunded for them.
-   * @throws RailkvError NOT_SOLD or ALREADY_REFUNDED.
+   * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED or ALREADY_CHECKED.
    */
   refund(reference: string, refund: RefundRequest, options?: OrderOptions): Promise<Order>;
 
@@ -99,6 +99,8 @@ export interface RefundRequest {
   readonly owed: number;
   /** The ids of the passengers whose tickets are cancelled. Defaults to all passengers. An empty list is rejected. */
   readonly passengers?: readonly string[];
+  /** Also refunds tickets that staff have checked, which are otherwise rejected with ALREADY_CHECKED. */
+  readonly evenIfChecked?: boolean;
   /** Why staff waive the fee. The node writes it to its audit log. */
   readonly reason?: string;
 }

@@ -83,7 +83,12 @@ export class Ledger implements LedgerApi {
     return await this.orders.change(
       reference,
       (order) => ({
-        refund: { order, passengerIds: selectedPassengers(refund), owed: amountOf(refund.owed, 'owed') },
+        refund: {
+          order,
+          passengerIds: selectedPassengers(refund),
+          owed: amountOf(refund.owed, 'owed'),
+          ...(refund.evenIfChecked && { evenIfChecked: true }),
+        },
       }),
       audited,
     );

@@ -18,6 +18,18 @@ export function saleTimesToWire({ opensMs = [], closesBeforeS = 0 }: SaleTimes):
   });
 }
 
+/**
+ * Validates the time, because the encoder would turn NaN into 0, which means now.
+ * @throws RailkvError INVALID_REQUEST.
+ */
+export function sinceToWire(sinceMs: number | undefined): Pick<pb.Amend.$Properties, 'sinceMs'> {
+  if (sinceMs === undefined) return {};
+  if (Number.isSafeInteger(sinceMs) && sinceMs > 0) return { sinceMs };
+  throw new RailkvError('INVALID_REQUEST', `sinceMs is ${sinceMs}: pass a positive integer`, {
+    metadata: { field: 'since_ms' },
+  });
+}
+
 function saleTimesFrom({ opensMs, closesBeforeS }: pb.SaleTimes.$Properties): SaleTimes {
   const [first, ...others] = opensMs ?? [];
   return {

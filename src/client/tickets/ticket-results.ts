@@ -25,7 +25,7 @@ import type {
   StopUse,
   Ticket,
 } from '../types/ticket-types.js';
-import { amendedOrderFrom, amendedRunFrom, saleTimesToWire } from './amendment-results.js';
+import { amendedOrderFrom, amendedRunFrom, saleTimesToWire, sinceToWire } from './amendment-results.js';
 import { journeyDelayFrom, runDelaysFrom } from './delay-results.js';
 import { ledgerFieldsFrom } from './money-results.js';
 
@@ -314,13 +314,20 @@ export const amendFrom = (amendment: Amendment): pb.Amend.$Properties => ({
   stops: (amendment.stops ?? []).map(stopToWire),
   removeCoaches: [...(amendment.removeCoaches ?? [])],
   addCoaches: (amendment.addCoaches ?? []).map(coachToWire),
+  ...sinceToWire(amendment.sinceMs),
 });
 
-export const cancellationFrom = ({ run, baseVersion = 0, reason }: Cancellation): pb.Amend.$Properties => ({
+export const cancellationFrom = ({
+  run,
+  baseVersion = 0,
+  reason,
+  sinceMs,
+}: Cancellation): pb.Amend.$Properties => ({
   run: runKeyFrom(run),
   baseVersion,
   reason,
   cancel: true,
+  ...sinceToWire(sinceMs),
 });
 
 /**

@@ -21,6 +21,11 @@ export interface Amendment {
    * seat in the same class.
    */
   readonly addCoaches?: readonly Coach[];
+  /**
+   * When the change took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by then stay as they
+   * are, so give it if you enter a change late.
+   */
+  readonly sinceMs?: number;
 }
 
 /** The cancellation of a run. It cannot be undone. */
@@ -31,4 +36,9 @@ export interface Cancellation {
   readonly reason: string;
   /** If given, the cancellation is rejected unless the run's plan has this version. */
   readonly baseVersion?: number;
+  /**
+   * When the change took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by then stay as they
+   * are, so give it if you enter a change late.
+   */
+  readonly sinceMs?: number;
 }

@@ -145,7 +145,10 @@ export class NodeTicketsService implements TicketsService {
     const amend = request.amend ?? {};
     return readResponse(core, request, deadlineMs, ({ machine }) => ({
       missing: () => missingPreview(machine, amend),
-      read: () => ({ ...previewAmend(machine, amend), notifies: core.gates.notesOrders }),
+      read: () => ({
+        ...previewAmend(machine, amend, core.env.clock.wallMs()),
+        notifies: core.gates.notesOrders,
+      }),
     }));
   }
 }

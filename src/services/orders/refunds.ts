@@ -91,7 +91,8 @@ export class Refunds {
   async makeInFull({ order, asked, buyer, call }: TicketReturn, reason: string): Promise<Order> {
     const passengers = soldTickets(order, asked);
     const owed = sum(faresOf(order, passengers));
-    return await this.railkv.ledger.refund(order.reference, { owed, passengers, reason }, { ...call, buyer });
+    const refund = { owed, passengers, reason, evenIfChecked: true };
+    return await this.railkv.ledger.refund(order.reference, refund, { ...call, buyer });
   }
 
   #record({ order, buyer, call }: TicketReturn, passengers: readonly string[], owed: number): Promise<Order> {
@@ -125,7 +126,10 @@ export class Refunds {
   }
 }
 
-/** @throws RailkvError ALREADY_CHECKED if staff have checked one of the tickets, because its passenger may be on the train. */
+/**
+ * The store refuses such a refund too. This check keeps a quote from offering it.
+ * @throws RailkvError ALREADY_CHECKED if staff have checked one of the tickets
+ */
 function refuseChecked(order: Order, asked: readonly string[]): void {
   const sold = soldTickets(order, asked);
   const used = order.tickets.find(({ passengerId, checked }) => checked && sold.includes(passengerId));

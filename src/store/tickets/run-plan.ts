@@ -157,6 +157,12 @@ export class RunPlan {
     return this.amendments.at(-1)?.reason ?? '';
   }
 
+  /** How far the train had come when the amendment that created this version took effect. */
+  get progress(): { readonly stopsReached: number; readonly stopsLeft: number } {
+    const amendment = this.amendments.at(-1);
+    return { stopsReached: amendment?.stopsReached ?? 0, stopsLeft: amendment?.stopsLeft ?? 0 };
+  }
+
   get cancelled(): boolean {
     return this.version > 1 && this.amendments.at(-1)?.cancel === true;
   }

@@ -20,18 +20,21 @@ export type Disruption = 'cancelled' | number;
 export const disruptionsOf = ({ cancelled, skipped }: RunState): readonly Disruption[] =>
   cancelled ? ['cancelled'] : skipped;
 
+/** The disruptions of one run whose wait is over, each with the feed's time of the snapshot in which it first appeared. */
+export type DueDisruptions = ReadonlyMap<Disruption, number>;
+
 export class DisruptionAges {
   /** When each disruption of the latest snapshot first appeared, by the name of its run. */
   #since = new Map<string, Map<Disruption, SnapshotTime>>();
   #latest: SnapshotTime | undefined;
 
   /** Records a snapshot. @returns the disruptions whose wait is over, by the name of their run */
-  observe(states: ReadonlyMap<string, RunState>, now: SnapshotTime): Map<string, Disruption[]> {
+  observe(states: ReadonlyMap<string, RunState>, now: SnapshotTime): Map<string, DueDisruptions> {
     const isGap = now.monotonicMs - (this.#latest ?? now).monotonicMs > GAP_MS_MAX;
     const earlier = isGap ? undefined : this.#since;
     this.#latest = now;
     this.#since = new Map();
-    const due = new Map<string, Disruption[]>();
+    const due = new Map<string, DueDisruptions>();
     for (const [name, state] of states) {
       const since = disruptionsOf(state).map((each) => [each, earlier?.get(name)?.get(each) ?? now] as const);
       if (since.length > 0) this.#since.set(name, new Map(since));
@@ -39,11 +42,7 @@ export class DisruptionAges {
         ([, { feedMs, monotonicMs }]) =>
           Math.min(now.feedMs - feedMs, now.monotonicMs - monotonicMs) >= WAIT_MS,
       );
-      if (waited.length > 0)
-        due.set(
-          name,
-          waited.map(([each]) => each),
-        );
+      if (waited.length > 0) due.set(name, new Map(waited.map(([each, { feedMs }]) => [each, feedMs])));
     }
     return due;
   }

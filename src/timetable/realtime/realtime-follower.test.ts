@@ -47,6 +47,8 @@ const stopping = (...stopTimeUpdate: rt.TripUpdate.IStopTimeUpdate[]) => trip(0,
 class Railway {
   nowMs = START_MS;
   writes = 0;
+  /** When the latest amendment or cancellation took effect. */
+  sinceMs: number | undefined;
   readonly runs = new Map(
     [...index.timetable.runs()].map((plan) => [nameOf(plan.run), { ...plan, planVersion: 1 } as RunDetail]),
   );
@@ -72,8 +74,14 @@ class Railway {
         [...this.runs.values()].filter(({ run }) => run.date === options?.date),
       ) as AsyncIterable<RunSummary>,
     setDelays: async (run, report) => void (await this.#change(run, { delays: { asOfMs: 0, ...report } })),
-    cancelRun: ({ run }) => this.#change(run, { cancelled: true }),
-    amend: ({ run, stops = [] }) => this.#change(run, { stops, planVersion: 2 }),
+    cancelRun: ({ run, sinceMs }) => {
+      this.sinceMs = sinceMs;
+      return this.#change(run, { cancelled: true });
+    },
+    amend: ({ run, stops = [], sinceMs }) => {
+      this.sinceMs = sinceMs;
+      return this.#change(run, { stops, planVersion: 2 });
+    },
   };
 
   /** Applies a snapshot, and lets a minute pass. */
@@ -248,4 +256,20 @@ it.each([
   ],
 ])('a realtime feed with %s is rejected', (_, bytes, message) => {
   expect(() => decodeFeed(bytes)).toThrow(message);
+});
+
+describe('a disruption of a train that is under way', () => {
+  it.each([
+    ['a cancellation from its first report', cancelled(0), START_MS + 90 * MINUTE],
+    [
+      'a skipped stop from before the train was due there',
+      stopping({ stopId: 'D1', scheduleRelationship: 1 }),
+      START_MS + 80 * MINUTE - 1,
+    ],
+  ])('takes effect despite the waiting time: %s', async (_, update, sinceMs) => {
+    const railway = new Railway();
+    railway.nowMs += 90 * MINUTE;
+    await railway.repeat(31, [update]);
+    expect(railway.sinceMs).toBe(sinceMs);
+  });
 });

@@ -9,7 +9,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { formatElapsed } from '../../text/format.js';
 import { CANCELLED_SHARE_MAX, type ExceededDay } from '../amend/cancellation-limit.js';
 import { TimetableError } from '../finding.js';
-import { type Disruption, DisruptionAges, disruptionsOf } from './disruption-ages.js';
+import { DisruptionAges, type DueDisruptions, disruptionsOf } from './disruption-ages.js';
 import { nameOf, type RunState, type TripIndex } from './run-states.js';
 import { prepareChange, type Tickets, updateDelays } from './run-updates.js';
 import type { FeedSnapshot } from './trip-updates.js';
@@ -123,7 +123,7 @@ interface Day {
   readonly date: string;
   /** The runs of this date that the snapshot cancels or shortens, including those whose waiting time is not over. */
   readonly disrupted: readonly RunState[];
-  readonly due: ReadonlyMap<string, readonly Disruption[]>;
+  readonly due: ReadonlyMap<string, DueDisruptions>;
   readonly index: TripIndex;
   readonly amends: boolean;
 }

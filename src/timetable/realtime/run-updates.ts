@@ -2,7 +2,7 @@
 import type { RailkvClient, RunDetail, RunPlan, StopTime } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { DELAY_S_MAX } from '../../proto/run-limits.js';
-import type { Disruption } from './disruption-ages.js';
+import type { DueDisruptions } from './disruption-ages.js';
 import type { RunState } from './run-states.js';
 
 export type Tickets = Pick<RailkvClient['tickets'], 'run' | 'runs' | 'setDelays' | 'amend' | 'cancelRun'>;
@@ -59,26 +59,31 @@ export async function updateDelays(
 }
 
 /**
- * Prepares the cancellation of a run, or the amendment that drops its skipped stops.
+ * Prepares the cancellation of a run, or the amendment that drops its skipped stops. The change takes effect from when the feed
+ * first reported it, because passengers who were due to arrive during the waiting time have not arrived.
  * @returns the call that makes the change, or undefined if the run has it already
  */
 export async function prepareChange(
   tickets: Tickets,
   { planned }: RunState,
-  disruptions: readonly Disruption[],
+  disruptions: DueDisruptions,
 ): Promise<(() => Promise<unknown>) | undefined> {
   const run = await tickets.run(planned.run, { read: 'linearizable' });
   if (run.cancelled) return undefined;
   const change = { run: run.run, baseVersion: run.planVersion };
-  if (disruptions.includes('cancelled'))
-    return () => tickets.cancelRun({ ...change, reason: CANCELLED_REASON });
+  const cancelledMs = disruptions.get('cancelled');
+  if (cancelledMs !== undefined)
+    return () => tickets.cancelRun({ ...change, reason: CANCELLED_REASON, sinceMs: cancelledMs });
   checkStations(run, planned);
   const isNewlySkipped = ({ boarding, alighting }: StopTime, at: number): boolean =>
-    disruptions.includes(at) && (boarding !== 'none' || alighting !== 'none');
+    disruptions.has(at) && (boarding !== 'none' || alighting !== 'none');
   if (!run.stops.some(isNewlySkipped)) return undefined;
   const stops = run.stops.map(
     (stop, at): StopTime =>
       isNewlySkipped(stop, at) ? { ...stop, boarding: 'none', alighting: 'none' } : stop,
   );
-  return () => tickets.amend({ ...change, reason: SKIPPED_REASON, stops });
+  // No passenger has boarded or alighted at a skipped stop, even if the feed reported it only after the train was due there.
+  const dueMs = run.stops.filter(isNewlySkipped).map(({ arrivalS }) => run.dayStartMs + 1_000 * arrivalS);
+  const sinceMs = Math.min(...disruptions.values(), Math.min(...dueMs) - 1);
+  return () => tickets.amend({ ...change, reason: SKIPPED_REASON, stops, sinceMs });
 }

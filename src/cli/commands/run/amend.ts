@@ -13,7 +13,7 @@ type AmendValues = ChangeValues & StopValues & CoachValues;
 const NOTES = `Flags can be combined, and all but --start-at and --end-at can be repeated.
 A station is its name, its code, or the index of its stop, such as @3.
 A coach is its number, followed by settings: like (a coach to copy), class, rows, letters, windows, aisles and missing (seats, such as 1A+1B). A swapped coach keeps the settings that are not given.
-Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back.`;
+Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back. Journeys that have ended stay as they are.`;
 
 export function addAmend(parent: Command, cli: Cli): void {
   const command = runOptions(
@@ -60,16 +60,10 @@ function amendRun(values: AmendValues, invocation: Invocation): Promise<Result> 
       'the command names no change to the train',
       'add a flag such as --shift, --drop, --end-at or --remove-coach: see railkv run amend --help',
     );
-  return changeRun(values, invocation, ({ tickets }, detail, baseVersion) => {
+  return changeRun(values, invocation, ({ tickets }, detail, common) => {
     const stops = changesStops ? amendedStops(detail, values) : undefined;
     const coaches = coachChanges(detail, values);
-    const amendment = {
-      run: detail.run,
-      baseVersion,
-      reason: values.reason,
-      ...(stops && { stops }),
-      ...coaches,
-    };
+    const amendment = { ...common, ...(stops && { stops }), ...coaches };
     return {
       verb: 'amend',
       lines: [...describeStops(detail, stops ?? []), ...describeCoaches(detail, coaches)],

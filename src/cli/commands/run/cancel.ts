@@ -18,20 +18,17 @@ export function addCancel(parent: Command, cli: Cli): void {
           'railkv run cancel --train G1 --date tomorrow --reason Typhoon --dry-run',
           'railkv run cancel --train G1 --date tomorrow --reason Typhoon --yes',
         ],
-        'A cancellation cannot be undone. To stop the sale and keep the orders, use "railkv sale close". If a train stops on its way, use "railkv run amend --end-at", which keeps the orders of passengers who have arrived.',
+        'A cancellation cannot be undone. To stop the sale and keep the orders, use "railkv sale close". Passengers who have already arrived, by the timetable and the reported delay, keep their orders. If you enter a cancellation late, give --since.',
       ),
     )
     .action((values: ChangeValues) =>
       cli.run(command, values.dryRun ? 'reads' : 'changes', (invocation) =>
-        changeRun(values, invocation, ({ tickets }, { run }, baseVersion) => {
-          const cancellation = { run, reason: values.reason, baseVersion };
-          return {
-            verb: 'cancel',
-            lines: [],
-            preview: () => tickets.previewCancelRun(cancellation, invocation.call),
-            apply: () => tickets.cancelRun(cancellation, invocation.call),
-          };
-        }),
+        changeRun(values, invocation, ({ tickets }, _, cancellation) => ({
+          verb: 'cancel',
+          lines: [],
+          preview: () => tickets.previewCancelRun(cancellation, invocation.call),
+          apply: () => tickets.cancelRun(cancellation, invocation.call),
+        })),
       ),
     );
 }

@@ -4,6 +4,7 @@ import {
   type Amended,
   type AmendmentEffects,
   type AmendmentPreview,
+  type Cancellation,
   formatAmount,
   type OrderCount,
   type RailkvClient,
@@ -14,7 +15,7 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
-import { checkDate } from '../../dates.js';
+import { checkDate, parseDurationFlag } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
@@ -24,6 +25,7 @@ import type { RunValues } from './run-options.js';
 export interface ChangeValues extends RunValues {
   readonly reason: string;
   readonly baseVersion?: string;
+  readonly since?: string;
   readonly dryRun?: true;
   readonly yes?: true;
 }
@@ -44,22 +46,29 @@ const VERSION_MAX = 1_000;
 export function changeOptions(command: Command): Command {
   command
     .option('--base-version <n>', "refuse unless the run's plan has this version")
+    .option('--since <duration>', 'how long ago the change took effect, such as 2h (default: now)')
     .option('--dry-run', 'show what would happen, and change nothing')
     .option('-y, --yes', 'do not ask for confirmation');
   return clusterOptions(timezoneOption(command));
 }
 
+/** The fields that an amendment and a cancellation share. */
+type Common = Cancellation & { readonly baseVersion: number };
+
 /** @param prepare Builds the change from the present plan. */
 export async function changeRun(
   values: ChangeValues,
   invocation: Invocation,
-  prepare: (client: RailkvClient, detail: RunDetail, baseVersion: number) => Change,
+  prepare: (client: RailkvClient, detail: RunDetail, common: Common) => Change,
 ): Promise<Result> {
   checkDate(values.date);
   const asked =
     values.baseVersion === undefined
       ? undefined
       : parseCount(values.baseVersion, '--base-version', 1, VERSION_MAX);
+  const nowMs = invocation.terminal.now();
+  const sinceMs =
+    values.since === undefined ? undefined : Math.max(1, Math.floor(nowMs - parseDurationFlag(values.since)));
   const client = await invocation.client();
   const run = await findRun(client, values, invocation);
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
@@ -71,10 +80,15 @@ export async function changeRun(
         next: 'a cancellation cannot be undone: to run the train after all, publish it under another number',
       },
     );
-  const change = prepare(client, detail, asked ?? detail.planVersion);
+  const change = prepare(client, detail, {
+    run: detail.run,
+    reason: values.reason,
+    baseVersion: asked ?? detail.planVersion,
+    ...(sinceMs && { sinceMs }),
+  });
   const preview = await change.preview();
   const name = `${run.train} on ${run.date} (${run.line})`;
-  const warnings = warningsOf(detail, preview, invocation.terminal.now());
+  const warnings = warningsOf(detail, preview, sinceMs ?? nowMs);
   const json = {
     ...run,
     dryRun: values.dryRun === true,
@@ -115,7 +129,7 @@ export async function changeRun(
 function warningsOf(
   { stops, dayStartMs }: RunDetail,
   preview: AmendmentPreview,
-  nowMs: number,
+  sinceMs: number,
 ): readonly string[] {
   const { notifies, retimed, reseated, withdrawn } = preview;
   const warnings: string[] = [];
@@ -123,9 +137,9 @@ function warningsOf(
     warnings.push(
       'no passenger is notified, because the sales mode is open; railkv sales notify turns notifications on',
     );
-  if (withdrawn.orders > 0 && dayStartMs + 1_000 * (stops[0]?.departureS ?? 0) <= nowMs)
+  if (preview.checked.orders > 0 && dayStartMs + 1_000 * (stops[0]?.departureS ?? 0) <= sinceMs)
     warnings.push(
-      'the train has left its first stop, and orders are withdrawn even if their passengers have travelled',
+      'the train is due to have left its first stop, and journeys that have ended stay as they are; if the change took effect earlier, give --since',
     );
   if (preview.refunds.length > 0) warnings.push('refunds cannot be undone');
   return warnings;

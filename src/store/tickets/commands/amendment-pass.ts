@@ -58,9 +58,16 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
     if (order.amended?.boughtVersion !== version) run.changeEffects().addKept(order);
   });
   run.setPassCursor(cursor);
-  if (cursor === undefined && [...run.classes.values()].some(({ hasDisplaced }) => hasDisplaced))
-    fail('a ticket still has a removed seat after the pass of an amendment');
+  if (cursor === undefined) assertSeated(run);
   return examined;
+}
+
+/** After a pass, only the journeys that had ended may have removed seats. They lie before the last stop that the train had reached. */
+function assertSeated({ classes, presentPlan }: Run): void {
+  const firstSegment = presentPlan.progress.stopsReached - 1;
+  for (const { displaced } of classes.values())
+    if (displaced.some((count, segment) => count > 0 && segment >= firstSegment))
+      fail('a ticket still has a removed seat after the pass of an amendment');
 }
 
 /** Visits the orders of whole rows after a row key. The returned cursor is undefined if no row is left. */

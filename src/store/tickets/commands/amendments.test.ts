@@ -1,15 +1,13 @@
 /** Tests Amend, its pass and its preview on the state machine. reference-model.test.ts tries them against other commands in any order. */
 import { describe, expect, it } from 'vitest';
-import { pb } from '../../../proto/index.js';
+import type { pb } from '../../../proto/index.js';
 import { runKey } from '../../../proto/keys.js';
 import { hashOfPlan } from '../../../proto/plan-hash.js';
 import { TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { runBucket } from '../buckets.js';
 import { AMENDMENTS_MAX, ENTRY_ADJUSTS_MAX } from '../limits.js';
-import { missingPreview, previewAmend } from '../reads/amendment-preview.js';
-import { listRuns, searchQuestion } from '../reads/line-reads.js';
+import { listRuns } from '../reads/line-reads.js';
 import { owedTally } from '../reads/outbox-reads.js';
-import { getOrder, runQuestion } from '../reads/reads.js';
 import {
   amend,
   COACHES,
@@ -18,11 +16,9 @@ import {
   getOutcome,
   LARGE_TRAIN,
   MINUTE,
-  type PurchaseOptions,
   publish,
   purchase,
   RUN,
-  report,
   STOPS,
   setSaleTimes,
   T0,
@@ -30,9 +26,9 @@ import {
 import { cut } from '../testing/cut.js';
 import { answerBytes, Replica } from '../testing/replica.js';
 import { reasonOf } from '../testing/sale.js';
+import { FARE, Train } from '../testing/train.js';
 import { commandProblem } from './command.js';
 
-const FARE = 100;
 const CANCEL = { cancel: true };
 const second = (number: number, rows: number, letters: string) => ({
   number,
@@ -41,86 +37,6 @@ const second = (number: number, rows: number, letters: string) => ({
   letters,
 });
 const without = (stop: number) => STOPS.filter((_, at) => at !== stop);
-
-class Train {
-  replica = new Replica();
-  nowMs = T0;
-
-  constructor(plan: pb.Publish.$Properties = {}) {
-    this.replica.notes = true;
-    expect(this.send(publish(plan, { requestId: 'publish' }))).toBe('done');
-  }
-
-  send(...commands: pb.Command.$Properties[]): string {
-    const { rangeVersion } = this.replica.range;
-    const answers = this.replica.send(this.nowMs, ...commands.map((command) => ({ command, rangeVersion })));
-    return [...new Set(answers.map(reasonOf))].join();
-  }
-
-  /** The commands that hold and pay for an order. */
-  static sale(requestId: string, options: PurchaseOptions = {}): pb.Command.$Properties[] {
-    const passengers = options.passengers ?? [requestId];
-    const fares = passengers.map(() => FARE);
-    return [
-      purchase({ ...options, passengers, fares, holdMs: MINUTE }, { requestId }),
-      report(requestId, { paid: { payment: 'p1', amount: FARE * fares.length, currency: 'CNY' } }),
-    ];
-  }
-
-  sell(requestId: string, options: PurchaseOptions = {}): void {
-    expect(this.send(...Train.sale(requestId, options))).toBe('done');
-  }
-
-  /** Applies the entry that the leader proposes at the next deadline. */
-  tick(): void {
-    this.nowMs = this.replica.machine.nextDeadlineMs() ?? this.nowMs;
-    this.replica.apply(this.replica.machine.expireEntry(this.nowMs));
-  }
-
-  /** Amends the run and finishes the pass. The preview must have predicted its effects. */
-  amend(change: pb.Amend.$Properties): void {
-    const command = amend({ baseVersion: this.run.planVersion, ...change });
-    const { effects } = this.preview(command.amend ?? {});
-    expect(this.send(command)).toBe('done');
-    while (this.run.adjusting) this.tick();
-    expect(this.replica.run().effects?.describe()).toEqual(effects);
-  }
-
-  preview(command: pb.Amend.$Properties): pb.PreviewAmendResponse.$Properties {
-    this.replica.load(() => missingPreview(this.replica.machine, command));
-    return previewAmend(this.replica.machine, command);
-  }
-
-  get run(): pb.GetRunResponse {
-    return pb.GetRunResponse.decode(this.replica.ask(runQuestion({ run: RUN })));
-  }
-
-  offers(fromStation: string, toStation: string): pb.TrainOffer.$Properties[] {
-    const question = searchQuestion({ line: RUN.line, date: RUN.date, fromStation, toStation });
-    return pb.QueryLineResponse.decode(this.replica.ask(question)).offers;
-  }
-
-  order(orderId: string): pb.Order.$Properties {
-    this.replica.run();
-    return getOrder(this.replica.machine, 'ann', { order: { run: RUN, orderId } }).order ?? {};
-  }
-
-  /** An order's state, seats, refunds and the changes that amendments caused. */
-  summary(orderId: string): string {
-    const { state, tickets, money, changes } = this.order(orderId);
-    return [
-      state,
-      ...(tickets ?? []).map(({ coach, seat }) => `${coach}-${seat}`),
-      ...(money?.debts ?? []).map(({ amount }) => `refund ${amount}`),
-      ...(changes ?? []).filter(({ reason }) => reason).map(({ kind, reason }) => `${kind}: ${reason}`),
-    ].join(', ');
-  }
-
-  get rows(): string[] {
-    this.replica.checkpoint();
-    return this.replica.store.dump();
-  }
-}
 
 describe('an amendment', () => {
   it('notifies only the orders whose own times move, and shows the new times everywhere', () => {

@@ -79,7 +79,7 @@ describe('a block', () => {
       addCoaches: [{ number: 2, class: 'second', rows: 1, letters: 'BC' }],
     });
     train.replica.load(() => missingPreview(train.replica.machine, change.amend ?? {}));
-    expect(previewAmend(train.replica.machine, change.amend ?? {}).effects?.reseated?.orders).toBe(1);
+    expect(previewAmend(train.replica.machine, change.amend ?? {}, T0).effects?.reseated?.orders).toBe(1);
     expect(train.run.blocks[0]?.seats).toEqual(['2-1B', '2-2A']);
     train.send(change);
     train.replica.send(T0 + 1);

@@ -49,7 +49,8 @@ export function saleProblem(
 }
 
 export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
-  const problem = runProblem('run', amend.run);
+  const problem =
+    runProblem('run', amend.run) ?? countProblem('since_ms', amend.sinceMs, 0, Number.MAX_SAFE_INTEGER);
   if (problem !== undefined) return problem;
   if (!REASON.test(amend.reason ?? ''))
     return { field: 'reason', message: `must be 1 to ${AMENDMENT_REASON_LENGTH_MAX} printable characters` };

@@ -4,6 +4,7 @@ import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
 import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
 import { dropped, RunPlan, type Stop, stopsOf } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
+import { progressAt } from '../train-progress.js';
 import { coachesProblem } from './plan-rules.js';
 
 const invalid = (message: string): Result => refuseWith('INVALID_AMENDMENT', message);
@@ -25,16 +26,20 @@ export function nextPlan(
       `the run's plan has version ${plan.version}, not ${amend.baseVersion}: read the run again`,
       { planVersion: String(plan.version) },
     );
-  const made = { reason: amend.reason ?? '', atMs: nowMs };
-  // A cancellation is always possible. It withdraws every order, so it can replace a pass that is in progress.
-  if (amend.cancel) return plan.amended({ ...made, cancel: true });
+  const amended = (change: pb.AmendmentRow.$Properties): RunPlan => {
+    const sinceMs = Math.min(amend.sinceMs || nowMs, nowMs);
+    const progress = progressAt(sinceMs, plan, run.delays, plan.amended(change));
+    return plan.amended({ ...change, ...progress, reason: amend.reason ?? '', atMs: nowMs });
+  };
+  // A cancellation is always possible. It ends every journey that is not over, so it can replace a pass that is in progress.
+  if (amend.cancel) return amended({ cancel: true });
   if (run.isAdjusting) return refuseChanging();
 
   const stops = nextStops(run, plan, stopsOf(amend.stops));
   if (!Array.isArray(stops)) return stops;
   const coaches = nextCoaches(plan, amend);
   if (!Array.isArray(coaches)) return coaches;
-  const next = plan.amended({ ...made, stops, coaches });
+  const next = amended({ stops, coaches });
   return next.hash === plan.hash ? plan : (refuseLimits(next) ?? next);
 }
 

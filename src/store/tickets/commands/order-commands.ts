@@ -6,7 +6,7 @@ import { requestRow } from '../buckets.js';
 import { debtOf, PAID, sumOf } from '../orders/money.js';
 import { describeOrder, HELD, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
-import { type Result, refuse } from '../refusals.js';
+import { type Result, refuse, refuseWith } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import { catchUp } from './amendment-pass.js';
@@ -81,13 +81,24 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
     tickets.push(ticket);
   }
   if (tickets.length === 0) fail('a sold order without a sold ticket');
-  const refused = oweFor(order, tickets, command.owed, at.nowMs);
+  const refused =
+    (command.evenIfChecked ? undefined : refuseChecked(order, tickets)) ??
+    oweFor(order, tickets, command.owed, at.nowMs);
   if (refused !== undefined) return refused;
   applyStep(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
     tickets,
     amount: command.owed ?? 0,
   });
   return show(run, record);
+}
+
+/** Refuses the refund of a ticket that staff have checked, because its passenger may be on the train. */
+function refuseChecked({ checks, passengers }: Order, tickets: readonly number[]): Result | undefined {
+  const check = checks?.find(({ ticket }) => tickets.includes(ticket));
+  if (check === undefined) return undefined;
+  return refuseWith('ALREADY_CHECKED', 'a ticket has been checked, so only an operator can refund it', {
+    passenger: passengers[check.ticket]!,
+  });
 }
 
 /** Records a refund of `owed` for these tickets, and retains the rest of their fares as a fee. @returns a refusal, or undefined */

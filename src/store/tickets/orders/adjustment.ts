@@ -3,7 +3,7 @@
  * both use it. The decision depends only on the order, the plan and the free seats, so an order that is already adjusted needs nothing.
  */
 
-import { mayTravel, type RunPlan } from '../run-plan.js';
+import { mayAlight, mayTravel, type RunPlan } from '../run-plan.js';
 import type { Inventory } from '../seats/inventory.js';
 import { PAID, sumOf } from './money.js';
 import { holdingOf, liveTickets, type Order, timesDiffer } from './order.js';
@@ -32,6 +32,9 @@ export type Adjustment = Withdrawal | Revision;
 /**
  * A party is never split into passengers who travel and passengers who are refunded: if one of them gets no seat, the whole order is
  * withdrawn.
+ *
+ * A sold order whose journey had ended is left alone, and one whose passengers were on board does not need its boarding stop. A hold gets
+ * neither exception, because it is not a ticket to travel with.
  * @param inventory of the order's class
  * @returns undefined if the order needs no change
  */
@@ -39,7 +42,12 @@ export function adjustmentOf(order: Order, plan: RunPlan, inventory: Inventory):
   const live = liveTickets(order);
   if (live.length === 0) return undefined;
   const { fromStop, toStop } = order;
-  if (!mayTravel(plan.stops, fromStop, toStop)) return withdrawal(order, live);
+  const { stopsReached, stopsLeft } = plan.progress;
+  const isSold = holdingOf(order) === 'sold';
+  if (isSold && toStop < stopsReached) return undefined;
+  const isOnBoard = isSold && fromStop < stopsLeft;
+  const isServed = isOnBoard ? mayAlight(plan.stops[toStop]!) : mayTravel(plan.stops, fromStop, toStop);
+  if (!isServed) return withdrawal(order, live);
   const { layout } = inventory;
   const tickets = live.filter((ticket) => layout.isRemoved(order.seats[ticket]!));
   const preferences = tickets.map((ticket) => layout.kindOf(order.seats[ticket]!));

@@ -26,15 +26,19 @@ export function missingPreview({ state }: TicketMachine, amend: pb.Amend.$Proper
   return missing.length > 0 ? missing : state.missingRuns([bucketOf(amend)], 'orders');
 }
 
-/** @throws RailkvError with the reason for which Amend would be refused */
+/**
+ * @param nowMs the node's wall clock, because the time of a group stands still while the group has no commands
+ * @throws RailkvError with the reason for which Amend would be refused
+ */
 export function previewAmend(
   { state }: TicketMachine,
   amend: pb.Amend.$Properties,
+  nowMs: number,
 ): pb.PreviewAmendResponse.$Properties {
   const run = state.runs.get(bucketOf(amend));
   const { plan } = run;
   if (plan === undefined) throw errorOf(refuse('RUN_NOT_FOUND'));
-  const next = nextPlan(run, plan, amend, state.timeMs);
+  const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs));
   if (!isPlan(next)) throw errorOf(next);
   const effects = effectsOf(run, next).describe();
   return { planVersion: plan.version, changesPlan: next !== plan, effects };

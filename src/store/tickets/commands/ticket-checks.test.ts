@@ -1,0 +1,36 @@
+/** Tests that a ticket is either checked or refunded by its buyer, whichever the log has first. */
+import { describe, expect, it } from 'vitest';
+import { check, RUN, T0 } from '../testing/commands.js';
+import { FARE, Train } from '../testing/train.js';
+
+const checking = check({ buyer: 'ann', orderId: 'o', createdMs: T0, ticket: 1 });
+const refund = (requestId: string, passengerIds: string[] = [], evenIfChecked = false) => ({
+  requestId,
+  refund: { order: { run: RUN, orderId: 'o' }, passengerIds, owed: FARE, evenIfChecked },
+});
+
+function sold(): Train {
+  const train = new Train();
+  train.sell('o', { passengers: ['p0', 'p1'] });
+  return train;
+}
+
+describe('a ticket check and a refund', () => {
+  it('refuse the refund if the check comes first, even in the same entry', () => {
+    const train = sold();
+    expect(train.send(checking, refund('all'), refund('one', ['p1']))).toBe('done,ALREADY_CHECKED');
+    expect(train.summary('o')).toBe('sold, 2-1A, 2-1B');
+  });
+
+  it('record no check if the refund comes first', () => {
+    const train = sold();
+    expect(train.send(refund('one', ['p1']), checking)).toBe('done');
+    expect(train.order('o').tickets?.[1]?.checked).toBeUndefined();
+  });
+
+  it('let the buyer refund the other tickets, and staff the checked one', () => {
+    const train = sold();
+    expect(train.send(checking, refund('other', ['p0']), refund('staff', ['p1'], true))).toBe('done');
+    expect(train.order('o').state).toBe('refunded');
+  });
+});

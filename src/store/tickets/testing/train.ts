@@ -1,0 +1,93 @@
+/** One published run on one replica, with shorthands for the tests of amendments and ticket checks. */
+import { expect } from 'vitest';
+import { pb } from '../../../proto/index.js';
+import { missingPreview, previewAmend } from '../reads/amendment-preview.js';
+import { searchQuestion } from '../reads/line-reads.js';
+import { getOrder, runQuestion } from '../reads/reads.js';
+import { amend, MINUTE, type PurchaseOptions, publish, purchase, RUN, report, T0 } from './commands.js';
+import { Replica } from './replica.js';
+import { reasonOf } from './sale.js';
+
+export const FARE = 100;
+
+export class Train {
+  replica = new Replica();
+  nowMs = T0;
+
+  constructor(plan: pb.Publish.$Properties = {}) {
+    this.replica.notes = true;
+    expect(this.send(publish(plan, { requestId: 'publish' }))).toBe('done');
+  }
+
+  send(...commands: pb.Command.$Properties[]): string {
+    const { rangeVersion } = this.replica.range;
+    const notAfterMs = this.nowMs + 10 * MINUTE;
+    const sent = commands.map((command) => ({ command: { ...command, notAfterMs }, rangeVersion }));
+    const answers = this.replica.send(this.nowMs, ...sent);
+    return [...new Set(answers.map(reasonOf))].join();
+  }
+
+  /** The commands that hold and pay for an order. */
+  static sale(requestId: string, options: PurchaseOptions = {}): pb.Command.$Properties[] {
+    const passengers = options.passengers ?? [requestId];
+    const fares = passengers.map(() => FARE);
+    return [
+      purchase({ ...options, passengers, fares, holdMs: MINUTE }, { requestId }),
+      report(requestId, { paid: { payment: 'p1', amount: FARE * fares.length, currency: 'CNY' } }),
+    ];
+  }
+
+  sell(requestId: string, options: PurchaseOptions = {}): void {
+    expect(this.send(...Train.sale(requestId, options))).toBe('done');
+  }
+
+  /** Applies the entry that the leader proposes at the next deadline. */
+  tick(): void {
+    this.nowMs = this.replica.machine.nextDeadlineMs() ?? this.nowMs;
+    this.replica.apply(this.replica.machine.expireEntry(this.nowMs));
+  }
+
+  /** Amends the run and finishes the pass. The preview must have predicted its effects. */
+  amend(change: pb.Amend.$Properties): void {
+    const command = amend({ baseVersion: this.run.planVersion, ...change });
+    const { effects } = this.preview(command.amend ?? {});
+    expect(this.send(command)).toBe('done');
+    while (this.run.adjusting) this.tick();
+    expect(this.replica.run().effects?.describe()).toEqual(effects);
+  }
+
+  preview(command: pb.Amend.$Properties): pb.PreviewAmendResponse.$Properties {
+    this.replica.load(() => missingPreview(this.replica.machine, command));
+    return previewAmend(this.replica.machine, command, this.nowMs);
+  }
+
+  get run(): pb.GetRunResponse {
+    return pb.GetRunResponse.decode(this.replica.ask(runQuestion({ run: RUN })));
+  }
+
+  offers(fromStation: string, toStation: string): pb.TrainOffer.$Properties[] {
+    const question = searchQuestion({ line: RUN.line, date: RUN.date, fromStation, toStation });
+    return pb.QueryLineResponse.decode(this.replica.ask(question)).offers;
+  }
+
+  order(orderId: string): pb.Order.$Properties {
+    this.replica.run();
+    return getOrder(this.replica.machine, 'ann', { order: { run: RUN, orderId } }).order ?? {};
+  }
+
+  /** An order's state, seats, refunds and the changes that amendments caused. */
+  summary(orderId: string): string {
+    const { state, tickets, money, changes } = this.order(orderId);
+    return [
+      state,
+      ...(tickets ?? []).map(({ coach, seat }) => `${coach}-${seat}`),
+      ...(money?.debts ?? []).map(({ amount }) => `refund ${amount}`),
+      ...(changes ?? []).filter(({ reason }) => reason).map(({ kind, reason }) => `${kind}: ${reason}`),
+    ].join(', ');
+  }
+
+  get rows(): string[] {
+    this.replica.checkpoint();
+    return this.replica.store.dump();
+  }
+}
