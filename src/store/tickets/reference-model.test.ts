@@ -1,10 +1,20 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
+import { runKey } from '../../proto/keys.js';
+import { requestRow } from './buckets.js';
 import { getOrder, runQuestion } from './reads/reads.js';
+import { isOrder } from './requests/request-record.js';
 import { publish, RUN, STATIONS } from './testing/commands.js';
+import { cut } from './testing/cut.js';
 import { type ModelOrder, owedBack } from './testing/model-order.js';
-import { livesOfAnOrder, livesOfARun, type RandomEntry, randomEntries } from './testing/random-entries.js';
+import {
+  journeysOfARun,
+  livesOfAnOrder,
+  livesOfARun,
+  type RandomEntry,
+  randomEntries,
+} from './testing/random-entries.js';
 import { ReferenceModel } from './testing/reference-model.js';
 import { answerBytes, encodeEntry, Replica } from './testing/replica.js';
 
@@ -16,17 +26,31 @@ function readOrder(replica: Replica, { caller, id }: ModelOrder): pb.Order.$Prop
 const seatsOf = ({ tickets }: pb.Order.$Properties): string[] =>
   (tickets ?? []).map(({ coach, seat }) => `${coach}-${seat}`);
 
-function treat(replica: Replica, how: RandomEntry['afterwards']): void {
+/** @returns the replica that has the run afterwards */
+function treat(replica: Replica, how: RandomEntry['afterwards']): Replica {
   if (how === 'flush') replica.checkpoint();
   if (how === 'restart') replica.restart();
   if (how === 'snapshot') replica.installSnapshot();
   if (how === 'trim') replica.cache.trim(0);
+  if (how !== 'split') return replica;
+  const train = `G0${String(replica.range.rangeVersion).padStart(3, '0')}`;
+  return cut(replica, runKey(RUN.line, train, RUN.date)).right;
+}
+
+function send(replica: Replica, { timeMs, sent, notes }: RandomEntry): readonly pb.Answer.$Properties[] {
+  const { rangeVersion } = replica.range;
+  replica.notes = notes;
+  return replica.send(timeMs, ...sent.map((each) => ({ ...each, rangeVersion })));
 }
 
 /** Inventory, journeys and orders are those of the model. */
 function compare(replica: Replica, reference: ReferenceModel): void {
   if (!reference.published) return;
   replica.load(() => replica.machine.missing(encodeEntry(0, [])));
+  if (reference.retirement.state === 'retired') {
+    expect(() => replica.run()).toThrow(expect.objectContaining({ reason: 'RUN_RETIRED' }) as Error);
+    return;
+  }
   const { inventory, planVersion, adjusting } = pb.GetRunResponse.decode(
     replica.ask(runQuestion({ run: RUN })),
   );
@@ -34,7 +58,8 @@ function compare(replica: Replica, reference: ReferenceModel): void {
   for (const { class: name, published, free, held, sold, blocked, displaced } of inventory ?? []) {
     const className = name ?? '';
     expect(published).toBe(reference.plan.seats(className).length);
-    if (!adjusting) expect(displaced).toEqual([]);
+    for (const [segment, count] of (displaced ?? []).entries())
+      if (!adjusting && !reference.plan.hasReached(segment + 1)) expect(count).toBe(0);
     expect(held).toEqual(reference.count(className, 'held'));
     expect(sold).toEqual(reference.count(className, 'sold'));
     for (const [segment, count] of (free ?? []).entries()) {
@@ -59,7 +84,11 @@ function compare(replica: Replica, reference: ReferenceModel): void {
   for (const order of reference.orders) {
     const read = readOrder(replica, order);
     expect(seatsOf(read)).toEqual(order.tickets.map(({ seat }) => seat));
-    expect((read.changes ?? []).filter(({ reason }) => reason).map(({ kind }) => kind)).toEqual(order.news);
+    const news = (read.changes ?? []).filter(({ kind, reason }) => reason || kind === 'delayed');
+    expect(news.map(({ kind }) => kind)).toEqual(order.news);
+    expect([read.delay?.departureS ?? 0, read.delay?.arrivalS ?? 0]).toEqual(
+      reference.plan.delay(order.from, order.to),
+    );
     expect(read.tickets?.map(({ state }) => state)).toEqual(order.tickets.map(({ state }) => state));
     const { money } = order;
     if (money.fares.length > 0)
@@ -70,11 +99,12 @@ function compare(replica: Replica, reference: ReferenceModel): void {
 }
 
 function play(entries: readonly RandomEntry[], how: (entry: RandomEntry) => RandomEntry['afterwards']) {
-  const replica = new Replica();
+  let replica = new Replica();
   const answers = entries.map((entry) => {
-    replica.notes = entry.notes;
-    const given = replica.send(entry.timeMs, ...entry.sent).map(answerBytes);
-    treat(replica, how(entry));
+    const given = send(replica, entry).map(answerBytes);
+    // A split is part of the log, so every replica has it.
+    if (entry.afterwards === 'split') replica = treat(replica, 'split');
+    if (how(entry) !== 'split') treat(replica, how(entry));
     return given;
   });
   replica.checkpoint();
@@ -86,18 +116,22 @@ describe('the machine and the reference model', () => {
     ['whatever is sent, repeated, expired or restarted', randomEntries, 150],
     ['and on every cent, in whatever order one is paid, cancelled, given back and late', livesOfAnOrder, 300],
     ['while the run is amended, cancelled, and given sale times and blocks', livesOfARun, 200],
+    ['while the run is delayed and amended on its way, and then sealed and retired', journeysOfARun, 200],
   ])('agree on every answer, every seat and every order, %s', (_, lives, numRuns) => {
     fc.assert(
       fc.property(lives, (entries) => {
-        const replica = new Replica();
+        let replica = new Replica();
         const reference = new ReferenceModel(publish().publish ?? {}, (order) =>
           seatsOf(readOrder(replica, order)),
         );
-        for (const { timeMs, sent, afterwards, notes } of entries) {
-          replica.notes = notes;
-          reference.notes = notes;
-          reference.follow(timeMs, sent, replica.send(timeMs, ...sent));
-          treat(replica, afterwards);
+        const isDeleted = ({ caller, id }: ModelOrder): boolean =>
+          !isOrder(replica.run().requests.get(requestRow(caller, id)));
+        for (const entry of entries) {
+          const answers = send(replica, entry);
+          if (reference.retirement.state === 'in use') reference.forgetDeleted(entry.timeMs, isDeleted);
+          reference.notes = entry.notes;
+          reference.follow(entry.timeMs, entry.sent, answers);
+          replica = treat(replica, entry.afterwards);
           compare(replica, reference);
         }
       }),
@@ -109,7 +143,7 @@ describe('the machine and the reference model', () => {
 describe('two replicas of one log', () => {
   it('have the same answers and the same rows, whenever each flushed, trimmed or restarted', () => {
     fc.assert(
-      fc.property(fc.oneof(randomEntries, livesOfAnOrder, livesOfARun), (entries) => {
+      fc.property(fc.oneof(randomEntries, livesOfAnOrder, livesOfARun, journeysOfARun), (entries) => {
         const steady = play(entries, () => 'nothing');
         const restless = play(entries, (entry) => entry.afterwards);
         const restarted = play(entries, () => 'restart');

@@ -43,22 +43,22 @@ export class AmendedRuns implements CanonListener {
   ) {}
 
   entry(entry: CanonEntry): void {
-    for (const sent of entry.commands) this.#command(sent);
+    for (const sent of entry.commands) this.#command(sent, entry.nowMs);
     const machine = this.world()?.node(entry.node).replica(entry.group)?.machine as TicketMachine | undefined;
     for (const name of this.#unchecked) {
       if (this.books.runs.get(name)?.group !== entry.group) continue;
       const { line, train, date } = runNamed(name);
       const run = machine?.state.runs.peek(runBucket(line, train, date));
-      if (run !== undefined) this.#check(name, run, this.#plans.get(name)!);
+      if (run?.plan !== undefined) this.#check(name, run, this.#plans.get(name)!);
     }
   }
 
-  #command({ command, answer }: CanonCommand): void {
+  #command({ command, answer }: CanonCommand, nowMs: number): void {
     if (command === undefined || answer.refusal || answer.repeated === true) return;
     const name = runName(runOf(command));
     if (command.publish && !this.#plans.has(name)) this.#plans.set(name, new ModelPlan(command.publish));
     const plan = this.#plans.get(name);
-    if (command.amend) plan?.amend(command.amend);
+    if (command.amend) plan?.amend(command.amend, nowMs);
     if (plan === undefined || plan.version === 1) return;
     this.#unchecked.add(name);
     const { order } = answer;

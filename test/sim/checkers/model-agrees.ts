@@ -1,7 +1,8 @@
 /** ReplayAgrees: the log, replayed in order on the plain reference model of tickets, gives the answers that were given. Finds
  *  what the books do not name. */
 
-import { ModelMismatch, ReferenceModel } from '../../../src/store/tickets/testing/reference-model.js';
+import { ModelMismatch } from '../../../src/store/tickets/testing/model-answers.js';
+import { ReferenceModel } from '../../../src/store/tickets/testing/reference-model.js';
 import { type Fail, runName, runOf } from './books.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
 import { startsAt } from './scopes.js';

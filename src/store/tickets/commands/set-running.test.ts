@@ -1,7 +1,9 @@
 /** Tests reports of delays and their pass on the state machine. reference-model.test.ts tries them against other commands in any order. */
 import { describe, expect, it } from 'vitest';
 import { pb } from '../../../proto/index.js';
+import { runKey } from '../../../proto/keys.js';
 import { TERMS_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { runBucket } from '../buckets.js';
 import { ENTRY_ADJUSTS_MAX } from '../limits.js';
 import { searchQuestion } from '../reads/line-reads.js';
 import { getOrder, runQuestion } from '../reads/reads.js';
@@ -18,6 +20,7 @@ import {
   setRunning,
   T0,
 } from '../testing/commands.js';
+import { cut } from '../testing/cut.js';
 import { encodeEntry, Replica } from '../testing/replica.js';
 import { reasonOf } from '../testing/sale.js';
 
@@ -26,16 +29,20 @@ const everywhere = (minutes: number): number[] => STOPS.map(() => minutes);
 const buy = (id: string, from = 0, to = 3) => purchase({ passengers: [id], from, to }, { requestId: id });
 
 class Train {
-  readonly replica = new Replica();
+  replica = new Replica();
   nowMs = T0;
 
   constructor(plan: pb.Publish.$Properties = {}) {
     this.replica.notes = true;
-    this.send(publish(plan));
+    this.send(publish(plan, { requestId: 'publish' }));
   }
 
   send(...commands: pb.Command.$Properties[]): string {
-    const sent = commands.map((command) => ({ command: { ...command, notAfterMs: this.nowMs + MINUTE } }));
+    const { rangeVersion } = this.replica.range;
+    const sent = commands.map((command) => ({
+      command: { ...command, notAfterMs: this.nowMs + MINUTE },
+      rangeVersion,
+    }));
     return [...new Set(this.replica.send(this.nowMs, ...sent).map(reasonOf))].join();
   }
 
@@ -172,6 +179,35 @@ describe('the notification of a delay', () => {
     expect(notified()).toBe(600);
     expect(train.run.effects?.checked?.orders).toBe(601);
     expect(train.replica.machine.nextDeadlineMs()).toBeUndefined();
+  });
+
+  it('reaches each order once, with the same rows, if a snapshot, an eviction or a split follows every entry', () => {
+    const ids = Array.from({ length: 600 }, (_, at) => `o${at}`);
+    const commands = [...ids.map((id) => buy(id)), setRunning(everywhere(20))];
+    const split = (train: Train): void => {
+      const key = runKey(RUN.line, `G0${train.replica.range.rangeVersion}`, RUN.date);
+      train.replica = cut(train.replica, key).right;
+    };
+    const treatments = [
+      () => {},
+      ({ replica }: Train) => replica.installSnapshot(),
+      ({ replica }: Train) => replica.cache.trim(0),
+      split,
+    ];
+    const [steady, ...others] = treatments.map((treat) => {
+      const train = new Train({ coaches: LARGE_TRAIN });
+      train.send(...commands);
+      const notified: number[] = [];
+      for (treat(train); train.replica.machine.nextDeadlineMs() !== undefined; treat(train)) {
+        train.nowMs += 1;
+        train.send();
+        notified.push(ids.reduce((sum, id) => sum + train.messages(id), 0));
+      }
+      train.replica.checkpoint();
+      return { notified, digest: train.replica.store.digestOf(runBucket(RUN.line, RUN.train, RUN.date)) };
+    });
+    expect(steady?.notified).toEqual([ENTRY_ADJUSTS_MAX, 2 * ENTRY_ADJUSTS_MAX, ids.length]);
+    for (const other of others) expect(other).toEqual(steady);
   });
 });
 

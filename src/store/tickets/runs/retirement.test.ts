@@ -19,7 +19,9 @@ import {
   purchase,
   RUN,
   report,
+  retire,
   STOPS,
+  seal,
   setSale,
   T0,
 } from '../testing/commands.js';
@@ -30,15 +32,6 @@ import { FARE, reasonOf, Sale } from '../testing/sale.js';
 const ARRIVAL = T0 + 1000 * STOPS.at(-1)!.arrivalS!;
 const LATER = T0 + 40 * DAY_MS;
 const BUCKET = runBucket(RUN.line, RUN.train, RUN.date);
-
-const seal = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({
-  requestId: 'seal',
-  seal: { run },
-});
-const retire = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({
-  requestId: 'retire',
-  retire: { run },
-});
 
 /** Sends commands in one entry. @returns for each the reason of its refusal, with the cause if it has one */
 function send(replica: Replica, timeMs: number, ...commands: pb.Command.$Properties[]): string[] {

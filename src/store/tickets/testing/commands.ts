@@ -190,3 +190,13 @@ export const LARGE_TRAIN: pb.Coach.$Properties[] = Array.from({ length: 10 }, (_
   rows: 200,
   letters: 'ABCDF',
 }));
+
+export const seal = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({
+  ...envelope({}),
+  seal: { run },
+});
+
+export const retire = (run: pb.RunKey.$Properties = RUN): pb.Command.$Properties => ({
+  ...envelope({}),
+  retire: { run },
+});

@@ -25,6 +25,7 @@ export function cut(parent: Replica, key: Uint8Array): { left: Replica; right: R
   });
   for (const half of [left!, right!]) {
     half.index = parent.index;
+    half.notes = parent.notes;
     half.load(() => half.machine.missing(new Uint8Array()));
   }
   return { left: left!, right: right! };

@@ -9,6 +9,8 @@ export interface ModelMoney {
   closesAt: number;
   readonly received: Map<string, number>;
   kept: number;
+  /** Whether the result of a refund was reported. The model does not track which refund it was. */
+  hasRefundResult?: boolean;
   readonly terms: Uint8Array | null;
 }
 
@@ -26,12 +28,19 @@ export interface ModelOrder {
   readonly money: ModelMoney;
   /** The departure and arrival time that its buyer was last given. */
   times: readonly number[];
-  /** The changes that amendments caused while buyers were notified. */
+  /** The changes that amendments and delays caused while buyers were notified. */
   readonly news: string[];
+  /** How many thresholds the longest delay had reached of which its buyer was notified. */
+  delayStep: number;
 }
 
 export const isLive = ({ state }: { readonly state: string }): boolean =>
   state === 'held' || state === 'sold';
+
+const ENDED_ORDER_KEPT = 24 * 3_600_000;
+
+export const maySweep = ({ tickets, endedAt }: ModelOrder, now: number): boolean =>
+  !tickets.some(isLive) && now > endedAt + ENDED_ORDER_KEPT;
 
 export const sum = (amounts: Iterable<number>): number =>
   [...amounts].reduce((total, each) => total + each, 0);
@@ -72,6 +81,8 @@ export function predictRefund(order: ModelOrder, refund: pb.Refund.$Properties):
     if (ticket === undefined) return 'ORDER_NOT_FOUND';
     if (ticket.state !== 'sold') return 'ALREADY_REFUNDED';
   }
+  if (!refund.evenIfChecked && givenBack(order, refund).some(({ isChecked }) => isChecked))
+    return 'ALREADY_CHECKED';
   const { owed } = refund;
   if ((owed ?? 0) > paidFor(order, refund)) return 'REFUND_TOO_HIGH';
   if (order.money.fares.length > 0 && typeof owed !== 'number') return 'QUOTE_REQUIRED';

@@ -1,4 +1,4 @@
-/** The plan and the sale times of a run in the reference model. It keeps only the present version, as plain lists. */
+/** The plan, the sale times and the delays of a run in the reference model. It keeps only the present version, as plain lists. */
 import type { pb } from '../../../proto/index.js';
 
 interface ModelStop {
@@ -7,6 +7,9 @@ interface ModelStop {
   readonly departure: number;
 }
 
+const MINUTE = 60_000;
+const stepOf = (delayS = 0): number => [15, 30, 60, 120].filter((minutes) => delayS >= 60 * minutes).length;
+
 export class ModelPlan {
   version = 1;
   cancelled = false;
@@ -14,10 +17,17 @@ export class ModelPlan {
   sale: pb.SaleTimes.$Properties;
   /** The stops at which the train calls. Stations must not repeat. */
   #served: readonly ModelStop[];
+  /** All stops. A dropped one keeps its times, as far as they lie between those of the served stops around it. */
+  #all: readonly ModelStop[];
   #coaches: readonly pb.Coach.$Properties[];
+  #delays = { asOfMs: 0, arrivalS: [] as number[], departureS: [] as number[] };
+  /** The stops that the train had reached, and had left, when the latest amendment took effect. */
+  #reached: boolean[] = [];
+  #left: boolean[] = [];
 
   constructor(private readonly publish: pb.Publish.$Properties) {
     this.#served = this.#stopsOf(publish.stops ?? []);
+    this.#all = this.#served;
     this.stations = this.#served.map(({ station }) => station);
     this.#coaches = sorted(publish.coaches ?? []);
     this.sale = publish.sale ?? {};
@@ -36,10 +46,51 @@ export class ModelPlan {
     return this.#served.find(({ station }) => station === this.stations[index]);
   }
 
-  /** The departure and arrival time of a journey, or undefined if the train does not serve it. */
-  times(from: number, to: number): readonly [number, number] | undefined {
-    const [origin, destination] = [this.#stop(from), this.#stop(to)];
+  /**
+   * The departure and arrival time of a journey, or undefined if the train does not serve it.
+   * @param isSold whether the journey has a sold ticket, which does not need a boarding stop that the train had left
+   */
+  times(from: number, to: number, isSold = false): readonly [number, number] | undefined {
+    const origin = isSold && this.#left[from] ? this.#all[from] : this.#stop(from);
+    const destination = this.#stop(to);
     return origin && destination && [origin.departure, destination.arrival];
+  }
+
+  hasReached(stop: number): boolean {
+    return this.#reached[stop] === true;
+  }
+
+  /** The last arrival, or the start of the run's date in UTC if that is later. */
+  get endMs(): number {
+    return Math.max(Date.parse(this.publish.run?.date ?? ''), ...this.#all.map(({ arrival }) => arrival));
+  }
+
+  /** The reported delay of a journey's departure and arrival, in seconds. */
+  delay(from: number, to: number): readonly [number, number] {
+    return [this.#delays.departureS[from] ?? 0, this.#delays.arrivalS[to] ?? 0];
+  }
+
+  /** How many thresholds the delay of a journey has reached, or 0 if the journey is over. */
+  delayStep(from: number, to: number, now: number): number {
+    const [departureS, arrivalS] = this.delay(from, to);
+    return now < this.#all[to]!.arrival + 1000 * arrivalS ? stepOf(Math.max(departureS, arrivalS)) : 0;
+  }
+
+  predictDelays({ arrivalS, asOfMs }: pb.Delays.$Properties, now: number): string {
+    if (this.cancelled) return 'RUN_CANCELLED';
+    const fits = [0, this.stations.length].includes(arrivalS?.length ?? 0);
+    return fits && (asOfMs ?? 0) <= now + 5 * MINUTE ? 'done' : 'INVALID_REQUEST';
+  }
+
+  /** @returns whether a delay has reached a higher threshold than in the previous report */
+  setDelays(report: pb.Delays.$Properties, now: number): boolean {
+    const before = this.#delays;
+    const asOfMs = report.asOfMs || Math.max(now, before.asOfMs);
+    if (asOfMs < before.asOfMs) return false;
+    this.#delays = { asOfMs, arrivalS: report.arrivalS ?? [], departureS: report.departureS ?? [] };
+    return (['arrivalS', 'departureS'] as const).some((time) =>
+      this.#delays[time].some((delayS, stop) => stepOf(delayS) > stepOf(before[time][stop])),
+    );
   }
 
   get classes(): string[] {
@@ -81,14 +132,39 @@ export class ModelPlan {
   }
 
   /** @returns whether the plan changed */
-  amend(amend: pb.Amend.$Properties): boolean {
+  amend(amend: pb.Amend.$Properties, now: number): boolean {
     const before = JSON.stringify([this.#served, this.#coaches]);
     this.cancelled = amend.cancel ?? false;
     if (this.cancelled || amend.stops?.length) this.#served = this.#stopsOf(amend.stops ?? []);
     this.#coaches = this.#coachesAfter(amend);
     if (before === JSON.stringify([this.#served, this.#coaches])) return false;
     this.version += 1;
+    const earlier = this.#all;
+    this.#all = earlier.map((stop, index) => this.#stop(index) ?? this.#betweenServed(stop, index));
+    this.#noteProgress(earlier, Math.min(now, amend.sinceMs || now));
+    const isRetimed = earlier.some(
+      (stop, index) => JSON.stringify(stop) !== JSON.stringify(this.#stop(index) ?? stop),
+    );
+    if (isRetimed || this.cancelled) this.#delays = { ...this.#delays, arrivalS: [], departureS: [] };
     return true;
+  }
+
+  #betweenServed({ station, arrival, departure }: ModelStop, index: number): ModelStop {
+    const isLater = (stop: ModelStop): boolean => this.stations.indexOf(stop.station) > index;
+    const earliest = this.#served.findLast((stop) => !isLater(stop))?.departure ?? 0;
+    const latest = this.#served.find(isLater)?.arrival ?? Number.POSITIVE_INFINITY;
+    const clamp = (time: number): number => Math.min(latest, Math.max(earliest, time));
+    return { station, arrival: clamp(arrival), departure: clamp(departure) };
+  }
+
+  #noteProgress(earlier: readonly ModelStop[], atMs: number): void {
+    const isPast = (time: 'arrival' | 'departure', stop: number): boolean =>
+      stop < 0 ||
+      (isPast(time, stop - 1) &&
+        earlier[stop]![time] + 1000 * (this.#delays[`${time}S`][stop] ?? 0) <= atMs &&
+        this.#all[stop]![time] <= atMs);
+    this.#reached = earlier.map((_, stop) => isPast('arrival', stop));
+    this.#left = earlier.map((_, stop) => isPast('arrival', stop) && isPast('departure', stop));
   }
 }
 

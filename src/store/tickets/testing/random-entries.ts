@@ -12,9 +12,12 @@ import {
   publish,
   purchase,
   report,
+  retire,
   STATIONS,
   STOPS,
+  seal,
   setBlock,
+  setRunning,
   setSale,
   setSaleTimes,
   T0,
@@ -31,7 +34,7 @@ export interface RandomEntry {
   /** Whether orders record their changes from this entry on. */
   readonly notes: boolean;
   /** What is done to the replica after the entry. */
-  readonly afterwards: 'nothing' | 'flush' | 'trim' | 'restart' | 'snapshot';
+  readonly afterwards: 'nothing' | 'flush' | 'trim' | 'restart' | 'snapshot' | 'split';
 }
 
 export const FARE = 100;
@@ -86,10 +89,12 @@ const following = (order: fc.Arbitrary<string>) =>
       envelope,
       named: fc.uniqueArray(passengerId, { maxLength: 2 }),
       owed: fc.constantFrom(undefined, 0, FARE / 2, FARE, 3 * FARE),
+      evenIfChecked: fc.constantFrom(false, false, true),
     })
-    .map(({ kind, order: orderId, envelope: more, named, owed }) => {
+    .map(({ kind, order: orderId, envelope: more, named, owed, evenIfChecked }) => {
       const command = follow(kind, orderId, more, named);
       if (command.refund && owed !== undefined) command.refund.owed = owed;
+      if (command.refund && evenIfChecked) command.refund.evenIfChecked = true;
       return command;
     });
 
@@ -202,13 +207,25 @@ const blocking = fc
     setBlock({ ...block, toStop: block.quota ? block.fromStop + 1 : 3 }, { release }, more),
   );
 
-const entryOf = (each: fc.Arbitrary<RandomCommand>) =>
+const entryOf = (
+  each: fc.Arbitrary<RandomCommand>,
+  forwardSteps: fc.Arbitrary<number> = fc.constantFrom(0, 0, 0, 1),
+) =>
   fc.record({
-    forwardSteps: fc.constantFrom(0, 0, 0, 1),
+    forwardSteps,
     fresh: fc.array(each, { maxLength: 4 }),
     /** Earlier commands to retry, counted backwards from the latest. */
     again: fc.array(fc.nat(12), { maxLength: 2 }),
-    afterwards: fc.constantFrom('nothing', 'nothing', 'nothing', 'flush', 'trim', 'restart', 'snapshot'),
+    afterwards: fc.constantFrom(
+      'nothing',
+      'nothing',
+      'nothing',
+      'flush',
+      'trim',
+      'restart',
+      'snapshot',
+      'split',
+    ),
     notes: fc.constantFrom(true, true, true, false),
   });
 type Drawn = ReturnType<typeof entryOf> extends fc.Arbitrary<infer T> ? T : never;
@@ -275,10 +292,33 @@ const checking = fc
   .tuple(firstOrders, start, fc.constantFrom(0, 0, 1), envelope)
   .map(([orderId, createdMs, ticket, more]) => check({ buyer: 'ann', orderId, createdMs, ticket }, more));
 
-/**
- * Random entries that mix amendments, sale times, blocks and chosen seats with all other commands. The run starts with a paid order, a
- * hold and an order without a price.
- */
+const lateBy = fc.constantFrom(0, 0, 10, 15, 30, 70, 120);
+/** Some reports are outdated, dated in the future, or for another number of stops. */
+const delaying = fc
+  .tuple(
+    fc
+      .constantFrom(4, 4, 4, 4, 4, 0, 3)
+      .chain((count) => fc.array(lateBy, { minLength: count, maxLength: count })),
+    fc.constantFrom(0, 0, 0, T0, FIRST_DEPARTURE_MS),
+    envelope,
+  )
+  .map(([minutes, asOfMs, more]) => setRunning(minutes, { asOfMs }, more));
+const retiring = fc
+  .tuple(fc.constantFrom(seal(), seal(), retire()), envelope)
+  .map(([body, more]) => ({ ...body, ...more }));
+
+const byAnn = (each: pb.Command.$Properties): RandomCommand => ({ caller: 'ann', command: each });
+const onFirstOrders = fc.oneof(following(firstOrders), said(firstOrders));
+
+/** A paid order, a hold and an order without a price. */
+const FIRST_ORDERS = [
+  purchase({ passengers: ['p0', 'p1'], fares: [FARE, FARE], holdMs: 2 * STEP, to: 2 }, { requestId: 'r0' }),
+  report('r0', { paid: { payment: 'p1', amount: 2 * FARE, currency: 'CNY' } }),
+  purchase({ passengers: ['p2'], fares: [FARE], holdMs: 2 * STEP, from: 1 }, { requestId: 'r1' }),
+  purchase({ passengers: ['p3'] }, { requestId: 'r2' }),
+].map(byAnn);
+
+/** Random entries that mix amendments, delays, sale times, blocks and chosen seats with all other commands. */
 export const livesOfARun = fc
   .tuple(
     start,
@@ -287,29 +327,58 @@ export const livesOfARun = fc
         fc
           .oneof(
             { weight: 4, arbitrary: command },
-            { weight: 4, arbitrary: fc.oneof(following(firstOrders), said(firstOrders)) },
+            { weight: 4, arbitrary: onFirstOrders },
             { weight: 4, arbitrary: amending },
             { weight: 2, arbitrary: checking },
+            { weight: 2, arbitrary: delaying },
             { weight: 1, arbitrary: timingSale },
             { weight: 4, arbitrary: blocking },
             { weight: 2, arbitrary: choosing },
           )
-          .map((each) => ({ caller: 'ann', command: each })),
+          .map(byAnn),
       ),
       { minLength: 4, maxLength: 20, size: 'max' },
     ),
   )
-  .map(([startMs, drawn]) => {
-    const holdMs = 2 * STEP;
-    const first = [
-      purchase({ passengers: ['p0', 'p1'], fares: [FARE, FARE], holdMs, to: 2 }, { requestId: 'r0' }),
-      report('r0', { paid: { payment: 'p1', amount: 2 * FARE, currency: 'CNY' } }),
-      purchase({ passengers: ['p2'], fares: [FARE], holdMs, from: 1 }, { requestId: 'r1' }),
-      purchase({ passengers: ['p3'] }, { requestId: 'r2' }),
-    ];
-    return entriesOf(
-      startMs,
-      first.map((each) => ({ caller: 'ann', command: each })),
-      drawn,
+  .map(([startMs, drawn]) => entriesOf(startMs, FIRST_ORDERS, drawn));
+
+const amendingLate = fc
+  .tuple(amending, fc.constantFrom(0, 0, 0, FIRST_DEPARTURE_MS - 1, FIRST_DEPARTURE_MS + 12 * STEP))
+  .map(([each, sinceMs]) => ({ ...each, amend: { ...each.amend, sinceMs } }));
+const underWay = fc
+  .oneof(
+    { weight: 1, arbitrary: command },
+    { weight: 2, arbitrary: onFirstOrders },
+    { weight: 3, arbitrary: amendingLate },
+    { weight: 3, arbitrary: delaying },
+    { weight: 1, arbitrary: retiring },
+  )
+  .map(byAnn);
+const afterArrival = fc.oneof(underWay, retiring.map(byAnn));
+const DAY_STEPS = (24 * 60 * MINUTE) / STEP;
+
+/**
+ * A run from its departure to its retirement: it is delayed and amended while it travels, and sealed and retired days later. Those later
+ * entries have one command each, because any command may first delete ended orders, and the model learns of that only between entries.
+ */
+export const journeysOfARun = fc
+  .tuple(
+    fc.array(entryOf(underWay, fc.constantFrom(0, 1, 1, 6, 12)), {
+      minLength: 3,
+      maxLength: 12,
+      size: 'max',
+    }),
+    fc.array(entryOf(afterArrival, fc.constantFrom(0, 1, 2 * DAY_STEPS, 31 * DAY_STEPS)), {
+      maxLength: 12,
+      size: 'max',
+    }),
+    fc.boolean(),
+  )
+  .map(([travelling, arrived, notifies]) => {
+    const short = byAnn(purchase({ passengers: ['p4'], to: 1 }, { requestId: 'r3' }));
+    const single = arrived.map((entry) => ({ ...entry, fresh: entry.fresh.slice(0, 1), again: [] }));
+    // Pending notifications block Seal, so half of the runs have none.
+    return entriesOf(FIRST_DEPARTURE_MS - STEP, [...FIRST_ORDERS, short], [...travelling, ...single]).map(
+      (entry) => ({ ...entry, notes: entry.notes && notifies }),
     );
   });

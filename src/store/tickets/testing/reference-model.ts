@@ -4,12 +4,14 @@
  * and predicts everything else.
  */
 import type { pb } from '../../../proto/index.js';
+import { agree, reasonOf, seatName } from './model-answers.js';
 import { ModelBlocks } from './model-blocks.js';
 import {
   givenBack,
   isLive,
   type ModelMoney,
   type ModelOrder,
+  maySweep,
   noteCheck,
   orderOf,
   paidFor,
@@ -19,43 +21,30 @@ import {
   sum,
 } from './model-order.js';
 import { ModelPlan } from './model-plan.js';
+import { ModelRequests } from './model-requests.js';
+import { ModelRetirement } from './model-retirement.js';
 
-interface ModelRequest {
-  readonly text: string;
-  readonly notAfter: number;
-  readonly answer: string;
-  readonly order: ModelOrder | undefined;
-}
-
-const AHEAD = 15 * 60_000;
-const ENDED_ORDER_KEPT = 24 * 3_600_000;
 const CLOSING = 10 * 60_000;
-
-export class ModelMismatch extends Error {}
-
-function agree(condition: boolean, message: string): asserts condition {
-  if (!condition) throw new ModelMismatch(message);
-}
-
-const reasonOf = (answer: pb.Answer.$Properties): string => answer.refusal?.reason ?? 'done';
-const seatName = (ticket: pb.Ticket.$Properties): string => `${ticket.coach}-${ticket.seat}`;
 
 /** The model of one run. */
 export class ReferenceModel {
   now = 0;
   open = true;
   published = false;
-  readonly orders: ModelOrder[] = [];
+  orders: ModelOrder[] = [];
   /** Per class and seat: the owner of each segment, or ''. */
   readonly seats = new Map<string, Map<string, string[]>>();
-  readonly #requests = new Map<string, ModelRequest>();
+  readonly #requests = new ModelRequests(this);
 
   readonly plan: ModelPlan;
   readonly blocks = new ModelBlocks(this.seats, () => this.plan);
   /** Whether buyers are notified. */
   notes = false;
-  /** The time of the amendment whose pass is pending. The run must be so small that a pass takes one entry. */
-  #amendedAt: number | undefined;
+  hadNotes = false;
+  readonly retirement = new ModelRetirement(this);
+  /** The passes that are pending. The run must be so small that a pass takes one entry. */
+  isAdjusting = false;
+  isNotifyingDelay = false;
 
   /** @param seatsOf returns the seats that the machine has for an order after the entry. It is needed only if tickets are moved. */
   constructor(
@@ -63,10 +52,6 @@ export class ReferenceModel {
     private readonly seatsOf: (order: ModelOrder) => readonly string[] = () => [],
   ) {
     this.plan = new ModelPlan(publish);
-  }
-
-  get isAdjusting(): boolean {
-    return this.#amendedAt !== undefined;
   }
 
   get #segments(): number {
@@ -79,16 +64,33 @@ export class ReferenceModel {
     sent: readonly { caller: string; command: pb.Command.$Properties }[],
     answers: readonly pb.Answer.$Properties[],
   ): void {
+    // Each entry with a later time does one pass, and that of an amendment comes first.
+    const adjusts = timeMs > this.now && this.isAdjusting;
+    const notifies = timeMs > this.now && !adjusts && this.isNotifyingDelay;
     this.now = Math.max(this.now, timeMs);
-    const isPassDue = this.now > (this.#amendedAt ?? this.now);
     for (const order of this.orders) {
       this.#expire(order);
-      if (isPassDue) this.#adjust(order);
+      if (adjusts) this.#adjust(order);
+      if (notifies && this.notes) this.#noteDelay(order);
     }
-    if (isPassDue) this.#amendedAt = undefined;
+    if (adjusts) this.isAdjusting = false;
+    if (notifies) this.isNotifyingDelay = false;
     this.blocks.expire(this.now);
+    this.hadNotes ||= this.notes;
     agree(answers.length === sent.length, 'one answer a command');
     for (const [at, { caller, command }] of sent.entries()) this.#followOne(caller, command, answers[at]!);
+  }
+
+  /** Drops the orders that the machine has deleted in an entry, which it may do at any time from a day after their end. */
+  forgetDeleted(timeMs: number, isDeleted: (order: ModelOrder) => boolean): void {
+    this.orders = this.orders.filter((order) => !(maySweep(order, timeMs) && isDeleted(order)));
+  }
+
+  #noteDelay(order: ModelOrder): void {
+    const step = this.plan.delayStep(order.from, order.to, this.now);
+    if (step <= order.delayStep || !order.tickets.some(isLive)) return;
+    order.delayStep = step;
+    order.news.push('delayed');
   }
 
   #expire(order: ModelOrder): void {
@@ -108,7 +110,9 @@ export class ReferenceModel {
   #adjust(order: ModelOrder): void {
     const live = order.tickets.filter(isLive);
     if (live.length === 0 || !this.isAdjusting) return;
-    const times = this.plan.times(order.from, order.to);
+    const isSold = live[0]?.state === 'sold';
+    if (isSold && this.plan.hasReached(order.to)) return;
+    const times = this.plan.times(order.from, order.to, isSold);
     const displaced = this.#displaced(order);
     const note = (kind: string): unknown => this.notes && order.news.push(kind);
     if (times === undefined || this.free(order.class, order.from, order.to).length < displaced.length) {
@@ -167,13 +171,14 @@ export class ReferenceModel {
   }
 
   #followOne(caller: string, command: pb.Command.$Properties, answer: pb.Answer.$Properties): void {
-    const key = `${caller} ${command.requestId}`;
-    const text = JSON.stringify({ ...command, notAfterMs: 0 });
-    const notAfter = command.notAfterMs ?? 0;
-    const expectOnly = (reason: string): void =>
-      agree(reasonOf(answer) === reason, `${key}: expected ${reason}, got ${reasonOf(answer)} for ${text}`);
+    const expectOnly = (reason: string): void => {
+      if (reasonOf(answer) === reason) return;
+      const text = JSON.stringify(command);
+      agree(false, `${caller} ${command.requestId}: expected ${reason}, got ${reasonOf(answer)} for ${text}`);
+    };
+    if (this.retirement.follow(command, answer, expectOnly)) return;
     if (command.getOutcome) {
-      this.#followOutcome(caller, command, answer, expectOnly);
+      this.#requests.followOutcome(caller, command, answer, expectOnly);
       return;
     }
     if (!command.requestId) {
@@ -184,88 +189,10 @@ export class ReferenceModel {
       else expectOnly(this.published ? 'ORDER_NOT_FOUND' : 'RUN_NOT_FOUND');
       return;
     }
-    let known = this.#requests.get(key);
-    if (reasonOf(answer) === 'NOT_AFTER_TOO_FAR') {
-      const same = known === undefined || known.text === '' || known.text === text;
-      agree(notAfter > this.now + AHEAD, `${key}: its notAfter is not too far ahead`);
-      agree(same || (known !== undefined && this.#maySweep(known)), `${key}: used for something else`);
-      return;
-    }
-    const forgotten = !answer.repeated && reasonOf(answer) !== 'REQUEST_ID_REUSED';
-    if (known !== undefined && forgotten && this.#maySweep(known)) known = undefined;
-    if (known !== undefined) {
-      if (known.text !== '' && known.text !== text) {
-        expectOnly('REQUEST_ID_REUSED');
-        return;
-      }
-      agree(notAfter <= this.now + AHEAD, `${key}: a notAfter too far ahead is refused`);
-      this.#requests.set(key, { ...known, notAfter: Math.max(known.notAfter, notAfter) });
-      agree(answer.repeated === true, `${key}: a repeated request is told so`);
-      agree(known.answer === '' || known.answer === signature(answer), `${key}: the same answer again`);
-      if (known.answer === '') expectOnly('ABANDONED');
-      return;
-    }
-    agree(!answer.repeated, `${key}: a first request is not a repeated one`);
-    const early = this.#refuseEarly(notAfter);
-    expectOnly(early ?? this.#predict(caller, command));
-    if (early !== undefined) return;
+    if (!this.#requests.admits(caller, command, answer, expectOnly)) return;
+    expectOnly(this.#predict(caller, command));
     const order = reasonOf(answer) === 'done' ? this.#effect(caller, command, answer) : undefined;
-    this.#requests.set(key, { text, notAfter, answer: signature(answer), order });
-  }
-
-  #refuseEarly(notAfter: number): string | undefined {
-    if (this.now > notAfter) return 'REQUEST_EXPIRED';
-    return notAfter > this.now + AHEAD ? 'NOT_AFTER_TOO_FAR' : undefined;
-  }
-
-  /** Records of ids that can no longer run are swept at any time; those of orders stay for a day after their end. */
-  #maySweep({ notAfter, order }: ModelRequest): boolean {
-    if (order === undefined) return this.now > notAfter;
-    const lives = order.tickets.some(({ state }) => state === 'held' || state === 'sold');
-    return !lives && this.now > order.endedAt + ENDED_ORDER_KEPT;
-  }
-
-  #followOutcome(
-    caller: string,
-    command: pb.Command.$Properties,
-    answer: pb.Answer.$Properties,
-    expectOnly: (reason: string) => void,
-  ): void {
-    const asked = `${caller} ${command.getOutcome?.askedRequestId}`;
-    const notAfter = command.notAfterMs ?? 0;
-    const early = this.#refuseEarly(notAfter);
-    expectOnly(early ?? 'done');
-    if (early !== undefined) return;
-    const found = answer.asked ?? {};
-    const known = this.#requests.get(asked);
-    const askedNotAfter = command.getOutcome?.askedNotAfterMs ?? 0;
-    if (askedNotAfter > 0 && askedNotAfter < this.now && reasonOf(found) === 'REQUEST_EXPIRED') {
-      agree(
-        known === undefined || this.#maySweep(known),
-        `${asked}: what may come no more is expired once it is swept`,
-      );
-      return;
-    }
-    if (known === undefined) {
-      agree(reasonOf(found) === 'ABANDONED', `${asked}: an id that never ran is abandoned`);
-      this.#requests.set(asked, {
-        text: '',
-        notAfter: Math.max(notAfter, this.now + AHEAD),
-        answer: '',
-        order: undefined,
-      });
-    } else if (known.answer === '') {
-      agree(reasonOf(found) === 'ABANDONED', `${asked}: stays abandoned`);
-    } else if (signature(found) !== known.answer) {
-      const swept = this.#maySweep(known) && reasonOf(found) === 'ABANDONED';
-      agree(swept, `${asked}: the outcome is the answer it had`);
-      this.#requests.set(asked, {
-        text: '',
-        notAfter: Math.max(notAfter, this.now + AHEAD),
-        answer: '',
-        order: undefined,
-      });
-    }
+    this.#requests.record(caller, command, answer, order);
   }
 
   /** Applies a payment or notification command. */
@@ -273,6 +200,7 @@ export class ReferenceModel {
     this.#adjust(order);
     const { money, tickets } = order;
     const state = tickets.some((ticket) => ticket.state === 'sold') ? 'sold' : tickets[0]?.state;
+    if (command.moneyBack) money.hasRefundResult = true;
     if (command.moneyBack || command.told) return; // the model does not track refund or revision numbers
     if (command.openPayment) {
       const ended = { expired: 'HOLD_EXPIRED', cancelled: 'ALREADY_CANCELLED', refunded: 'ALREADY_REFUNDED' };
@@ -306,6 +234,7 @@ export class ReferenceModel {
     if (!this.published) return 'RUN_NOT_FOUND';
     if (command.setSale) return 'done';
     if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting);
+    if (command.setRunning) return this.plan.predictDelays(command.setRunning.delays ?? {}, this.now);
     if (command.setBlock) return this.blocks.predict(command.setBlock, this.now, this.isAdjusting);
     if (command.purchase) return this.#predictPurchase(command.purchase);
     const order = orderOf(this.orders, caller, command);
@@ -378,10 +307,12 @@ export class ReferenceModel {
     answer: pb.Answer.$Properties,
   ): ModelOrder | undefined {
     if (command.publish) this.published = true;
-    if (command.amend && this.plan.amend(command.amend)) {
-      if (this.orders.length > 0) this.#amendedAt = this.now;
+    if (command.amend && this.plan.amend(command.amend, this.now)) {
+      this.isAdjusting = this.orders.length > 0;
       this.blocks.amended();
     }
+    if (command.setRunning && this.plan.setDelays(command.setRunning.delays ?? {}, this.now))
+      this.isNotifyingDelay ||= this.notes && this.orders.length > 0;
     if (command.setBlock) this.blocks.apply(command.setBlock);
     if (command.amend) agree(answer.planVersion === this.plan.version, 'an amendment gives the new version');
     if (command.publish ?? command.amend) this.#addSeats();
@@ -448,6 +379,7 @@ export class ReferenceModel {
       money,
       times,
       news: [],
+      delayStep: 0,
     };
     this.orders.push(order);
     return order;
@@ -480,19 +412,4 @@ export class ReferenceModel {
       return here.flatMap(({ tickets }) => tickets).filter((ticket) => ticket.state === state).length;
     });
   }
-}
-
-/** The parts of an answer that must be equal for a retry. */
-function signature(answer: pb.Answer.$Properties): string {
-  const { position, refusal, order } = answer;
-  return JSON.stringify([
-    position?.group,
-    position?.index,
-    refusal?.reason,
-    order?.state,
-    order?.deadlineMs,
-    order?.departureMs,
-    order?.boarding,
-    order?.tickets?.map((ticket) => [ticket.passengerId, seatName(ticket), ticket.state]),
-  ]);
 }

@@ -1,0 +1,26 @@
+/** How the reference model reads the machine's answers, and reports that they differ from its predictions. */
+import type { pb } from '../../../proto/index.js';
+
+export class ModelMismatch extends Error {}
+
+export function agree(condition: boolean, message: string): asserts condition {
+  if (!condition) throw new ModelMismatch(message);
+}
+
+export const reasonOf = (answer: pb.Answer.$Properties): string => answer.refusal?.reason ?? 'done';
+export const seatName = (ticket: pb.Ticket.$Properties): string => `${ticket.coach}-${ticket.seat}`;
+
+/** The parts of an answer that must be equal for a retry. */
+export function signature(answer: pb.Answer.$Properties): string {
+  const { position, refusal, order } = answer;
+  return JSON.stringify([
+    position?.group,
+    position?.index,
+    refusal?.reason,
+    order?.state,
+    order?.deadlineMs,
+    order?.departureMs,
+    order?.boarding,
+    order?.tickets?.map((ticket) => [ticket.passengerId, seatName(ticket), ticket.state]),
+  ]);
+}
