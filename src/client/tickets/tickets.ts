@@ -215,11 +215,11 @@ export class Tickets implements TicketsApi {
     return this.searcher.stations(asked, this.context.readDeadline(options), options.read, options.wider);
   }
 
-  suggestStations(
+  async suggestStations(
     text: string,
     options: CallOptions & { readonly limit?: number } = {},
   ): Promise<readonly Station[]> {
-    return this.searcher.suggest(text, options.limit ?? 10, this.context.readDeadline(options));
+    return await this.searcher.suggest(text, options.limit ?? 10, this.context.readDeadline(options));
   }
 
   sampleJourneys(options: CallOptions & { readonly limit?: number } = {}): Promise<readonly SampleJourney[]> {

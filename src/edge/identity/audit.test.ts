@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { pb } from '../../proto/index.js';
-import { auditedCommand } from './audit.js';
+import { auditedCommand, isOrderLine } from './audit.js';
 
 const run = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 
@@ -15,4 +15,15 @@ it.each([
     act,
     on: `jinghu/G1/2026-12-01 ${change}`,
   });
+});
+
+it('names the seller that called the order service, and lets no seller name another', () => {
+  const command = pb.Command.encode({ requestId: 'r', purchase: { run } }).finish();
+  const declared = { auditSeller: 'web-1' };
+  const act = auditedCommand({ id: 'services', role: 'service' }, '', command, 'alice', declared);
+  expect(act).toMatchObject({ caller: 'services', seller: 'web-1', buyer: 'alice' });
+  expect(act && isOrderLine({ ...act, result: 'DONE' })).toBe(true);
+  expect(auditedCommand({ id: 'kiosk', role: 'seller' }, '', command, 'alice', declared)).not.toHaveProperty(
+    'seller',
+  );
 });

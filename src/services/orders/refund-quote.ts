@@ -102,14 +102,17 @@ export function quoteRefund(
     return { goodUntilMs, nextFeePercent: following?.percent ?? 0 };
   };
   const freeUntilMs = freeUntil(order, terms);
-  if (fee > 0 && freeLeft && nowMs < freeUntilMs)
+  if (fee > 0 && freeLeft && nowMs < freeUntilMs) {
+    const expiry = expiring(freeUntilMs);
+    const percent = expiry.nextFeePercent ?? row?.percent ?? 0;
     return {
       ...inFull,
-      rule: `free within ${formatDuration(terms.free.afterPayingMs)} of paying; later ${formatAmount(paid - fee, currency)}, less ${row?.percent} %`,
-      ...expiring(freeUntilMs),
+      rule: `free within ${formatDuration(terms.free.afterPayingMs)} of paying; later ${formatAmount(paid - feeOf(percent), currency)}, less ${percent} %`,
+      ...expiry,
       waiver: 'just-paid',
       free: true,
     };
+  }
   const next = terms.fees.find(({ beforeMs }) => beforeMs < (row?.beforeMs ?? 0));
   const untilMs = next === undefined ? departureMs : departureMs - (row?.beforeMs ?? 0);
   const later =

@@ -38,6 +38,18 @@ const refusal = (values: ServicesValues, lines?: string): string => {
   }
 };
 
+describe('the secret for passenger ids', () => {
+  const withSecret = (secret: string): string => {
+    writeFileSync(join(folder, 'passenger.secret'), `${secret}\n`);
+    return `${COMPLETE}  passengerKeyFrom: passenger.secret\n`;
+  };
+
+  it('is read from a file beside the cluster file, and must be long', () => {
+    expect(set({}, withSecret('s'.repeat(32))).passengerSecret).toBe('s'.repeat(32));
+    expect(refusal({}, withSecret('short'))).toContain('fewer than 32 characters');
+  });
+});
+
 describe('settings of services', () => {
   it('come from the cluster file, relative to its folder, unless an option overrides them', () => {
     expect(set({ client: '127.0.0.1:0', clusterId: 'copy-2' })).toMatchObject({
