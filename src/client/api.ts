@@ -27,6 +27,7 @@ import type { LedgerApi } from './ledger/ledger-api.js';
 import type { MessagesApi } from './orders/messages-api.js';
 import type { OrdersApi } from './orders/orders-api.js';
 import type { PaymentsApi } from './orders/payments-api.js';
+import type { RoomsApi } from './orders/rooms-api.js';
 import type {
   Cluster,
   ClusterNode,
@@ -85,6 +86,8 @@ export interface RailkvClient {
   readonly tickets: TicketsApi;
   /** Sells tickets at a price, through the order service. */
   readonly orders: OrdersApi;
+  /** Manages and joins waiting rooms, which admit buyers to a crowded sale in a fair order. */
+  readonly rooms: RoomsApi;
   /**
    * Records payments and notifications on orders, and consumes their pending tasks (the outbox). It is meant for the order, payment
    * and notification services.

@@ -96,4 +96,6 @@ export interface HoldOptions {
   readonly soleAttempt?: boolean;
   /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning the result of the original request. */
   readonly failIfRepeated?: boolean;
+  /** The `serial` of the waiting room that admitted the buyer. Nodes accept it only from the roles `service` and `operator`. */
+  readonly room?: number;
 }

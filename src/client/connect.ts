@@ -13,6 +13,7 @@ import { type ClientEnv, type ConnectOptions, NODES_REFRESH_MS } from './options
 import { Messages } from './orders/messages.js';
 import { Orders } from './orders/orders.js';
 import { Payments } from './orders/payments.js';
+import { Rooms } from './orders/rooms.js';
 import { ServiceCalls } from './orders/service-calls.js';
 import { DirectoryRefresh } from './routing/directory-refresh.js';
 import { Placement } from './routing/placement.js';
@@ -60,6 +61,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   return {
     tickets,
     orders: new Orders(context, services, orderCommands),
+    rooms: new Rooms(context, placement, services),
     ledger,
     messages: new Messages(services, ledger),
     payments: new Payments(services),

@@ -9,6 +9,8 @@ export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../pro
 export { ERRORS, isReason, RailkvError, type Reason, type Retry } from '../proto/errors.js';
 export { formatOrderReference, type OrderAddress, parseOrderReference } from '../proto/order-reference.js';
 export { documentEnding, normalizeDocument } from '../proto/passenger-document.js';
+export { passStanding } from '../proto/room-pass.js';
+export { roomOfRun } from '../proto/rooms.js';
 export type * from './admin/operations-api.js';
 export type * from './api.js';
 export type * from './call-options.js';
@@ -19,6 +21,7 @@ export type { ConnectOptions, SecurityOptions, TlsOptions } from './options.js';
 export type * from './orders/messages-api.js';
 export type * from './orders/orders-api.js';
 export type * from './orders/payments-api.js';
+export type * from './orders/rooms-api.js';
 export type * from './routing/cluster-types.js';
 export type * from './staff/staff-api.js';
 export { stationName } from './tickets/station-name.js';

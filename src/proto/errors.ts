@@ -143,6 +143,11 @@ export const ERRORS = {
   PRICE_CHANGED: { grpc: FAILED_PRECONDITION, retry: 'never' },
   ORDER_LIMIT: { grpc: FAILED_PRECONDITION, retry: 'never' },
   BUYER_UNSETTLED: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  // --- waiting rooms ---
+  PASS_REQUIRED: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  NOT_YOUR_TURN: { grpc: FAILED_PRECONDITION, retry: 'never' }, // The wait can be far longer than a call, so the SDK does not retry.
+  ROOM_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
+  ROOM_EXISTS: { grpc: ALREADY_EXISTS, retry: 'never' },
 } as const satisfies Record<string, ErrorRow>;
 
 /** The stable, machine-readable cause of an error. docs/errors.md explains each reason. */

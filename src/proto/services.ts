@@ -103,6 +103,7 @@ export const PLACEMENT = {
   getCluster: method('/railkv.v1.Placement/GetCluster', pb.GetClusterRequest, pb.GetClusterResponse),
   getRoutes: method('/railkv.v1.Placement/GetRoutes', pb.GetRoutesRequest, pb.GetRoutesResponse),
   recordFares: method('/railkv.v1.Placement/RecordFares', pb.RecordFaresRequest, pb.RecordFaresResponse),
+  changeRoom: method('/railkv.v1.Placement/ChangeRoom', pb.ChangeRoomRequest, pb.ChangeRoomResponse),
   registerLines: method(
     '/railkv.v1.Placement/RegisterLines',
     pb.RegisterLinesRequest,
@@ -190,6 +191,11 @@ export const ORDERS = {
   eraseBuyer: method('/railkv.v1.Orders/EraseBuyer', pb.EraseBuyerRequest, pb.BuyerErasure),
 } as const;
 
+export const ROOMS = {
+  list: method('/railkv.v1.Rooms/List', pb.ListRoomsRequest, pb.ListRoomsResponse),
+  join: method('/railkv.v1.Rooms/Join', pb.JoinRoomRequest, pb.JoinRoomResponse),
+} as const;
+
 export const PAYMENTS = {
   begin: method('/railkv.v1.Payments/Begin', pb.GetPlacedRequest, pb.PaymentWay),
   look: method('/railkv.v1.Payments/Look', pb.GetPlacedRequest, pb.PlacedOrder),
@@ -255,6 +261,7 @@ export const CLIENT_SERVICES = {
 /** The gRPC services of a `railkv services` process, by full name. A process may run only some of them. */
 export const ORDER_SERVICES = {
   'railkv.v1.Orders': ORDERS,
+  'railkv.v1.Rooms': ROOMS,
   'railkv.v1.Payments': PAYMENTS,
   'railkv.v1.Notifications': NOTIFICATIONS,
   'railkv.v1.Calls': CALLS,
@@ -288,7 +295,7 @@ export const PERSONAL_QUERIES: ReadonlySet<string> = new Set([TICKETS.getOrder.p
 
 /** The paths of the methods that Calls.Stream carries: those that are called for every order. */
 export const STREAMED_CALLS: ReadonlySet<string> = new Set(
-  [ORDERS.identifyPassengers, ORDERS.place, ORDERS.get, ORDERS.setContact, PAYMENTS.begin].map(
+  [ORDERS.identifyPassengers, ORDERS.place, ORDERS.get, ORDERS.setContact, PAYMENTS.begin, ROOMS.join].map(
     ({ path }) => path,
   ),
 );

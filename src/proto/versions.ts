@@ -56,8 +56,9 @@ export const ENTRY_FORMAT_MAX = 12;
  * - 4: alternative station names.
  * - 5: the sales mode.
  * - 6: the record of which lines have fares.
+ * - 7: waiting rooms.
  */
-export const PLACEMENT_FORMAT = 6;
+export const PLACEMENT_FORMAT = 7;
 
 // --- stored data ---
 
@@ -134,6 +135,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 10, placement: 5 },
   { entry: 11, placement: 6 },
   { entry: 12, placement: 6 },
+  { entry: 12, placement: 7 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -155,6 +157,7 @@ export const LEVEL_OF = {
   refundTerms: 15,
   lifeCycle: 16,
   fareRecord: 15,
+  rooms: 17,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -55,6 +55,7 @@ export interface PlacementService {
   /** @throws RailkvError NOT_LEADER with metadata leader_node and leader_address when another node leads group 0. */
   readonly registerLines: Served<typeof PLACEMENT.registerLines>;
   readonly recordFares: Served<typeof PLACEMENT.recordFares>;
+  readonly changeRoom: Served<typeof PLACEMENT.changeRoom>;
   /** @returns An encoded FindStationsResponse. */
   findStations(request: pb.FindStationsRequest.$Properties, deadlineMs: number): Promise<Buffer>;
   listLines(request: pb.ListLinesRequest.$Properties): Promise<pb.ListLinesResponse.$Properties>;

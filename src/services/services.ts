@@ -4,13 +4,14 @@
  */
 import type { pb } from '../proto/index.js';
 import type { Caller } from '../proto/principal.js';
-import type { NOTIFICATIONS, ORDERS, PAYMENTS, ServedAll } from '../proto/services.js';
+import type { NOTIFICATIONS, ORDERS, PAYMENTS, ROOMS, ServedAll } from '../proto/services.js';
 
 /**
  * In every service, the owner of an order is derived from the caller and the buyer named in the request
  * (edge/identity/acting-for.ts).
  */
 export type OrdersService = ServedAll<typeof ORDERS>;
+export type RoomsService = ServedAll<typeof ROOMS>;
 export type PaymentsService = ServedAll<Omit<typeof PAYMENTS, 'reconcile'>> & {
   reconcile(
     caller: Caller,
@@ -76,6 +77,7 @@ export interface Fault {
     | 'provider-refuses'
     | 'queue-unreachable'
     | 'queue-refuses'
+    | 'room-stalled'
     | 'mail-failing';
   /** The fault, its cause and its effect. Every monitoring role can read it, so it contains no secret and no buyer's data. */
   readonly cause: string;

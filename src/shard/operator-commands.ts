@@ -18,6 +18,7 @@ import type { EndedOperator, PlacementAnswer } from './placement-answer.js';
 import { GROUPS_MAX, isText, type PlacementRefusal, refuse } from './placement-check.js';
 import { changedSettings } from './placement-settings.js';
 import type { PlacementState } from './placement-state.js';
+import { checkSalesMode } from './room-commands.js';
 
 const PLANS_PER_ENTRY_MAX = 1_024;
 const STEPS_MAX = 8;
@@ -31,6 +32,8 @@ export function setSettings(
   const settings = changedSettings(state.settings, asked.settings ?? {}, envelope);
   if ('kind' in settings) return settings;
   const { sales } = state.settings;
+  const refusal = settings.sales === sales ? undefined : checkSalesMode(state, envelope.timeMs);
+  if (refusal !== undefined) return refusal;
   if (settings !== state.settings) state.setSettings(settings);
   if (settings.sales !== sales) state.touch();
   return { kind: 'settings', settings };

@@ -1,5 +1,6 @@
 /** The result that group 0's state machine returns for each kind of command. */
 import type { pb } from '../proto/index.js';
+import type { RoomSettings } from '../proto/rooms.js';
 import type { PlacedNode } from './descriptor.js';
 import type { PlacedOperator } from './operator.js';
 import type { PlacementRefusal } from './placement-check.js';
@@ -20,6 +21,8 @@ export type PlacementAnswer =
     }
   | { readonly kind: 'marked'; readonly revision: number }
   | { readonly kind: 'noted'; readonly revision: number }
+  /** `room` is undefined if a room that does not exist was ended. */
+  | { readonly kind: 'room'; readonly room: RoomSettings | undefined; readonly revision: number }
   | { readonly kind: 'raised'; readonly level: number }
   | { readonly kind: 'settings'; readonly settings: PlacementSettings }
   /** There is one result for each plan, in the order of the command. */

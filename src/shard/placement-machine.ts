@@ -53,6 +53,7 @@ import { decodePlacementEntry, encodePlacementEntry } from './placement-entry.js
 import type { PlacementSettings } from './placement-settings.js';
 import { PlacementState } from './placement-state.js';
 import type { PlacementView } from './placement-view.js';
+import { changeRoom } from './room-commands.js';
 
 const PLAIN_KEYS = {
   start: Uint8Array.of(SPACE_PLAIN),
@@ -118,6 +119,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.raiseLevel != null) return raiseLevel(state, command.raiseLevel);
     if (command.noteRecoveries != null) return noteRecoveries(state, command.noteRecoveries, entry);
     if (command.recordFares != null) return this.#recordFares(command.recordFares);
+    if (command.changeRoom != null) return changeRoom(state, command.changeRoom, entry.timeMs);
     return refuse('INVALID_REQUEST', 'the entry contains no command that this version knows');
   }
 

@@ -18,6 +18,7 @@ export type PlacementRow =
   | { readonly kind: 'station'; readonly code: string }
   | { readonly kind: 'settings' }
   | { readonly kind: 'fares' }
+  | { readonly kind: 'rooms' }
   | { readonly kind: 'counters' }
   | { readonly kind: 'operator'; readonly id: number };
 
@@ -25,6 +26,8 @@ export const HEAD_ROW: RowKey = 'h';
 export const SETTINGS_ROW: RowKey = 'c';
 /** The row that records which lines have fares. */
 export const FARES_ROW: RowKey = 'f';
+/** The row with the settings of the waiting rooms. */
+export const ROOMS_ROW: RowKey = 'w';
 /** The row with the counters for operator ids and for finished operators. */
 export const COUNTERS_ROW: RowKey = 'q';
 
@@ -68,6 +71,8 @@ export function parseRow(key: RowKey): PlacementRow {
       return { kind: 'settings' };
     case 'f':
       return { kind: 'fares' };
+    case 'w':
+      return { kind: 'rooms' };
     case 'q':
       return { kind: 'counters' };
     case 'o':

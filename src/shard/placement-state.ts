@@ -4,6 +4,7 @@ import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
 import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
+import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
 import { FIRST_LEVEL } from '../proto/versions.js';
 import type { BucketStore, RowKey, Rows } from '../store/state/bucket.js';
 import { Catalogue, type CatalogueStation, stationToWire } from './catalogue.js';
@@ -32,6 +33,7 @@ import {
   operatorRow,
   type PlacementHead,
   parseRow,
+  ROOMS_ROW,
   SETTINGS_ROW,
   stationRow,
 } from './placement-rows.js';
@@ -53,6 +55,9 @@ const EMPTY_HEAD: PlacementHead = {
   recoveries: [],
   reconciledEpoch: 0,
 };
+
+const encodeRooms = (rooms: readonly RoomSettings[]): Uint8Array =>
+  pb.RoomsRow.encode({ rooms: rooms.map(roomSettingsToWire) }).finish();
 
 export class PlacementState {
   readonly view = new PlacementView();
@@ -117,6 +122,9 @@ export class PlacementState {
           break;
         case 'fares':
           state.#fares = decodeFareRecord(value);
+          break;
+        case 'rooms':
+          state.view.rooms = pb.RoomsRow.decode(value).rooms.map(roomSettingsFromWire);
           break;
         case 'counters': {
           const { nextOperator, ended } = pb.OperatorCounters.decode(value);
@@ -197,6 +205,14 @@ export class PlacementState {
     this.touch();
   }
 
+  /** Advances the revision if the rooms differ from the stored ones. */
+  setRooms(rooms: readonly RoomSettings[]): void {
+    if (Buffer.compare(encodeRooms(rooms), encodeRooms(this.view.rooms)) === 0) return;
+    this.view.rooms = rooms;
+    this.#dirty.add(ROOMS_ROW);
+    this.touch();
+  }
+
   putNode(node: PlacedNode): void {
     this.view.putNode(node);
     this.#dirty.add(nodeRow(node.node));
@@ -268,6 +284,8 @@ export class PlacementState {
         return pb.PlacementSettings.encode(settingsToRow(this.#settings)).finish();
       case 'fares':
         return encodeFareRecord(this.#fares);
+      case 'rooms':
+        return this.view.rooms.length === 0 ? undefined : encodeRooms(this.view.rooms);
       case 'counters':
         return pb.OperatorCounters.encode(this.operators.counters).finish();
       case 'operator': {

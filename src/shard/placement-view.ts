@@ -10,6 +10,7 @@ import type { pb } from '../proto/index.js';
 import { lineKey, prefixEnd } from '../proto/keys.js';
 import { type SalesMode, salesFromWire, salesToWire } from '../proto/placement-names.js';
 import { RangeMap } from '../proto/range-map.js';
+import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
 import { FIRST_LEVEL, levelFromWire, levelToWire } from '../proto/versions.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
 import {
@@ -51,6 +52,8 @@ export class PlacementView {
   #recoveries: readonly Recovery[] = [];
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
+  /** The waiting rooms, oldest first. A room whose end time has passed stays until the next change of any room. */
+  rooms: readonly RoomSettings[] = [];
   #changes: ViewChanges | undefined;
 
   /** 0 while the view is empty. */
@@ -152,6 +155,7 @@ export class PlacementView {
       level: levelToWire(this.#level),
       recoveries: recoveriesToWire(this.#recoveries),
       sales: salesToWire(this.sales),
+      ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
       ...(whole && { whole }),
       nodes: this.nodes()
         .filter((node) => node.revision > since)
@@ -178,6 +182,7 @@ export class PlacementView {
     this.setLevel(levelFromWire(delta.level));
     this.setRecoveries(recoveriesFromWire(delta.recoveries));
     this.sales = salesFromWire(delta.sales);
+    this.rooms = (delta.rooms ?? []).map(roomSettingsFromWire);
     return changed;
   }
 

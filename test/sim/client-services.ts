@@ -58,6 +58,9 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   handler(PLACEMENT.recordFares, ({ placement }, request, caller, by) =>
     placement.recordFares(caller, request, by),
   ),
+  handler(PLACEMENT.changeRoom, ({ placement }, request, caller, by) =>
+    placement.changeRoom(caller, request, by),
+  ),
   handler(PLACEMENT.registerLines, ({ placement }, request, caller, by) =>
     placement.registerLines(caller, request, by),
   ),

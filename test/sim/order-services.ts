@@ -14,6 +14,7 @@ import { PassengerIds } from '../../src/services/orders/passenger-ids.js';
 import { DEFAULT_RULES, type Rules } from '../../src/services/orders/rules.js';
 import { ProviderPayments } from '../../src/services/payments/payments-service.js';
 import { BankInMemory } from '../../src/services/payments/testing/bank-in-memory.js';
+import { Rooms } from '../../src/services/rooms/rooms.js';
 import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
 import type { Cluster } from './cluster.js';
 import { connect } from './split-world.js';
@@ -34,6 +35,8 @@ export function flatFares(amount: number, currency = 'CNY'): FareTable {
 export class OrderServices {
   readonly orders: Orders;
   readonly payments: ProviderPayments;
+  /** Call `start` on it to advance the queues. */
+  readonly rooms: Rooms;
   fares = flatFares(55_300);
   rules: Rules = DEFAULT_RULES;
 
@@ -51,10 +54,12 @@ export class OrderServices {
       clusters: { own: 'sim', formerly: [] },
       env: { ...env, random: cluster.random.fork() },
     });
+    this.rooms = new Rooms(railkv, { ...env, random: cluster.random });
     this.orders = new Orders({
       ...env,
       railkv,
       payments: this.payments,
+      rooms: this.rooms,
       passengerIds: new PassengerIds(railkv.kv, cluster.random),
       sendsMail: true,
       barcodes,
@@ -104,7 +109,19 @@ export class OrderServices {
       holdMs: over.holdMs ?? 0,
       passengers,
     };
-    return this.orders.place(caller, { key, keyUse: over.keyUse ?? null, buyer, price, purchase }, this.byMs);
+    return this.orders.place(
+      caller,
+      {
+        key,
+        keyUse: over.keyUse ?? null,
+        buyer,
+        price,
+        purchase,
+        pass: over.pass ?? '',
+        knowsRooms: over.knowsRooms ?? true,
+      },
+      this.byMs,
+    );
   }
 
   get(reference: string, caller = ALICE): Promise<pb.PlacedOrder.$Properties> {

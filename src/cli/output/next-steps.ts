@@ -123,6 +123,10 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   PRICE_CHANGED: 'check the new price, and try again',
   BUYER_UNSETTLED: 'erase the buyer when the orders are settled, or add --force',
   ORDER_LIMIT: 'list your orders: railkv orders; pay or cancel the unpaid ones',
+  PASS_REQUIRED: 'join the waiting room and order with its pass: railkv buy does both',
+  NOT_YOUR_TURN: 'wait for your turn, and order again; railkv room list shows the queue',
+  ROOM_NOT_FOUND: 'list the waiting rooms: railkv room list',
+  ROOM_EXISTS: 'show the other room with railkv room list, and end it or choose another id, date or line',
 };
 
 /** Returns the next step for an error's reason, with the cluster id filled in if the error provides it. */

@@ -65,6 +65,7 @@ export interface FakeApis {
   readonly messages?: Partial<MessagesApi>;
   readonly payments?: Partial<PaymentsApi>;
   readonly staff?: Partial<StaffApi>;
+  readonly rooms?: Partial<RailkvClient['rooms']>;
 }
 
 /** Wraps a partial API so that a call to a method that the test did not provide throws. */
@@ -97,6 +98,7 @@ export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
     messages: strict<MessagesApi>(apis.messages ?? {}, 'messages'),
     payments: strict<PaymentsApi>(apis.payments ?? {}, 'payments'),
     staff: strict(apis.staff ?? {}, 'staff'),
+    rooms: strict(apis.rooms ?? {}, 'rooms'),
     closed: false,
     close() {
       this.closed = true;

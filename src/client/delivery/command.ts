@@ -17,7 +17,10 @@ const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
 
 export type CommandBody = Omit<pb.Command.$Properties, 'requestId' | 'notAfterMs' | '$unknowns'>;
 
-type Identity = Pick<CommandOptions & BuyerOption & HoldOptions, 'requestId' | 'buyer' | 'soleAttempt'> &
+type Identity = Pick<
+  CommandOptions & BuyerOption & HoldOptions,
+  'requestId' | 'buyer' | 'soleAttempt' | 'room'
+> &
   NoPriceOption & { readonly auditReason?: string; readonly auditSeller?: string };
 
 /** The fields that GetOutcome needs to identify a command. */
@@ -48,9 +51,9 @@ export class Command implements CommandIdentity {
      * earlier attempt cannot succeed afterwards.
      */
     readonly needsRecord: boolean,
-    /** The details that the node writes to its audit log for this command. Undefined for a routine command. */
+    /** What the caller declares to the node, for its audit log or for a waiting room. Undefined for a routine command. */
     readonly declared:
-      | { readonly noPrice: boolean; readonly auditReason: string; readonly auditSeller: string }
+      | Required<Pick<Identity, 'noPrice' | 'auditReason' | 'auditSeller' | 'room'>>
       | undefined,
   ) {}
 
@@ -69,6 +72,7 @@ export class Command implements CommandIdentity {
       noPrice = false,
       auditReason = '',
       auditSeller = '',
+      room = 0,
     }: Identity,
     timeoutMs: number,
     notAfterMsMin = 0,
@@ -90,7 +94,9 @@ export class Command implements CommandIdentity {
       bytes,
       repeated,
       repeated && !soleAttempt,
-      noPrice || auditReason !== '' || auditSeller !== '' ? { noPrice, auditReason, auditSeller } : undefined,
+      noPrice || auditReason !== '' || auditSeller !== '' || room > 0
+        ? { noPrice, auditReason, auditSeller, room }
+        : undefined,
     );
   }
 

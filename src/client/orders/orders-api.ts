@@ -23,8 +23,8 @@ export interface OrdersApi {
 
   /**
    * Places an order, which holds seats until it is paid or its payment deadline passes.
-   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, or a reason of `tickets.buy`. After UNKNOWN the order may exist:
-   *   repeat the call with the error's `metadata.requestId` as `key` to find out.
+   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, PASS_REQUIRED, NOT_YOUR_TURN, or a reason of `tickets.buy`. After
+   *   UNKNOWN the order may exist: repeat the call with the error's `metadata.requestId` as `key` to find out.
    */
   place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder>;
 
@@ -165,6 +165,8 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
    * absent.
    */
   readonly holdMs?: number;
+  /** The buyer's pass from `rooms.join`. It is needed if the run is sold in a waiting room, and ignored otherwise. */
+  readonly pass?: string;
 }
 
 /** Options of `orders.pay`. */

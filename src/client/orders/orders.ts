@@ -99,7 +99,8 @@ export class Orders implements OrdersApi {
     const isGiven = request.key !== undefined;
     const keyUse = isGiven ? this.#keys.begin(key, request.retry === true) : pb.KeyUse.KEY_USE_NEW;
     const seats = hasChoices(purchase) ? { purchaseWithChoices: purchase } : { purchase };
-    const message = { key, keyUse, buyer: request.buyer ?? '', ...seats, price: request.price ?? 0 };
+    const { buyer = '', price = 0, pass = '' } = request;
+    const message = { key, keyUse, buyer, ...seats, price, pass, knowsRooms: true };
     const call = { ...request, timeoutMs: deadline.remainingMs };
     let maybeDone = false;
     const failed = (error: RailkvError): void => {

@@ -17,6 +17,7 @@ import {
   OWED,
   PAYMENTS,
   PLACEMENT,
+  ROOMS,
   TICKETS,
 } from '../../proto/services.js';
 import { bodyField } from '../admission/command-kind.js';
@@ -80,6 +81,7 @@ const RPC_ROLES = {
     getCluster: { roles: ALL_ROLES },
     getRoutes: { roles: ALL_ROLES },
     recordFares: { roles: SERVICES, audited: true },
+    changeRoom: { roles: PUBLISHERS, audited: true },
     registerLines: { roles: PUBLISHERS, audited: true },
     findStations: { roles: ALL_ROLES },
     listLines: { roles: ALL_ROLES },
@@ -126,6 +128,10 @@ const RPC_ROLES = {
     getContact: { roles: CUSTOMERS },
     eraseBuyer: { roles: SERVICES, audited: true },
   },
+  rooms: {
+    list: { roles: ALL_ROLES },
+    join: { roles: CUSTOMERS },
+  },
   payments: {
     begin: { roles: CUSTOMERS },
     look: { roles: CUSTOMERS },
@@ -149,6 +155,7 @@ const RPC_ROLES = {
   readonly admin: Readonly<Record<keyof typeof ADMIN, RpcRow>>;
   readonly owed: Readonly<Record<keyof typeof OWED, RpcRow>>;
   readonly orders: Readonly<Record<keyof typeof ORDERS, RpcRow>>;
+  readonly rooms: Readonly<Record<keyof typeof ROOMS, RpcRow>>;
   readonly payments: Readonly<Record<keyof typeof PAYMENTS, RpcRow>>;
   readonly notifications: Readonly<Record<keyof typeof NOTIFICATIONS, RpcRow>>;
   readonly calls: Readonly<Record<keyof typeof CALLS, RpcRow>>;
@@ -221,6 +228,7 @@ const API = [
   [ADMIN, RPC_ROLES.admin],
   [OWED, RPC_ROLES.owed],
   [ORDERS, RPC_ROLES.orders],
+  [ROOMS, RPC_ROLES.rooms],
   [PAYMENTS, RPC_ROLES.payments],
   [NOTIFICATIONS, RPC_ROLES.notifications],
   [CALLS, RPC_ROLES.calls],
@@ -251,6 +259,9 @@ export function authoriseCall(role: CallerRole, path: string): void {
 
 /** Whether the role may read and write the keys that are reserved for the order, payment and notification services. */
 export const mayUseServiceKeys = (role: CallerRole): boolean => SERVICES.includes(role);
+
+/** Whether nodes believe the role's statement that a waiting room has admitted a buyer. */
+export const mayAdmitToRoom = (role: CallerRole): boolean => SERVICES.includes(role);
 
 /** @throws RailkvError PERMISSION_DENIED */
 export function authoriseKey(role: CallerRole, key: string): void {

@@ -4644,6 +4644,9 @@ export namespace railkv {
             /** PlacementDelta sales. */
             sales: railkv.v1.SalesMode;
 
+            /** PlacementDelta rooms. */
+            rooms: railkv.v1.RoomSettings.$Properties[];
+
             /**
              * Creates a new PlacementDelta instance using the specified properties.
              * @param [properties] Properties to set
@@ -4697,12 +4700,746 @@ export namespace railkv {
                 /** PlacementDelta sales */
                 sales?: (railkv.v1.SalesMode|null);
 
+                /** PlacementDelta rooms */
+                rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a PlacementDelta. */
             type $Shape = railkv.v1.PlacementDelta.$Properties;
+        }
+
+        /**
+         * Properties of a RoomSettings.
+         * @deprecated Use railkv.v1.RoomSettings.$Properties instead.
+         */
+        interface IRoomSettings extends railkv.v1.RoomSettings.$Properties {
+        }
+
+        /** Represents a RoomSettings. */
+        class RoomSettings {
+
+            /**
+             * Constructs a new RoomSettings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RoomSettings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RoomSettings id. */
+            id: string;
+
+            /** RoomSettings date. */
+            date: string;
+
+            /** RoomSettings line. */
+            line: string;
+
+            /** RoomSettings opensMs. */
+            opensMs: number;
+
+            /** RoomSettings endsMs. */
+            endsMs: number;
+
+            /** RoomSettings rateMax. */
+            rateMax: number;
+
+            /** RoomSettings sellers. */
+            sellers: string[];
+
+            /** RoomSettings paused. */
+            paused: boolean;
+
+            /** RoomSettings serial. */
+            serial: number;
+
+            /** RoomSettings createdMs. */
+            createdMs: number;
+
+            /**
+             * Creates a new RoomSettings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RoomSettings instance
+             */
+            static create(properties: railkv.v1.RoomSettings.$Shape): railkv.v1.RoomSettings & railkv.v1.RoomSettings.$Shape;
+            static create(properties?: railkv.v1.RoomSettings.$Properties): railkv.v1.RoomSettings;
+
+            /**
+             * Encodes the specified RoomSettings message. Does not implicitly {@link railkv.v1.RoomSettings.verify|verify} messages.
+             * @param message RoomSettings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RoomSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RoomSettings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RoomSettings & railkv.v1.RoomSettings.$Shape} RoomSettings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RoomSettings & railkv.v1.RoomSettings.$Shape;
+        }
+
+        namespace RoomSettings {
+
+            /** Properties of a RoomSettings. */
+            interface $Properties {
+
+                /** RoomSettings id */
+                id?: (string|null);
+
+                /** RoomSettings date */
+                date?: (string|null);
+
+                /** RoomSettings line */
+                line?: (string|null);
+
+                /** RoomSettings opensMs */
+                opensMs?: (number|null);
+
+                /** RoomSettings endsMs */
+                endsMs?: (number|null);
+
+                /** RoomSettings rateMax */
+                rateMax?: (number|null);
+
+                /** RoomSettings sellers */
+                sellers?: (string[]|null);
+
+                /** RoomSettings paused */
+                paused?: (boolean|null);
+
+                /** RoomSettings serial */
+                serial?: (number|null);
+
+                /** RoomSettings createdMs */
+                createdMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RoomSettings. */
+            type $Shape = railkv.v1.RoomSettings.$Properties;
+        }
+
+        /**
+         * Properties of a RoomsRow.
+         * @deprecated Use railkv.v1.RoomsRow.$Properties instead.
+         */
+        interface IRoomsRow extends railkv.v1.RoomsRow.$Properties {
+        }
+
+        /** Represents a RoomsRow. */
+        class RoomsRow {
+
+            /**
+             * Constructs a new RoomsRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RoomsRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RoomsRow rooms. */
+            rooms: railkv.v1.RoomSettings.$Properties[];
+
+            /**
+             * Creates a new RoomsRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RoomsRow instance
+             */
+            static create(properties: railkv.v1.RoomsRow.$Shape): railkv.v1.RoomsRow & railkv.v1.RoomsRow.$Shape;
+            static create(properties?: railkv.v1.RoomsRow.$Properties): railkv.v1.RoomsRow;
+
+            /**
+             * Encodes the specified RoomsRow message. Does not implicitly {@link railkv.v1.RoomsRow.verify|verify} messages.
+             * @param message RoomsRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RoomsRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RoomsRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RoomsRow & railkv.v1.RoomsRow.$Shape} RoomsRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RoomsRow & railkv.v1.RoomsRow.$Shape;
+        }
+
+        namespace RoomsRow {
+
+            /** Properties of a RoomsRow. */
+            interface $Properties {
+
+                /** RoomsRow rooms */
+                rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RoomsRow. */
+            type $Shape = railkv.v1.RoomsRow.$Properties;
+        }
+
+        /**
+         * Properties of a ChangeRoomRequest.
+         * @deprecated Use railkv.v1.ChangeRoomRequest.$Properties instead.
+         */
+        interface IChangeRoomRequest extends railkv.v1.ChangeRoomRequest.$Properties {
+        }
+
+        /** Represents a ChangeRoomRequest. */
+        class ChangeRoomRequest {
+
+            /**
+             * Constructs a new ChangeRoomRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ChangeRoomRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChangeRoomRequest create. */
+            create?: (railkv.v1.RoomSettings.$Properties|null);
+
+            /** ChangeRoomRequest pause. */
+            pause?: (string|null);
+
+            /** ChangeRoomRequest resume. */
+            resume?: (string|null);
+
+            /** ChangeRoomRequest end. */
+            end?: (string|null);
+
+            /** ChangeRoomRequest change. */
+            change?: ("create"|"pause"|"resume"|"end");
+
+            /**
+             * Creates a new ChangeRoomRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChangeRoomRequest instance
+             */
+            static create(properties: railkv.v1.ChangeRoomRequest.$Shape): railkv.v1.ChangeRoomRequest & railkv.v1.ChangeRoomRequest.$Shape;
+            static create(properties?: railkv.v1.ChangeRoomRequest.$Properties): railkv.v1.ChangeRoomRequest;
+
+            /**
+             * Encodes the specified ChangeRoomRequest message. Does not implicitly {@link railkv.v1.ChangeRoomRequest.verify|verify} messages.
+             * @param message ChangeRoomRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ChangeRoomRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeRoomRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ChangeRoomRequest & railkv.v1.ChangeRoomRequest.$Shape} ChangeRoomRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChangeRoomRequest & railkv.v1.ChangeRoomRequest.$Shape;
+        }
+
+        namespace ChangeRoomRequest {
+
+            /** Properties of a ChangeRoomRequest. */
+            interface $Properties {
+
+                /** ChangeRoomRequest create */
+                create?: (railkv.v1.RoomSettings.$Properties|null);
+
+                /** ChangeRoomRequest pause */
+                pause?: (string|null);
+
+                /** ChangeRoomRequest resume */
+                resume?: (string|null);
+
+                /** ChangeRoomRequest end */
+                end?: (string|null);
+
+                /** ChangeRoomRequest change */
+                change?: ("create"|"pause"|"resume"|"end");
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Narrowed shape of a ChangeRoomRequest. */
+            type $Shape = {
+              create?: railkv.v1.RoomSettings.$Shape|null;
+              pause?: string|null;
+              resume?: string|null;
+              end?: string|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ change?: undefined; create?: null; pause?: null; resume?: null; end?: null }|{ change?: "create"; create: railkv.v1.RoomSettings.$Shape; pause?: null; resume?: null; end?: null }|{ change?: "pause"; create?: null; pause: string; resume?: null; end?: null }|{ change?: "resume"; create?: null; pause?: null; resume: string; end?: null }|{ change?: "end"; create?: null; pause?: null; resume?: null; end: string })
+            );
+        }
+
+        /**
+         * Properties of a ChangeRoomResponse.
+         * @deprecated Use railkv.v1.ChangeRoomResponse.$Properties instead.
+         */
+        interface IChangeRoomResponse extends railkv.v1.ChangeRoomResponse.$Properties {
+        }
+
+        /** Represents a ChangeRoomResponse. */
+        class ChangeRoomResponse {
+
+            /**
+             * Constructs a new ChangeRoomResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ChangeRoomResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChangeRoomResponse revision. */
+            revision: number;
+
+            /** ChangeRoomResponse room. */
+            room?: (railkv.v1.RoomSettings.$Properties|null);
+
+            /**
+             * Creates a new ChangeRoomResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ChangeRoomResponse instance
+             */
+            static create(properties: railkv.v1.ChangeRoomResponse.$Shape): railkv.v1.ChangeRoomResponse & railkv.v1.ChangeRoomResponse.$Shape;
+            static create(properties?: railkv.v1.ChangeRoomResponse.$Properties): railkv.v1.ChangeRoomResponse;
+
+            /**
+             * Encodes the specified ChangeRoomResponse message. Does not implicitly {@link railkv.v1.ChangeRoomResponse.verify|verify} messages.
+             * @param message ChangeRoomResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ChangeRoomResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeRoomResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ChangeRoomResponse & railkv.v1.ChangeRoomResponse.$Shape} ChangeRoomResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ChangeRoomResponse & railkv.v1.ChangeRoomResponse.$Shape;
+        }
+
+        namespace ChangeRoomResponse {
+
+            /** Properties of a ChangeRoomResponse. */
+            interface $Properties {
+
+                /** ChangeRoomResponse revision */
+                revision?: (number|null);
+
+                /** ChangeRoomResponse room */
+                room?: (railkv.v1.RoomSettings.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChangeRoomResponse. */
+            type $Shape = railkv.v1.ChangeRoomResponse.$Properties;
+        }
+
+        /**
+         * Properties of a Room.
+         * @deprecated Use railkv.v1.Room.$Properties instead.
+         */
+        interface IRoom extends railkv.v1.Room.$Properties {
+        }
+
+        /** Represents a Room. */
+        class Room {
+
+            /**
+             * Constructs a new Room.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Room.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Room settings. */
+            settings?: (railkv.v1.RoomSettings.$Properties|null);
+
+            /** Room seed. */
+            seed: string;
+
+            /** Room drawn. */
+            drawn: number;
+
+            /** Room joined. */
+            joined: number;
+
+            /** Room serving. */
+            serving: number;
+
+            /** Room rate. */
+            rate: number;
+
+            /** Room ageMs. */
+            ageMs: number;
+
+            /**
+             * Creates a new Room instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Room instance
+             */
+            static create(properties: railkv.v1.Room.$Shape): railkv.v1.Room & railkv.v1.Room.$Shape;
+            static create(properties?: railkv.v1.Room.$Properties): railkv.v1.Room;
+
+            /**
+             * Encodes the specified Room message. Does not implicitly {@link railkv.v1.Room.verify|verify} messages.
+             * @param message Room message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Room.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Room message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Room & railkv.v1.Room.$Shape} Room
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Room & railkv.v1.Room.$Shape;
+        }
+
+        namespace Room {
+
+            /** Properties of a Room. */
+            interface $Properties {
+
+                /** Room settings */
+                settings?: (railkv.v1.RoomSettings.$Properties|null);
+
+                /** Room seed */
+                seed?: (string|null);
+
+                /** Room drawn */
+                drawn?: (number|null);
+
+                /** Room joined */
+                joined?: (number|null);
+
+                /** Room serving */
+                serving?: (number|null);
+
+                /** Room rate */
+                rate?: (number|null);
+
+                /** Room ageMs */
+                ageMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Room. */
+            type $Shape = railkv.v1.Room.$Properties;
+        }
+
+        /**
+         * Properties of a ListRoomsRequest.
+         * @deprecated Use railkv.v1.ListRoomsRequest.$Properties instead.
+         */
+        interface IListRoomsRequest extends railkv.v1.ListRoomsRequest.$Properties {
+        }
+
+        /** Represents a ListRoomsRequest. */
+        class ListRoomsRequest {
+
+            /**
+             * Constructs a new ListRoomsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListRoomsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListRoomsRequest fresh. */
+            fresh: boolean;
+
+            /**
+             * Creates a new ListRoomsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListRoomsRequest instance
+             */
+            static create(properties: railkv.v1.ListRoomsRequest.$Shape): railkv.v1.ListRoomsRequest & railkv.v1.ListRoomsRequest.$Shape;
+            static create(properties?: railkv.v1.ListRoomsRequest.$Properties): railkv.v1.ListRoomsRequest;
+
+            /**
+             * Encodes the specified ListRoomsRequest message. Does not implicitly {@link railkv.v1.ListRoomsRequest.verify|verify} messages.
+             * @param message ListRoomsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListRoomsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListRoomsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListRoomsRequest & railkv.v1.ListRoomsRequest.$Shape} ListRoomsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListRoomsRequest & railkv.v1.ListRoomsRequest.$Shape;
+        }
+
+        namespace ListRoomsRequest {
+
+            /** Properties of a ListRoomsRequest. */
+            interface $Properties {
+
+                /** ListRoomsRequest fresh */
+                fresh?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListRoomsRequest. */
+            type $Shape = railkv.v1.ListRoomsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListRoomsResponse.
+         * @deprecated Use railkv.v1.ListRoomsResponse.$Properties instead.
+         */
+        interface IListRoomsResponse extends railkv.v1.ListRoomsResponse.$Properties {
+        }
+
+        /** Represents a ListRoomsResponse. */
+        class ListRoomsResponse {
+
+            /**
+             * Constructs a new ListRoomsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListRoomsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListRoomsResponse rooms. */
+            rooms: railkv.v1.Room.$Properties[];
+
+            /**
+             * Creates a new ListRoomsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListRoomsResponse instance
+             */
+            static create(properties: railkv.v1.ListRoomsResponse.$Shape): railkv.v1.ListRoomsResponse & railkv.v1.ListRoomsResponse.$Shape;
+            static create(properties?: railkv.v1.ListRoomsResponse.$Properties): railkv.v1.ListRoomsResponse;
+
+            /**
+             * Encodes the specified ListRoomsResponse message. Does not implicitly {@link railkv.v1.ListRoomsResponse.verify|verify} messages.
+             * @param message ListRoomsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListRoomsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListRoomsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListRoomsResponse & railkv.v1.ListRoomsResponse.$Shape} ListRoomsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListRoomsResponse & railkv.v1.ListRoomsResponse.$Shape;
+        }
+
+        namespace ListRoomsResponse {
+
+            /** Properties of a ListRoomsResponse. */
+            interface $Properties {
+
+                /** ListRoomsResponse rooms */
+                rooms?: (railkv.v1.Room.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListRoomsResponse. */
+            type $Shape = railkv.v1.ListRoomsResponse.$Properties;
+        }
+
+        /**
+         * Properties of a JoinRoomRequest.
+         * @deprecated Use railkv.v1.JoinRoomRequest.$Properties instead.
+         */
+        interface IJoinRoomRequest extends railkv.v1.JoinRoomRequest.$Properties {
+        }
+
+        /** Represents a JoinRoomRequest. */
+        class JoinRoomRequest {
+
+            /**
+             * Constructs a new JoinRoomRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.JoinRoomRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JoinRoomRequest room. */
+            room: string;
+
+            /** JoinRoomRequest buyer. */
+            buyer: string;
+
+            /**
+             * Creates a new JoinRoomRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JoinRoomRequest instance
+             */
+            static create(properties: railkv.v1.JoinRoomRequest.$Shape): railkv.v1.JoinRoomRequest & railkv.v1.JoinRoomRequest.$Shape;
+            static create(properties?: railkv.v1.JoinRoomRequest.$Properties): railkv.v1.JoinRoomRequest;
+
+            /**
+             * Encodes the specified JoinRoomRequest message. Does not implicitly {@link railkv.v1.JoinRoomRequest.verify|verify} messages.
+             * @param message JoinRoomRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.JoinRoomRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JoinRoomRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.JoinRoomRequest & railkv.v1.JoinRoomRequest.$Shape} JoinRoomRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinRoomRequest & railkv.v1.JoinRoomRequest.$Shape;
+        }
+
+        namespace JoinRoomRequest {
+
+            /** Properties of a JoinRoomRequest. */
+            interface $Properties {
+
+                /** JoinRoomRequest room */
+                room?: (string|null);
+
+                /** JoinRoomRequest buyer */
+                buyer?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JoinRoomRequest. */
+            type $Shape = railkv.v1.JoinRoomRequest.$Properties;
+        }
+
+        /**
+         * Properties of a JoinRoomResponse.
+         * @deprecated Use railkv.v1.JoinRoomResponse.$Properties instead.
+         */
+        interface IJoinRoomResponse extends railkv.v1.JoinRoomResponse.$Properties {
+        }
+
+        /** Represents a JoinRoomResponse. */
+        class JoinRoomResponse {
+
+            /**
+             * Constructs a new JoinRoomResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.JoinRoomResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JoinRoomResponse pass. */
+            pass: string;
+
+            /** JoinRoomResponse room. */
+            room?: (railkv.v1.Room.$Properties|null);
+
+            /** JoinRoomResponse place. */
+            place: number;
+
+            /**
+             * Creates a new JoinRoomResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JoinRoomResponse instance
+             */
+            static create(properties: railkv.v1.JoinRoomResponse.$Shape): railkv.v1.JoinRoomResponse & railkv.v1.JoinRoomResponse.$Shape;
+            static create(properties?: railkv.v1.JoinRoomResponse.$Properties): railkv.v1.JoinRoomResponse;
+
+            /**
+             * Encodes the specified JoinRoomResponse message. Does not implicitly {@link railkv.v1.JoinRoomResponse.verify|verify} messages.
+             * @param message JoinRoomResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.JoinRoomResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JoinRoomResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.JoinRoomResponse & railkv.v1.JoinRoomResponse.$Shape} JoinRoomResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JoinRoomResponse & railkv.v1.JoinRoomResponse.$Shape;
+        }
+
+        namespace JoinRoomResponse {
+
+            /** Properties of a JoinRoomResponse. */
+            interface $Properties {
+
+                /** JoinRoomResponse pass */
+                pass?: (string|null);
+
+                /** JoinRoomResponse room */
+                room?: (railkv.v1.Room.$Properties|null);
+
+                /** JoinRoomResponse place */
+                place?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JoinRoomResponse. */
+            type $Shape = railkv.v1.JoinRoomResponse.$Properties;
         }
 
         /**
@@ -5778,6 +6515,9 @@ export namespace railkv {
             /** GetClusterResponse sales. */
             sales: railkv.v1.SalesMode;
 
+            /** GetClusterResponse rooms. */
+            rooms: railkv.v1.RoomSettings.$Properties[];
+
             /**
              * Creates a new GetClusterResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -5836,6 +6576,9 @@ export namespace railkv {
 
                 /** GetClusterResponse sales */
                 sales?: (railkv.v1.SalesMode|null);
+
+                /** GetClusterResponse rooms */
+                rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6596,8 +7339,11 @@ export namespace railkv {
             /** PlacementCommand recordFares. */
             recordFares?: (railkv.v1.RecordFaresRequest.$Properties|null);
 
+            /** PlacementCommand changeRoom. */
+            changeRoom?: (railkv.v1.ChangeRoomRequest.$Properties|null);
+
             /** PlacementCommand body. */
-            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares");
+            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom");
 
             /**
              * Creates a new PlacementCommand instance using the specified properties.
@@ -6676,8 +7422,11 @@ export namespace railkv {
                 /** PlacementCommand recordFares */
                 recordFares?: (railkv.v1.RecordFaresRequest.$Properties|null);
 
+                /** PlacementCommand changeRoom */
+                changeRoom?: (railkv.v1.ChangeRoomRequest.$Properties|null);
+
                 /** PlacementCommand body */
-                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares");
+                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6700,9 +7449,10 @@ export namespace railkv {
               raiseLevel?: railkv.v1.RaiseLevel.$Shape|null;
               noteRecoveries?: railkv.v1.NoteRecoveries.$Shape|null;
               recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
+              changeRoom?: railkv.v1.ChangeRoomRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape })
+              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape })
             );
         }
 
@@ -12763,6 +13513,9 @@ export namespace railkv {
             /** Routed auditSeller. */
             auditSeller: string;
 
+            /** Routed room. */
+            room: number;
+
             /**
              * Creates a new Routed instance using the specified properties.
              * @param [properties] Properties to set
@@ -12815,6 +13568,9 @@ export namespace railkv {
 
                 /** Routed auditSeller */
                 auditSeller?: (string|null);
+
+                /** Routed room */
+                room?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21315,6 +22071,12 @@ export namespace railkv {
             /** PlaceRequest purchaseWithChoices. */
             purchaseWithChoices?: (railkv.v1.Purchase.$Properties|null);
 
+            /** PlaceRequest pass. */
+            pass: string;
+
+            /** PlaceRequest knowsRooms. */
+            knowsRooms: boolean;
+
             /**
              * Creates a new PlaceRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -21364,6 +22126,12 @@ export namespace railkv {
 
                 /** PlaceRequest purchaseWithChoices */
                 purchaseWithChoices?: (railkv.v1.Purchase.$Properties|null);
+
+                /** PlaceRequest pass */
+                pass?: (string|null);
+
+                /** PlaceRequest knowsRooms */
+                knowsRooms?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

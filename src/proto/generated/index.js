@@ -11941,6 +11941,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [whole] PlacementDelta whole
              * @property {Array.<railkv.v1.RecoveryRecord.$Properties>|null} [recoveries] PlacementDelta recoveries
              * @property {railkv.v1.SalesMode|null} [sales] PlacementDelta sales
+             * @property {Array.<railkv.v1.RoomSettings.$Properties>|null} [rooms] PlacementDelta rooms
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -11969,6 +11970,7 @@ export const railkv = $root.railkv = (() => {
                 this.groups = [];
                 this.nodes = [];
                 this.recoveries = [];
+                this.rooms = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -12032,6 +12034,14 @@ export const railkv = $root.railkv = (() => {
             PlacementDelta.prototype.sales = 0;
 
             /**
+             * PlacementDelta rooms.
+             * @member {Array.<railkv.v1.RoomSettings.$Properties>} rooms
+             * @memberof railkv.v1.PlacementDelta
+             * @instance
+             */
+            PlacementDelta.prototype.rooms = $util.emptyArray;
+
+            /**
              * Creates a new PlacementDelta instance using the specified properties.
              * @function create
              * @memberof railkv.v1.PlacementDelta
@@ -12080,6 +12090,9 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.RecoveryRecord.encode(message.recoveries[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.sales != null && message.sales !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).int32(message.sales);
+                if (message.rooms != null && message.rooms.length)
+                    for (let i = 0; i < message.rooms.length; ++i)
+                        $root.railkv.v1.RoomSettings.encode(message.rooms[i], writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12184,6 +12197,14 @@ export const railkv = $root.railkv = (() => {
                                 delete message.sales;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rooms && message.rooms.length))
+                                message.rooms = [];
+                            message.rooms.push($root.railkv.v1.RoomSettings.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -12202,6 +12223,1823 @@ export const railkv = $root.railkv = (() => {
             };
 
             return PlacementDelta;
+        })();
+
+        v1.RoomSettings = (function() {
+
+            /**
+             * Properties of a RoomSettings.
+             * @typedef {Object} railkv.v1.RoomSettings.$Properties
+             * @property {string|null} [id] RoomSettings id
+             * @property {string|null} [date] RoomSettings date
+             * @property {string|null} [line] RoomSettings line
+             * @property {number|null} [opensMs] RoomSettings opensMs
+             * @property {number|null} [endsMs] RoomSettings endsMs
+             * @property {number|null} [rateMax] RoomSettings rateMax
+             * @property {Array.<string>|null} [sellers] RoomSettings sellers
+             * @property {boolean|null} [paused] RoomSettings paused
+             * @property {number|null} [serial] RoomSettings serial
+             * @property {number|null} [createdMs] RoomSettings createdMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RoomSettings.
+             * @memberof railkv.v1
+             * @interface IRoomSettings
+             * @augments railkv.v1.RoomSettings.$Properties
+             * @deprecated Use railkv.v1.RoomSettings.$Properties instead.
+             */
+
+            /**
+             * Shape of a RoomSettings.
+             * @typedef {railkv.v1.RoomSettings.$Properties} railkv.v1.RoomSettings.$Shape
+             */
+
+            /**
+             * Constructs a new RoomSettings.
+             * @memberof railkv.v1
+             * @classdesc Represents a RoomSettings.
+             * @constructor
+             * @param {railkv.v1.RoomSettings.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RoomSettings = function (properties) {
+                this.sellers = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RoomSettings id.
+             * @member {string} id
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.id = "";
+
+            /**
+             * RoomSettings date.
+             * @member {string} date
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.date = "";
+
+            /**
+             * RoomSettings line.
+             * @member {string} line
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.line = "";
+
+            /**
+             * RoomSettings opensMs.
+             * @member {number} opensMs
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.opensMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RoomSettings endsMs.
+             * @member {number} endsMs
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.endsMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RoomSettings rateMax.
+             * @member {number} rateMax
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.rateMax = 0;
+
+            /**
+             * RoomSettings sellers.
+             * @member {Array.<string>} sellers
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.sellers = $util.emptyArray;
+
+            /**
+             * RoomSettings paused.
+             * @member {boolean} paused
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.paused = false;
+
+            /**
+             * RoomSettings serial.
+             * @member {number} serial
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.serial = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RoomSettings createdMs.
+             * @member {number} createdMs
+             * @memberof railkv.v1.RoomSettings
+             * @instance
+             */
+            RoomSettings.prototype.createdMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new RoomSettings instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RoomSettings
+             * @static
+             * @param {railkv.v1.RoomSettings.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RoomSettings} RoomSettings instance
+             * @type {{
+             *   (properties: railkv.v1.RoomSettings.$Shape): railkv.v1.RoomSettings & railkv.v1.RoomSettings.$Shape;
+             *   (properties?: railkv.v1.RoomSettings.$Properties): railkv.v1.RoomSettings;
+             * }}
+             */
+            RoomSettings.create = function(properties) {
+                return new RoomSettings(properties);
+            };
+
+            /**
+             * Encodes the specified RoomSettings message. Does not implicitly {@link railkv.v1.RoomSettings.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RoomSettings
+             * @static
+             * @param {railkv.v1.RoomSettings.$Properties} message RoomSettings message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RoomSettings.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.date != null && message.date !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.date);
+                if (message.line != null && message.line !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.line);
+                if (message.opensMs != null && (typeof message.opensMs === "object" ? message.opensMs.low || message.opensMs.high : message.opensMs !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.opensMs);
+                if (message.endsMs != null && (typeof message.endsMs === "object" ? message.endsMs.low || message.endsMs.high : message.endsMs !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.endsMs);
+                if (message.rateMax != null && message.rateMax !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.rateMax);
+                if (message.sellers != null && message.sellers.length)
+                    for (let i = 0; i < message.sellers.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.sellers[i]);
+                if (message.paused != null && message.paused !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.paused);
+                if (message.serial != null && (typeof message.serial === "object" ? message.serial.low || message.serial.high : message.serial !== 0))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.serial);
+                if (message.createdMs != null && (typeof message.createdMs === "object" ? message.createdMs.low || message.createdMs.high : message.createdMs !== 0))
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.createdMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RoomSettings message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RoomSettings
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RoomSettings & railkv.v1.RoomSettings.$Shape} RoomSettings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RoomSettings.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RoomSettings();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.date = value;
+                            else
+                                delete message.date;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.line = value;
+                            else
+                                delete message.line;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.opensMs = value;
+                            else
+                                delete message.opensMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.endsMs = value;
+                            else
+                                delete message.endsMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.rateMax = value;
+                            else
+                                delete message.rateMax;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.sellers && message.sellers.length))
+                                message.sellers = [];
+                            message.sellers.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.paused = value;
+                            else
+                                delete message.paused;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.serial = value;
+                            else
+                                delete message.serial;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.createdMs = value;
+                            else
+                                delete message.createdMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RoomSettings;
+        })();
+
+        v1.RoomsRow = (function() {
+
+            /**
+             * Properties of a RoomsRow.
+             * @typedef {Object} railkv.v1.RoomsRow.$Properties
+             * @property {Array.<railkv.v1.RoomSettings.$Properties>|null} [rooms] RoomsRow rooms
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RoomsRow.
+             * @memberof railkv.v1
+             * @interface IRoomsRow
+             * @augments railkv.v1.RoomsRow.$Properties
+             * @deprecated Use railkv.v1.RoomsRow.$Properties instead.
+             */
+
+            /**
+             * Shape of a RoomsRow.
+             * @typedef {railkv.v1.RoomsRow.$Properties} railkv.v1.RoomsRow.$Shape
+             */
+
+            /**
+             * Constructs a new RoomsRow.
+             * @memberof railkv.v1
+             * @classdesc Represents a RoomsRow.
+             * @constructor
+             * @param {railkv.v1.RoomsRow.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RoomsRow = function (properties) {
+                this.rooms = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RoomsRow rooms.
+             * @member {Array.<railkv.v1.RoomSettings.$Properties>} rooms
+             * @memberof railkv.v1.RoomsRow
+             * @instance
+             */
+            RoomsRow.prototype.rooms = $util.emptyArray;
+
+            /**
+             * Creates a new RoomsRow instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.RoomsRow
+             * @static
+             * @param {railkv.v1.RoomsRow.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.RoomsRow} RoomsRow instance
+             * @type {{
+             *   (properties: railkv.v1.RoomsRow.$Shape): railkv.v1.RoomsRow & railkv.v1.RoomsRow.$Shape;
+             *   (properties?: railkv.v1.RoomsRow.$Properties): railkv.v1.RoomsRow;
+             * }}
+             */
+            RoomsRow.create = function(properties) {
+                return new RoomsRow(properties);
+            };
+
+            /**
+             * Encodes the specified RoomsRow message. Does not implicitly {@link railkv.v1.RoomsRow.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.RoomsRow
+             * @static
+             * @param {railkv.v1.RoomsRow.$Properties} message RoomsRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RoomsRow.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.rooms != null && message.rooms.length)
+                    for (let i = 0; i < message.rooms.length; ++i)
+                        $root.railkv.v1.RoomSettings.encode(message.rooms[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RoomsRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.RoomsRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.RoomsRow & railkv.v1.RoomsRow.$Shape} RoomsRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RoomsRow.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.RoomsRow();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rooms && message.rooms.length))
+                                message.rooms = [];
+                            message.rooms.push($root.railkv.v1.RoomSettings.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RoomsRow;
+        })();
+
+        v1.ChangeRoomRequest = (function() {
+
+            /**
+             * Properties of a ChangeRoomRequest.
+             * @typedef {Object} railkv.v1.ChangeRoomRequest.$Properties
+             * @property {railkv.v1.RoomSettings.$Properties|null} [create] ChangeRoomRequest create
+             * @property {string|null} [pause] ChangeRoomRequest pause
+             * @property {string|null} [resume] ChangeRoomRequest resume
+             * @property {string|null} [end] ChangeRoomRequest end
+             * @property {"create"|"pause"|"resume"|"end"} [change] ChangeRoomRequest change
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ChangeRoomRequest.
+             * @memberof railkv.v1
+             * @interface IChangeRoomRequest
+             * @augments railkv.v1.ChangeRoomRequest.$Properties
+             * @deprecated Use railkv.v1.ChangeRoomRequest.$Properties instead.
+             */
+
+            /**
+             * Narrowed shape of a ChangeRoomRequest.
+             * @typedef {{
+             *   create?: railkv.v1.RoomSettings.$Shape|null;
+             *   pause?: string|null;
+             *   resume?: string|null;
+             *   end?: string|null;
+             *   $unknowns?: Array.<Uint8Array>;
+             * } & (
+             *   ({ change?: undefined; create?: null; pause?: null; resume?: null; end?: null }|{ change?: "create"; create: railkv.v1.RoomSettings.$Shape; pause?: null; resume?: null; end?: null }|{ change?: "pause"; create?: null; pause: string; resume?: null; end?: null }|{ change?: "resume"; create?: null; pause?: null; resume: string; end?: null }|{ change?: "end"; create?: null; pause?: null; resume?: null; end: string })
+             * )} railkv.v1.ChangeRoomRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ChangeRoomRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a ChangeRoomRequest.
+             * @constructor
+             * @param {railkv.v1.ChangeRoomRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ChangeRoomRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ChangeRoomRequest create.
+             * @member {railkv.v1.RoomSettings.$Properties|null|undefined} create
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @instance
+             */
+            ChangeRoomRequest.prototype.create = null;
+
+            /**
+             * ChangeRoomRequest pause.
+             * @member {string|null|undefined} pause
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @instance
+             */
+            ChangeRoomRequest.prototype.pause = null;
+
+            /**
+             * ChangeRoomRequest resume.
+             * @member {string|null|undefined} resume
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @instance
+             */
+            ChangeRoomRequest.prototype.resume = null;
+
+            /**
+             * ChangeRoomRequest end.
+             * @member {string|null|undefined} end
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @instance
+             */
+            ChangeRoomRequest.prototype.end = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            /**
+             * ChangeRoomRequest change.
+             * @member {"create"|"pause"|"resume"|"end"|undefined} change
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @instance
+             */
+            $Object.defineProperty(ChangeRoomRequest.prototype, "change", {
+                get: $util.oneOfGetter($oneOfFields = ["create", "pause", "resume", "end"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new ChangeRoomRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @static
+             * @param {railkv.v1.ChangeRoomRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ChangeRoomRequest} ChangeRoomRequest instance
+             * @type {{
+             *   (properties: railkv.v1.ChangeRoomRequest.$Shape): railkv.v1.ChangeRoomRequest & railkv.v1.ChangeRoomRequest.$Shape;
+             *   (properties?: railkv.v1.ChangeRoomRequest.$Properties): railkv.v1.ChangeRoomRequest;
+             * }}
+             */
+            ChangeRoomRequest.create = function(properties) {
+                return new ChangeRoomRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ChangeRoomRequest message. Does not implicitly {@link railkv.v1.ChangeRoomRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @static
+             * @param {railkv.v1.ChangeRoomRequest.$Properties} message ChangeRoomRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ChangeRoomRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.create != null)
+                    $root.railkv.v1.RoomSettings.encode(message.create, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.pause != null && $Object.hasOwnProperty.call(message, "pause"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.pause);
+                if (message.resume != null && $Object.hasOwnProperty.call(message, "resume"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.resume);
+                if (message.end != null && $Object.hasOwnProperty.call(message, "end"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.end);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ChangeRoomRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ChangeRoomRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ChangeRoomRequest & railkv.v1.ChangeRoomRequest.$Shape} ChangeRoomRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ChangeRoomRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let members = 0, end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ChangeRoomRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.create = $root.railkv.v1.RoomSettings.decode(reader, reader.size(), $undefined, _depth + 1, message.create);
+                            if (members++ || _target) message.change = "create";
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.pause = reader.stringVerify();
+                            if (members++ || _target) message.change = "pause";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.resume = reader.stringVerify();
+                            if (members++ || _target) message.change = "resume";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.end = reader.stringVerify();
+                            if (members++ || _target) message.change = "end";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ChangeRoomRequest;
+        })();
+
+        v1.ChangeRoomResponse = (function() {
+
+            /**
+             * Properties of a ChangeRoomResponse.
+             * @typedef {Object} railkv.v1.ChangeRoomResponse.$Properties
+             * @property {number|null} [revision] ChangeRoomResponse revision
+             * @property {railkv.v1.RoomSettings.$Properties|null} [room] ChangeRoomResponse room
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ChangeRoomResponse.
+             * @memberof railkv.v1
+             * @interface IChangeRoomResponse
+             * @augments railkv.v1.ChangeRoomResponse.$Properties
+             * @deprecated Use railkv.v1.ChangeRoomResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ChangeRoomResponse.
+             * @typedef {railkv.v1.ChangeRoomResponse.$Properties} railkv.v1.ChangeRoomResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ChangeRoomResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a ChangeRoomResponse.
+             * @constructor
+             * @param {railkv.v1.ChangeRoomResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ChangeRoomResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ChangeRoomResponse revision.
+             * @member {number} revision
+             * @memberof railkv.v1.ChangeRoomResponse
+             * @instance
+             */
+            ChangeRoomResponse.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ChangeRoomResponse room.
+             * @member {railkv.v1.RoomSettings.$Properties|null|undefined} room
+             * @memberof railkv.v1.ChangeRoomResponse
+             * @instance
+             */
+            ChangeRoomResponse.prototype.room = null;
+
+            /**
+             * Creates a new ChangeRoomResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ChangeRoomResponse
+             * @static
+             * @param {railkv.v1.ChangeRoomResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ChangeRoomResponse} ChangeRoomResponse instance
+             * @type {{
+             *   (properties: railkv.v1.ChangeRoomResponse.$Shape): railkv.v1.ChangeRoomResponse & railkv.v1.ChangeRoomResponse.$Shape;
+             *   (properties?: railkv.v1.ChangeRoomResponse.$Properties): railkv.v1.ChangeRoomResponse;
+             * }}
+             */
+            ChangeRoomResponse.create = function(properties) {
+                return new ChangeRoomResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ChangeRoomResponse message. Does not implicitly {@link railkv.v1.ChangeRoomResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ChangeRoomResponse
+             * @static
+             * @param {railkv.v1.ChangeRoomResponse.$Properties} message ChangeRoomResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ChangeRoomResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revision != null && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.room != null)
+                    $root.railkv.v1.RoomSettings.encode(message.room, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ChangeRoomResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ChangeRoomResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ChangeRoomResponse & railkv.v1.ChangeRoomResponse.$Shape} ChangeRoomResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ChangeRoomResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ChangeRoomResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.room = $root.railkv.v1.RoomSettings.decode(reader, reader.size(), $undefined, _depth + 1, message.room);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ChangeRoomResponse;
+        })();
+
+        v1.Room = (function() {
+
+            /**
+             * Properties of a Room.
+             * @typedef {Object} railkv.v1.Room.$Properties
+             * @property {railkv.v1.RoomSettings.$Properties|null} [settings] Room settings
+             * @property {string|null} [seed] Room seed
+             * @property {number|null} [drawn] Room drawn
+             * @property {number|null} [joined] Room joined
+             * @property {number|null} [serving] Room serving
+             * @property {number|null} [rate] Room rate
+             * @property {number|null} [ageMs] Room ageMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Room.
+             * @memberof railkv.v1
+             * @interface IRoom
+             * @augments railkv.v1.Room.$Properties
+             * @deprecated Use railkv.v1.Room.$Properties instead.
+             */
+
+            /**
+             * Shape of a Room.
+             * @typedef {railkv.v1.Room.$Properties} railkv.v1.Room.$Shape
+             */
+
+            /**
+             * Constructs a new Room.
+             * @memberof railkv.v1
+             * @classdesc Represents a Room.
+             * @constructor
+             * @param {railkv.v1.Room.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Room = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Room settings.
+             * @member {railkv.v1.RoomSettings.$Properties|null|undefined} settings
+             * @memberof railkv.v1.Room
+             * @instance
+             */
+            Room.prototype.settings = null;
+
+            /**
+             * Room seed.
+             * @member {string} seed
+             * @memberof railkv.v1.Room
+             * @instance
+             */
+            Room.prototype.seed = "";
+
+            /**
+             * Room drawn.
+             * @member {number} drawn
+             * @memberof railkv.v1.Room
+             * @instance
+             */
+            Room.prototype.drawn = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Room joined.
+             * @member {number} joined
+             * @memberof railkv.v1.Room
+             * @instance
+             */
+            Room.prototype.joined = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Room serving.
+             * @member {number} serving
+             * @memberof railkv.v1.Room
+             * @instance
+             */
+            Room.prototype.serving = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Room rate.
+             * @member {number} rate
+             * @memberof railkv.v1.Room
+             * @instance
+             */
+            Room.prototype.rate = 0;
+
+            /**
+             * Room ageMs.
+             * @member {number} ageMs
+             * @memberof railkv.v1.Room
+             * @instance
+             */
+            Room.prototype.ageMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new Room instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Room
+             * @static
+             * @param {railkv.v1.Room.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Room} Room instance
+             * @type {{
+             *   (properties: railkv.v1.Room.$Shape): railkv.v1.Room & railkv.v1.Room.$Shape;
+             *   (properties?: railkv.v1.Room.$Properties): railkv.v1.Room;
+             * }}
+             */
+            Room.create = function(properties) {
+                return new Room(properties);
+            };
+
+            /**
+             * Encodes the specified Room message. Does not implicitly {@link railkv.v1.Room.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Room
+             * @static
+             * @param {railkv.v1.Room.$Properties} message Room message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Room.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.settings != null)
+                    $root.railkv.v1.RoomSettings.encode(message.settings, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.seed != null && message.seed !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.seed);
+                if (message.drawn != null && (typeof message.drawn === "object" ? message.drawn.low || message.drawn.high : message.drawn !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.drawn);
+                if (message.joined != null && (typeof message.joined === "object" ? message.joined.low || message.joined.high : message.joined !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.joined);
+                if (message.serving != null && (typeof message.serving === "object" ? message.serving.low || message.serving.high : message.serving !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.serving);
+                if (message.rate != null && !$Object.is(message.rate, 0))
+                    writer.uint32(/* id 6, wireType 1 =*/49).double(message.rate);
+                if (message.ageMs != null && (typeof message.ageMs === "object" ? message.ageMs.low || message.ageMs.high : message.ageMs !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.ageMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Room message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Room
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Room & railkv.v1.Room.$Shape} Room
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Room.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Room();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.settings = $root.railkv.v1.RoomSettings.decode(reader, reader.size(), $undefined, _depth + 1, message.settings);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.seed = value;
+                            else
+                                delete message.seed;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.drawn = value;
+                            else
+                                delete message.drawn;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.joined = value;
+                            else
+                                delete message.joined;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.serving = value;
+                            else
+                                delete message.serving;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.rate = value;
+                            else
+                                delete message.rate;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.ageMs = value;
+                            else
+                                delete message.ageMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Room;
+        })();
+
+        v1.ListRoomsRequest = (function() {
+
+            /**
+             * Properties of a ListRoomsRequest.
+             * @typedef {Object} railkv.v1.ListRoomsRequest.$Properties
+             * @property {boolean|null} [fresh] ListRoomsRequest fresh
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListRoomsRequest.
+             * @memberof railkv.v1
+             * @interface IListRoomsRequest
+             * @augments railkv.v1.ListRoomsRequest.$Properties
+             * @deprecated Use railkv.v1.ListRoomsRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListRoomsRequest.
+             * @typedef {railkv.v1.ListRoomsRequest.$Properties} railkv.v1.ListRoomsRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ListRoomsRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a ListRoomsRequest.
+             * @constructor
+             * @param {railkv.v1.ListRoomsRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListRoomsRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListRoomsRequest fresh.
+             * @member {boolean} fresh
+             * @memberof railkv.v1.ListRoomsRequest
+             * @instance
+             */
+            ListRoomsRequest.prototype.fresh = false;
+
+            /**
+             * Creates a new ListRoomsRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ListRoomsRequest
+             * @static
+             * @param {railkv.v1.ListRoomsRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ListRoomsRequest} ListRoomsRequest instance
+             * @type {{
+             *   (properties: railkv.v1.ListRoomsRequest.$Shape): railkv.v1.ListRoomsRequest & railkv.v1.ListRoomsRequest.$Shape;
+             *   (properties?: railkv.v1.ListRoomsRequest.$Properties): railkv.v1.ListRoomsRequest;
+             * }}
+             */
+            ListRoomsRequest.create = function(properties) {
+                return new ListRoomsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ListRoomsRequest message. Does not implicitly {@link railkv.v1.ListRoomsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ListRoomsRequest
+             * @static
+             * @param {railkv.v1.ListRoomsRequest.$Properties} message ListRoomsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListRoomsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.fresh != null && message.fresh !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.fresh);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListRoomsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ListRoomsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ListRoomsRequest & railkv.v1.ListRoomsRequest.$Shape} ListRoomsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListRoomsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ListRoomsRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.fresh = value;
+                            else
+                                delete message.fresh;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListRoomsRequest;
+        })();
+
+        v1.ListRoomsResponse = (function() {
+
+            /**
+             * Properties of a ListRoomsResponse.
+             * @typedef {Object} railkv.v1.ListRoomsResponse.$Properties
+             * @property {Array.<railkv.v1.Room.$Properties>|null} [rooms] ListRoomsResponse rooms
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListRoomsResponse.
+             * @memberof railkv.v1
+             * @interface IListRoomsResponse
+             * @augments railkv.v1.ListRoomsResponse.$Properties
+             * @deprecated Use railkv.v1.ListRoomsResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListRoomsResponse.
+             * @typedef {railkv.v1.ListRoomsResponse.$Properties} railkv.v1.ListRoomsResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ListRoomsResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a ListRoomsResponse.
+             * @constructor
+             * @param {railkv.v1.ListRoomsResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListRoomsResponse = function (properties) {
+                this.rooms = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListRoomsResponse rooms.
+             * @member {Array.<railkv.v1.Room.$Properties>} rooms
+             * @memberof railkv.v1.ListRoomsResponse
+             * @instance
+             */
+            ListRoomsResponse.prototype.rooms = $util.emptyArray;
+
+            /**
+             * Creates a new ListRoomsResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ListRoomsResponse
+             * @static
+             * @param {railkv.v1.ListRoomsResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ListRoomsResponse} ListRoomsResponse instance
+             * @type {{
+             *   (properties: railkv.v1.ListRoomsResponse.$Shape): railkv.v1.ListRoomsResponse & railkv.v1.ListRoomsResponse.$Shape;
+             *   (properties?: railkv.v1.ListRoomsResponse.$Properties): railkv.v1.ListRoomsResponse;
+             * }}
+             */
+            ListRoomsResponse.create = function(properties) {
+                return new ListRoomsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ListRoomsResponse message. Does not implicitly {@link railkv.v1.ListRoomsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ListRoomsResponse
+             * @static
+             * @param {railkv.v1.ListRoomsResponse.$Properties} message ListRoomsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListRoomsResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.rooms != null && message.rooms.length)
+                    for (let i = 0; i < message.rooms.length; ++i)
+                        $root.railkv.v1.Room.encode(message.rooms[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListRoomsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ListRoomsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ListRoomsResponse & railkv.v1.ListRoomsResponse.$Shape} ListRoomsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListRoomsResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ListRoomsResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rooms && message.rooms.length))
+                                message.rooms = [];
+                            message.rooms.push($root.railkv.v1.Room.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListRoomsResponse;
+        })();
+
+        v1.JoinRoomRequest = (function() {
+
+            /**
+             * Properties of a JoinRoomRequest.
+             * @typedef {Object} railkv.v1.JoinRoomRequest.$Properties
+             * @property {string|null} [room] JoinRoomRequest room
+             * @property {string|null} [buyer] JoinRoomRequest buyer
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a JoinRoomRequest.
+             * @memberof railkv.v1
+             * @interface IJoinRoomRequest
+             * @augments railkv.v1.JoinRoomRequest.$Properties
+             * @deprecated Use railkv.v1.JoinRoomRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a JoinRoomRequest.
+             * @typedef {railkv.v1.JoinRoomRequest.$Properties} railkv.v1.JoinRoomRequest.$Shape
+             */
+
+            /**
+             * Constructs a new JoinRoomRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a JoinRoomRequest.
+             * @constructor
+             * @param {railkv.v1.JoinRoomRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const JoinRoomRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * JoinRoomRequest room.
+             * @member {string} room
+             * @memberof railkv.v1.JoinRoomRequest
+             * @instance
+             */
+            JoinRoomRequest.prototype.room = "";
+
+            /**
+             * JoinRoomRequest buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.JoinRoomRequest
+             * @instance
+             */
+            JoinRoomRequest.prototype.buyer = "";
+
+            /**
+             * Creates a new JoinRoomRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.JoinRoomRequest
+             * @static
+             * @param {railkv.v1.JoinRoomRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.JoinRoomRequest} JoinRoomRequest instance
+             * @type {{
+             *   (properties: railkv.v1.JoinRoomRequest.$Shape): railkv.v1.JoinRoomRequest & railkv.v1.JoinRoomRequest.$Shape;
+             *   (properties?: railkv.v1.JoinRoomRequest.$Properties): railkv.v1.JoinRoomRequest;
+             * }}
+             */
+            JoinRoomRequest.create = function(properties) {
+                return new JoinRoomRequest(properties);
+            };
+
+            /**
+             * Encodes the specified JoinRoomRequest message. Does not implicitly {@link railkv.v1.JoinRoomRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.JoinRoomRequest
+             * @static
+             * @param {railkv.v1.JoinRoomRequest.$Properties} message JoinRoomRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            JoinRoomRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.room != null && message.room !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.room);
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a JoinRoomRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.JoinRoomRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.JoinRoomRequest & railkv.v1.JoinRoomRequest.$Shape} JoinRoomRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            JoinRoomRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.JoinRoomRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.room = value;
+                            else
+                                delete message.room;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return JoinRoomRequest;
+        })();
+
+        v1.JoinRoomResponse = (function() {
+
+            /**
+             * Properties of a JoinRoomResponse.
+             * @typedef {Object} railkv.v1.JoinRoomResponse.$Properties
+             * @property {string|null} [pass] JoinRoomResponse pass
+             * @property {railkv.v1.Room.$Properties|null} [room] JoinRoomResponse room
+             * @property {number|null} [place] JoinRoomResponse place
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a JoinRoomResponse.
+             * @memberof railkv.v1
+             * @interface IJoinRoomResponse
+             * @augments railkv.v1.JoinRoomResponse.$Properties
+             * @deprecated Use railkv.v1.JoinRoomResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a JoinRoomResponse.
+             * @typedef {railkv.v1.JoinRoomResponse.$Properties} railkv.v1.JoinRoomResponse.$Shape
+             */
+
+            /**
+             * Constructs a new JoinRoomResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a JoinRoomResponse.
+             * @constructor
+             * @param {railkv.v1.JoinRoomResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const JoinRoomResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * JoinRoomResponse pass.
+             * @member {string} pass
+             * @memberof railkv.v1.JoinRoomResponse
+             * @instance
+             */
+            JoinRoomResponse.prototype.pass = "";
+
+            /**
+             * JoinRoomResponse room.
+             * @member {railkv.v1.Room.$Properties|null|undefined} room
+             * @memberof railkv.v1.JoinRoomResponse
+             * @instance
+             */
+            JoinRoomResponse.prototype.room = null;
+
+            /**
+             * JoinRoomResponse place.
+             * @member {number} place
+             * @memberof railkv.v1.JoinRoomResponse
+             * @instance
+             */
+            JoinRoomResponse.prototype.place = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new JoinRoomResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.JoinRoomResponse
+             * @static
+             * @param {railkv.v1.JoinRoomResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.JoinRoomResponse} JoinRoomResponse instance
+             * @type {{
+             *   (properties: railkv.v1.JoinRoomResponse.$Shape): railkv.v1.JoinRoomResponse & railkv.v1.JoinRoomResponse.$Shape;
+             *   (properties?: railkv.v1.JoinRoomResponse.$Properties): railkv.v1.JoinRoomResponse;
+             * }}
+             */
+            JoinRoomResponse.create = function(properties) {
+                return new JoinRoomResponse(properties);
+            };
+
+            /**
+             * Encodes the specified JoinRoomResponse message. Does not implicitly {@link railkv.v1.JoinRoomResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.JoinRoomResponse
+             * @static
+             * @param {railkv.v1.JoinRoomResponse.$Properties} message JoinRoomResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            JoinRoomResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.pass != null && message.pass !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.pass);
+                if (message.room != null)
+                    $root.railkv.v1.Room.encode(message.room, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.place != null && (typeof message.place === "object" ? message.place.low || message.place.high : message.place !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.place);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a JoinRoomResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.JoinRoomResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.JoinRoomResponse & railkv.v1.JoinRoomResponse.$Shape} JoinRoomResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            JoinRoomResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.JoinRoomResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.pass = value;
+                            else
+                                delete message.pass;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.room = $root.railkv.v1.Room.decode(reader, reader.size(), $undefined, _depth + 1, message.room);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.place = value;
+                            else
+                                delete message.place;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return JoinRoomResponse;
         })();
 
         v1.NodeDescriptor = (function() {
@@ -14854,6 +16692,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [level] GetClusterResponse level
              * @property {Array.<string>|null} [services] GetClusterResponse services
              * @property {railkv.v1.SalesMode|null} [sales] GetClusterResponse sales
+             * @property {Array.<railkv.v1.RoomSettings.$Properties>|null} [rooms] GetClusterResponse rooms
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -14881,6 +16720,7 @@ export const railkv = $root.railkv = (() => {
             const GetClusterResponse = function (properties) {
                 this.nodes = [];
                 this.services = [];
+                this.rooms = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14960,6 +16800,14 @@ export const railkv = $root.railkv = (() => {
             GetClusterResponse.prototype.sales = 0;
 
             /**
+             * GetClusterResponse rooms.
+             * @member {Array.<railkv.v1.RoomSettings.$Properties>} rooms
+             * @memberof railkv.v1.GetClusterResponse
+             * @instance
+             */
+            GetClusterResponse.prototype.rooms = $util.emptyArray;
+
+            /**
              * Creates a new GetClusterResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetClusterResponse
@@ -15011,6 +16859,9 @@ export const railkv = $root.railkv = (() => {
                         writer.uint32(/* id 8, wireType 2 =*/66).string(message.services[i]);
                 if (message.sales != null && message.sales !== 0)
                     writer.uint32(/* id 9, wireType 0 =*/72).int32(message.sales);
+                if (message.rooms != null && message.rooms.length)
+                    for (let i = 0; i < message.rooms.length; ++i)
+                        $root.railkv.v1.RoomSettings.encode(message.rooms[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15132,6 +16983,14 @@ export const railkv = $root.railkv = (() => {
                                 message.sales = value;
                             else
                                 delete message.sales;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rooms && message.rooms.length))
+                                message.rooms = [];
+                            message.rooms.push($root.railkv.v1.RoomSettings.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }
@@ -16892,7 +18751,8 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.RaiseLevel.$Properties|null} [raiseLevel] PlacementCommand raiseLevel
              * @property {railkv.v1.NoteRecoveries.$Properties|null} [noteRecoveries] PlacementCommand noteRecoveries
              * @property {railkv.v1.RecordFaresRequest.$Properties|null} [recordFares] PlacementCommand recordFares
-             * @property {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"} [body] PlacementCommand body
+             * @property {railkv.v1.ChangeRoomRequest.$Properties|null} [changeRoom] PlacementCommand changeRoom
+             * @property {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"} [body] PlacementCommand body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -16922,9 +18782,10 @@ export const railkv = $root.railkv = (() => {
              *   raiseLevel?: railkv.v1.RaiseLevel.$Shape|null;
              *   noteRecoveries?: railkv.v1.NoteRecoveries.$Shape|null;
              *   recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
+             *   changeRoom?: railkv.v1.ChangeRoomRequest.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape })
+             *   ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape })
              * )} railkv.v1.PlacementCommand.$Shape
              */
 
@@ -17063,17 +18924,25 @@ export const railkv = $root.railkv = (() => {
              */
             PlacementCommand.prototype.recordFares = null;
 
+            /**
+             * PlacementCommand changeRoom.
+             * @member {railkv.v1.ChangeRoomRequest.$Properties|null|undefined} changeRoom
+             * @memberof railkv.v1.PlacementCommand
+             * @instance
+             */
+            PlacementCommand.prototype.changeRoom = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * PlacementCommand body.
-             * @member {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|undefined} body
+             * @member {"bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|undefined} body
              * @memberof railkv.v1.PlacementCommand
              * @instance
              */
             $Object.defineProperty(PlacementCommand.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["bootstrap", "registerLines", "reportGroups", "joinNode", "setNodeLabels", "setNodeState", "removeNode", "markNodes", "setSettings", "startOperators", "updateOperators", "endOperators", "raiseLevel", "noteRecoveries", "recordFares"]),
+                get: $util.oneOfGetter($oneOfFields = ["bootstrap", "registerLines", "reportGroups", "joinNode", "setNodeLabels", "setNodeState", "removeNode", "markNodes", "setSettings", "startOperators", "updateOperators", "endOperators", "raiseLevel", "noteRecoveries", "recordFares", "changeRoom"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -17139,6 +19008,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.NoteRecoveries.encode(message.noteRecoveries, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
                 if (message.recordFares != null)
                     $root.railkv.v1.RecordFaresRequest.encode(message.recordFares, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
+                if (message.changeRoom != null)
+                    $root.railkv.v1.ChangeRoomRequest.encode(message.changeRoom, writer.uint32(/* id 16, wireType 2 =*/130).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17286,6 +19157,13 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.recordFares = $root.railkv.v1.RecordFaresRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.recordFares);
                             if (members++ || _target) message.body = "recordFares";
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.changeRoom = $root.railkv.v1.ChangeRoomRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.changeRoom);
+                            if (members++ || _target) message.body = "changeRoom";
                             continue;
                         }
                     }
@@ -32337,6 +34215,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [noPrice] Routed noPrice
              * @property {string|null} [auditReason] Routed auditReason
              * @property {string|null} [auditSeller] Routed auditSeller
+             * @property {number|null} [room] Routed room
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -32425,6 +34304,14 @@ export const railkv = $root.railkv = (() => {
             Routed.prototype.auditSeller = "";
 
             /**
+             * Routed room.
+             * @member {number} room
+             * @memberof railkv.v1.Routed
+             * @instance
+             */
+            Routed.prototype.room = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new Routed instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Routed
@@ -32470,6 +34357,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.auditReason);
                 if (message.auditSeller != null && message.auditSeller !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.auditSeller);
+                if (message.room != null && (typeof message.room === "object" ? message.room.low || message.room.high : message.room !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.room);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32572,6 +34461,15 @@ export const railkv = $root.railkv = (() => {
                                 message.auditSeller = value;
                             else
                                 delete message.auditSeller;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.room = value;
+                            else
+                                delete message.room;
                             continue;
                         }
                     }
@@ -54239,6 +56137,8 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [price] PlaceRequest price
              * @property {railkv.v1.KeyUse|null} [keyUse] PlaceRequest keyUse
              * @property {railkv.v1.Purchase.$Properties|null} [purchaseWithChoices] PlaceRequest purchaseWithChoices
+             * @property {string|null} [pass] PlaceRequest pass
+             * @property {boolean|null} [knowsRooms] PlaceRequest knowsRooms
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -54319,6 +56219,22 @@ export const railkv = $root.railkv = (() => {
             PlaceRequest.prototype.purchaseWithChoices = null;
 
             /**
+             * PlaceRequest pass.
+             * @member {string} pass
+             * @memberof railkv.v1.PlaceRequest
+             * @instance
+             */
+            PlaceRequest.prototype.pass = "";
+
+            /**
+             * PlaceRequest knowsRooms.
+             * @member {boolean} knowsRooms
+             * @memberof railkv.v1.PlaceRequest
+             * @instance
+             */
+            PlaceRequest.prototype.knowsRooms = false;
+
+            /**
              * Creates a new PlaceRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.PlaceRequest
@@ -54362,6 +56278,10 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).int32(message.keyUse);
                 if (message.purchaseWithChoices != null)
                     $root.railkv.v1.Purchase.encode(message.purchaseWithChoices, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.pass != null && message.pass !== "")
+                    writer.uint32(/* id 20, wireType 2 =*/162).string(message.pass);
+                if (message.knowsRooms != null && message.knowsRooms !== false)
+                    writer.uint32(/* id 21, wireType 0 =*/168).bool(message.knowsRooms);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -54452,6 +56372,24 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.purchaseWithChoices = $root.railkv.v1.Purchase.decode(reader, reader.size(), $undefined, _depth + 1, message.purchaseWithChoices);
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.pass = value;
+                            else
+                                delete message.pass;
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.knowsRooms = value;
+                            else
+                                delete message.knowsRooms;
                             continue;
                         }
                     }

@@ -6,6 +6,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { salesToWire } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
+import { roomSettingsToWire } from '../../proto/rooms.js';
 import { PLACEMENT } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { nodeToWire } from '../../shard/descriptor.js';
@@ -26,8 +27,14 @@ export class NodePlacementService implements PlacementService {
   async getCluster(): Promise<pb.GetClusterResponse.$Properties> {
     const { config, view, placement, outbox } = this.node.core;
     const services = outbox.followers.addresses;
-    if (placement?.machine.bootstrapped === true)
-      return { ...placement.machine.cluster(config.nodeId), services };
+    if (placement?.machine.bootstrapped === true) {
+      const { machine } = placement;
+      return {
+        ...machine.cluster(config.nodeId),
+        services,
+        rooms: machine.view.rooms.map(roomSettingsToWire),
+      };
+    }
     // Until the first placement data has been pulled, return the configured nodes, so that a client can still find the others.
     const nodes =
       view.revision > 0
@@ -43,6 +50,7 @@ export class NodePlacementService implements PlacementService {
       level: view.level,
       sales: salesToWire(view.sales),
       services,
+      rooms: view.rooms.map(roomSettingsToWire),
     };
   }
 
@@ -72,6 +80,21 @@ export class NodePlacementService implements PlacementService {
   ): Promise<pb.RecordFaresResponse.$Properties> {
     const { revision } = await changePlacement(this.node.core, 'noted', caller, { recordFares }, deadlineMs);
     return { revision };
+  }
+
+  async changeRoom(
+    caller: Caller,
+    changeRoom: pb.ChangeRoomRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.ChangeRoomResponse.$Properties> {
+    const { revision, room } = await changePlacement(
+      this.node.core,
+      'room',
+      caller,
+      { changeRoom },
+      deadlineMs,
+    );
+    return { revision, ...(room && { room: roomSettingsToWire(room) }) };
   }
 
   async findStations(request: pb.FindStationsRequest.$Properties, deadlineMs: number): Promise<Buffer> {

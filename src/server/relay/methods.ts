@@ -50,6 +50,9 @@ const ofPlacement = ({ placement }: Services): MethodRow[] => [
   unary(PLACEMENT.recordFares, (request, { caller, deadlineMs }) =>
     placement.recordFares(caller, request, deadlineMs),
   ),
+  unary(PLACEMENT.changeRoom, (request, { caller, deadlineMs }) =>
+    placement.changeRoom(caller, request, deadlineMs),
+  ),
   unary(PLACEMENT.registerLines, (request, { caller, deadlineMs }) =>
     placement.registerLines(caller, request, deadlineMs),
   ),

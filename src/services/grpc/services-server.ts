@@ -21,8 +21,10 @@ import {
   NOTIFICATIONS,
   ORDERS,
   PAYMENTS,
+  ROOMS,
   STREAMED_CALLS,
 } from '../../proto/services.js';
+import type { Rooms } from '../rooms/rooms.js';
 import type { Fault, NotificationsService, OrdersService, PaymentsService } from '../services.js';
 
 /** The services that this process runs. An absent service is not served. */
@@ -30,6 +32,8 @@ export interface ServedHere {
   readonly orders?: OrdersService | undefined;
   readonly payments?: PaymentsService | undefined;
   readonly notifications?: NotificationsService | undefined;
+  /** The waiting rooms are served together with the orders. They also watch the payments, to adapt their admission rate. */
+  readonly rooms?: Pick<Rooms, 'list' | 'join' | 'watchPayment'> | undefined;
 }
 
 export interface ServicesServerParts extends CallListenerParts {
@@ -46,9 +50,10 @@ export class ServicesServer {
   readonly #streams: BatchStreams;
   readonly #streamed: StreamedMethod[] = [];
 
-  constructor(parts: ServicesServerParts, { orders, payments, notifications }: ServedHere) {
+  constructor(parts: ServicesServerParts, { orders, payments, notifications, rooms }: ServedHere) {
     const names = [
       ...(orders ? ['railkv.v1.Orders'] : []),
+      ...(orders && rooms ? ['railkv.v1.Rooms'] : []),
       ...(payments ? ['railkv.v1.Payments'] : []),
       ...(notifications ? ['railkv.v1.Notifications'] : []),
       'railkv.v1.Calls',
@@ -57,7 +62,13 @@ export class ServicesServer {
     const listener = new CallListener(parts, names, () => this.#streams.sweep());
     this.#listener = listener;
     if (orders) listener.add(ORDERS, this.#ordersHandlers(orders));
-    if (payments) listener.add(PAYMENTS, this.#paymentsHandlers(payments));
+    // Joins have the class 'sale', because a gateway sends those of all its buyers and would exceed its query rate.
+    if (orders && rooms)
+      listener.add(ROOMS, {
+        list: this.#serve(ROOMS.list, 'query', (caller, request) => rooms.list(caller, request)),
+        join: this.#serve(ROOMS.join, 'sale', (caller, request) => rooms.join(caller, request)),
+      });
+    if (payments) listener.add(PAYMENTS, this.#paymentsHandlers(payments, rooms));
     if (notifications) listener.add(NOTIFICATIONS, this.#notificationsHandlers(notifications));
     const services = Object.entries({ orders, payments, notifications }).flatMap(([name, service]) =>
       service ? [name] : [],
@@ -121,9 +132,12 @@ export class ServicesServer {
    * `Payments.Begin` has the class 'settle', which is exempt from load shedding, because a buyer who holds seats must be able to pay
    * for them under any load.
    */
-  #paymentsHandlers(payments: PaymentsService): Handlers<typeof PAYMENTS> {
+  #paymentsHandlers(payments: PaymentsService, rooms: ServedHere['rooms']): Handlers<typeof PAYMENTS> {
     return {
-      begin: this.#serve(PAYMENTS.begin, 'settle', (...call) => payments.begin(...call)),
+      begin: this.#serve(PAYMENTS.begin, 'settle', (caller, request, deadlineMs) => {
+        const begin = () => payments.begin(caller, request, deadlineMs);
+        return rooms ? rooms.watchPayment(request.buyer || caller.id, begin) : begin();
+      }),
       look: this.#serve(PAYMENTS.look, 'query', (...call) => payments.look(...call)),
       payBackAgain: this.#serve(PAYMENTS.payBackAgain, 'settle', (...call) => payments.payBackAgain(...call)),
       reconcile: serverStreamHandler(

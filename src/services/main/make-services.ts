@@ -65,10 +65,11 @@ export function factoriesOf({
         env,
       });
     },
-    orders: ({ railkv, env }, payments) =>
+    orders: ({ railkv, env }, payments, rooms) =>
       new Orders({
         railkv,
         payments,
+        rooms,
         contacts: new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks)),
         passengerIds: new PassengerIds(railkv.kv, env.random, passengerSecret),
         barcodes,

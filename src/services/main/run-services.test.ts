@@ -55,6 +55,7 @@ function clusterOf(clusterId: string, closed: string[] = [], host = '127.0.0.1')
   const close = async (): Promise<void> => void closed.push('cluster');
   return {
     cluster: { describe },
+    rooms: { settings: async () => ({ revision: 1, rooms: [] }) },
     ledger: {
       follow: ({ address }: FollowOptions) => {
         told.push(address ?? '');

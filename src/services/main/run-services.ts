@@ -9,10 +9,12 @@ import { Admission, type AdmissionLimits } from '../../edge/admission/admission.
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { HttpServer, type Post } from '../../edge/http/http-server.js';
 import type { Env } from '../../env/env.js';
+import { ORDERS } from '../../proto/services.js';
 import { ServicesServer, type ServicesServerParts } from '../grpc/services-server.js';
 import { ServicesMetrics } from '../http/metrics.js';
 import { WebhookListener, type WebhookListenerOptions } from '../http/webhook-listener.js';
 import { postedWebhook } from '../http/webhooks.js';
+import { Rooms } from '../rooms/rooms.js';
 import type {
   ChecksPrices,
   Fault,
@@ -49,7 +51,7 @@ export type Notifications = NotificationsService & Partial<HasMetrics & HasFault
 
 export interface ServiceFactories {
   payments(surroundings: ServiceDependencies): Payments;
-  orders(surroundings: ServiceDependencies, payments: Payments): Orders;
+  orders(surroundings: ServiceDependencies, payments: Payments, rooms: Rooms): Orders;
   /** Keeps the cluster's record of the lines with fares. It runs wherever the order service does. */
   fareRecorder?(surroundings: ServiceDependencies): Worker & { record(): Promise<void> };
   notifications(surroundings: ServiceDependencies): Notifications | Promise<Notifications>;
@@ -111,6 +113,7 @@ interface Made {
   readonly orders: Orders | undefined;
   readonly payments: Payments | undefined;
   readonly notifications: Notifications | undefined;
+  readonly rooms?: Rooms | undefined;
 }
 
 class ServicesRun {
@@ -173,8 +176,9 @@ class ServicesRun {
     const { advertise = options.client } = options;
     const surroundings = { railkv, clusterId, env, http: reachable(http, advertise) };
     this.#made = await this.#make(surroundings);
+    const { orders, payments, notifications, rooms } = this.#made;
     // The lines with fares are recorded before the first order, so that the record exists whenever this process goes down.
-    const recorder = this.#made.orders && this.makers.fareRecorder?.(surroundings);
+    const recorder = orders && this.makers.fareRecorder?.(surroundings);
     await recorder?.record();
     const auditLog = env.log.child({}, { level: 'info' }); // audit records are written at every log level
     this.#listener = new ServicesServer(
@@ -183,7 +187,10 @@ class ServicesRun {
         clusterId,
         admission: this.#admission,
         limits: options.limits,
-        ended: (path, reason, elapsedMs) => this.#metrics.callEnded(path, reason, elapsedMs),
+        ended: (path, reason, elapsedMs) => {
+          this.#metrics.callEnded(path, reason, elapsedMs);
+          if (path === ORDERS.place.path) rooms?.placeEnded(reason);
+        },
         audit: (line) => auditLog.info({ ...line }, 'administrative action'),
         security: options.security,
         faults: () => this.#faults(),
@@ -193,9 +200,7 @@ class ServicesRun {
     const client = await this.#listener.start(options.client);
     const webhooks = await this.#webhooks?.listen();
     this.#monitor?.start();
-    this.#working = [recorder, this.#made.orders, this.#made.payments, this.#made.notifications].filter(
-      (each) => each !== undefined,
-    );
+    this.#working = [recorder, rooms, orders, payments, notifications].filter((each) => each !== undefined);
     for (const worker of this.#working) worker.start?.();
     const address = options.advertise ?? client;
     if (isHere(address) && !nodes.some(({ clientAddress }) => isHere(clientAddress)))
@@ -219,11 +224,13 @@ class ServicesRun {
     const { only } = this.options;
     const { makers } = this;
     const payments = only.has('payments') || only.has('orders') ? makers.payments(surroundings) : undefined;
-    const orders = only.has('orders') && payments ? makers.orders(surroundings, payments) : undefined;
+    const rooms = payments && new Rooms(surroundings.railkv, this.env);
+    const orders =
+      only.has('orders') && payments && rooms ? makers.orders(surroundings, payments, rooms) : undefined;
     const notifications = only.has('notifications') ? await makers.notifications(surroundings) : undefined;
     this.#monitor = payments?.monitor;
-    this.#reporting = [orders, payments, notifications];
-    return { orders, payments: only.has('payments') ? payments : undefined, notifications };
+    this.#reporting = [orders, rooms, payments, notifications];
+    return { orders, rooms, payments: only.has('payments') ? payments : undefined, notifications };
   }
 
   stop(): Promise<void> {
@@ -248,7 +255,7 @@ class ServicesRun {
   }
 
   #figures(): MetricSample[] {
-    const { orders, payments, notifications } = this.#made;
+    const { orders, rooms, payments, notifications } = this.#made;
     const { connections, turnedAway } = this.#listener?.figures() ?? { connections: 0, turnedAway: 0 };
     return [
       { name: 'railkv_services_connections', help: 'Open client connections', value: connections },
@@ -262,7 +269,7 @@ class ServicesRun {
         help: 'Webhooks of the provider that got 503 because too many were in progress',
         value: this.#http.postsRefused + (this.#webhooks?.postsRefused ?? 0),
       },
-      ...[orders, payments, notifications].flatMap((each) => each?.figures?.() ?? []),
+      ...[orders, rooms, payments, notifications].flatMap((each) => each?.figures?.() ?? []),
     ];
   }
 }

@@ -45,7 +45,7 @@ export async function checkLimits(
     throw new RailkvError(
       'ORDER_LIMIT',
       `${unpaid.length === 1 ? 'an order is' : `${unpaid.length} orders are`} not paid yet, which is the limit for one buyer: pay or cancel ${first.reference}`,
-      { metadata: { reference: first.reference } },
+      { metadata: { limit: 'unpaid', reference: first.reference } },
     );
   const isToday = (ms: number): boolean => dateIn(rules.timezone, ms) === dateIn(rules.timezone, nowMs);
   const droppedMs = [...page.droppedMs, ...droppedTimes(archived)].filter(isToday);
@@ -54,6 +54,7 @@ export async function checkLimits(
     throw new RailkvError(
       'ORDER_LIMIT',
       `${dropped} orders were cancelled or not paid in time today, which is the daily limit: order again tomorrow`,
+      { metadata: { limit: 'dropped' } },
     );
   const open = archived.filter(({ end, placedMs }) => end === undefined && nowMs - placedMs <= UNPAID_MS_MAX);
   return { ...page, orders, open, droppedMs };

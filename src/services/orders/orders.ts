@@ -12,6 +12,7 @@ import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { placedOrder } from '../order-message.js';
+import type { Rooms } from '../rooms/rooms.js';
 import type { ChecksPrices, Fault, HasFaults, OrdersService, PaymentsService, Worker } from '../services.js';
 import { barcodesOf } from './barcodes.js';
 import { BuyerOrders } from './buyer-orders.js';
@@ -34,6 +35,7 @@ export interface OrdersOptions {
   /** A client that is authenticated with the role `service`. */
   readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
   readonly payments: Pick<PaymentsService, 'look'> & ChecksPrices;
+  readonly rooms: Rooms;
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
   readonly passengerIds: Pick<PassengerIds, 'of' | 'faults'>;
   /** Whether the services have a mail server. */
@@ -65,6 +67,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     this.#placing = new Placing({
       railkv,
       payments: options.payments,
+      rooms: options.rooms,
       plans: this.#plans,
       pricing,
       listed: this.#listed,
@@ -126,6 +129,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const buyer = buyerOf(caller, request);
     return placedOrder(
       await this.#placing.place(
+        caller,
         buyer,
         request,
         this.options.tariff(),

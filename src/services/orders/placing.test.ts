@@ -42,12 +42,19 @@ function placing(order: () => Promise<unknown>, priceProblem?: string): Promise<
     } as unknown as PlacingParts['pricing'],
     payments: { priceProblem: () => priceProblem },
     soldOut: {} as PlacingParts['soldOut'],
+    rooms: { covers: () => false } as unknown as PlacingParts['rooms'],
     clock: new VirtualClock(),
     log: silentLogger,
   };
   const purchase = { run: RUN, toStop: 1, class: 'second', passengers: [{ passengerId: 'alice' }] };
   const tariff = { rules: DEFAULT_RULES };
-  return new Placing(parts).place('alice', { key: 'k1', purchase }, tariff as unknown as Tariff, {});
+  return new Placing(parts).place(
+    { id: 'alice', role: 'buyer' },
+    'alice',
+    { key: 'k1', purchase },
+    tariff as unknown as Tariff,
+    {},
+  );
 }
 
 describe('a key that is already in the order list of its buyer', () => {

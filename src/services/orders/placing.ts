@@ -14,7 +14,9 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
 import { spoiledPassenger } from '../../proto/passenger-id.js';
-import { CALLER_SHAPE } from '../../proto/principal.js';
+import { CALLER_SHAPE, type Caller } from '../../proto/principal.js';
+import type { Rooms } from '../rooms/rooms.js';
+import type { Turn } from '../rooms/turn.js';
 import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
@@ -39,6 +41,7 @@ export interface PlacingParts {
   readonly payments: ChecksPrices;
   readonly listed: BuyerOrders;
   readonly soldOut: SoldOutJourneys;
+  readonly rooms: Pick<Rooms, 'covers' | 'admit' | 'watchOrder' | 'refresh'>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -68,22 +71,40 @@ export class Placing {
 
   /**
    * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, REQUEST_ID_REUSED if the key belongs to a different order, or any
-   *   error of `tickets.buy`.
+   *   error of `Rooms.admit` or `tickets.buy`.
    */
   async place(
+    caller: Caller,
     buyer: string,
     request: pb.PlaceRequest.$Properties,
     tariff: Tariff,
     call: CallOptions,
   ): Promise<Order> {
+    const { rooms } = this.parts;
     const intent = await this.#intentOf(request, call);
-    return await this.#turns.take(buyer, call, (left) => this.#place(buyer, intent, tariff, left));
+    return await this.#turns.take(buyer, call, async (left) => {
+      if (!rooms.covers(intent.plan.run)) return await this.#place(buyer, intent, tariff, left);
+      let turn: Turn | undefined;
+      try {
+        turn = await rooms.admit(caller, buyer, journeyOf(intent), request);
+      } catch (refusal) {
+        return await this.#repeated(refusal, intent, buyer, left);
+      }
+      const place = (): Promise<Order> => this.#place(buyer, intent, tariff, left, turn);
+      return await (turn ? turn.conclude(rooms.watchOrder(buyer, place)) : place());
+    });
   }
 
-  async #place(buyer: string, intent: OrderIntent, tariff: Tariff, call: CallOptions): Promise<Order> {
-    // Every read of the list checks the key, because a concurrent order for another train may have taken it since the last read.
-    const newest = async (): Promise<Page> => checkKey(intent, await this.parts.listed.newest(buyer, call));
-    const checked = async (): Promise<Page> => this.#checkLimits(await newest(), intent, buyer, tariff, call);
+  /** @param turn Absent unless a waiting room has admitted the buyer. */
+  async #place(
+    buyer: string,
+    intent: OrderIntent,
+    tariff: Tariff,
+    call: CallOptions,
+    turn?: Turn,
+  ): Promise<Order> {
+    const checked = async (): Promise<Page> =>
+      this.#checkLimits(await this.#newest(intent, buyer, call), intent, buyer, tariff, call);
     let page: Page;
     let order: Order | undefined;
     try {
@@ -92,23 +113,63 @@ export class Placing {
       const heldMs = holdMs(intent, tariff, this.parts.clock.wallMs());
       const fares = faresOf(intent, await this.parts.pricing.faresFor(tariff.fares, intent.plan), tariff);
       if (sum(fares.fares) > 0) this.#checkChargeable(fares);
-      const terms = { ...fares, refundTerms: refundTermsOf(tariff.rules), holdMs: heldMs };
-      if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
+      const terms = {
+        ...fares,
+        refundTerms: refundTermsOf(tariff.rules),
+        holdMs: heldMs,
+        room: turn?.serial ?? 0,
+      };
+      if (turn !== undefined) await this.#checkWaitlist(turn, intent, buyer, call);
+      else if (isSoleAttempt(intent) && (await this.parts.soldOut.isSoldOut(journeyOf(intent))))
         throw soldOut(intent);
       page = await checked();
       if (isListed(intent, page)) throw reused(intent.reference);
+      if (turn !== undefined) await turn.claim(intent.reference, call);
       order = await this.#hold(intent, buyer, terms, call);
     } catch (error) {
-      const known = await this.#placedBefore(error, intent, buyer, call);
-      const isFree = known.money === undefined;
-      if (known.state === (isFree ? 'sold' : 'held')) await this.#list(buyer, known, undefined, newest, call);
-      // An order that lost its key to a concurrent order was cancelled or, if it is free, refunded. It must be rejected again.
-      if (known.state === 'cancelled' || known.state === 'expired' || isFree) await newest();
-      return known;
+      return await this.#repeated(error, intent, buyer, call);
     }
-    if (order === undefined) throw soldOut(intent);
+    if (order === undefined) {
+      const run = turn && (await this.parts.soldOut.freshRead(intent.plan.run));
+      if (run !== undefined) turn?.applyForSeats(run);
+      throw soldOut(intent);
+    }
     await this.#list(buyer, order, page, checked, call);
     return order;
+  }
+
+  /** Reads the buyer's list and checks the key, because a concurrent order for another train may have taken it since the last read. */
+  async #newest(intent: OrderIntent, buyer: string, call: CallOptions): Promise<Page> {
+    return checkKey(intent, await this.parts.listed.newest(buyer, call));
+  }
+
+  /** Handles a refused attempt: it returns the order of an earlier attempt and completes its listing, or throws like `#placedBefore`. */
+  async #repeated(refusal: unknown, intent: OrderIntent, buyer: string, call: CallOptions): Promise<Order> {
+    const newest = (): Promise<Page> => this.#newest(intent, buyer, call);
+    const known = await this.#placedBefore(refusal, intent, buyer, call);
+    const isFree = known.money === undefined;
+    if (known.state === (isFree ? 'sold' : 'held')) await this.#list(buyer, known, undefined, newest, call);
+    // An order that lost its key to a concurrent order was cancelled or, if it is free, refunded. It must be rejected again.
+    if (known.state === 'cancelled' || known.state === 'expired' || isFree) await newest();
+    return known;
+  }
+
+  /**
+   * Keeps the order from the nodes while the free seats belong to buyers with better places.
+   * @throws RailkvError SOLD_OUT or SERVER_BUSY
+   */
+  async #checkWaitlist(turn: Turn, intent: OrderIntent, buyer: string, call: CallOptions): Promise<void> {
+    if (!turn.hasWaitlist) return;
+    const run = await this.parts.soldOut.freshRead(intent.plan.run);
+    if (run === undefined)
+      throw new RailkvError(
+        'SERVER_BUSY',
+        'the free seats of this run cannot be read at the moment: try again',
+      );
+    if (turn.applyForSeats(run)) return;
+    // An earlier attempt with this key must not take a seat after this refusal.
+    if (!isSoleAttempt(intent)) await this.parts.railkv.tickets.settle(intent.reference, { ...call, buyer });
+    throw soldOut(intent);
   }
 
   /** Refuses a price that the payment provider cannot charge, because the order would hold its seats without being payable. */
@@ -230,7 +291,7 @@ export class Placing {
   async #hold(
     intent: OrderIntent,
     buyer: string,
-    terms: Price & { readonly holdMs: number },
+    terms: Price & { readonly holdMs: number; readonly room: number },
     call: CallOptions,
   ): Promise<Order | undefined> {
     const { plan, from, to, key, passengers } = intent;
@@ -244,6 +305,7 @@ export class Placing {
       buyer,
       soleAttempt: isSoleAttempt(intent),
       failIfRepeated: true,
+      room: terms.room,
     };
     try {
       if (isFreeByRule(intent, terms)) return await tickets.buy({ ...request, noPrice: true });
@@ -253,7 +315,12 @@ export class Placing {
       const { fares, currency } = terms;
       return { ...order, money: { fares, currency, state: 'due', paid: 0, debts: [] } };
     } catch (error) {
-      if (!(error instanceof RailkvError) || error.reason !== 'SOLD_OUT') throw error;
+      if (!(error instanceof RailkvError)) throw error;
+      if (error.metadata['room'] !== undefined) {
+        await this.parts.rooms.refresh();
+        throw new RailkvError('SERVER_BUSY', 'the waiting rooms have just changed: try again');
+      }
+      if (error.reason !== 'SOLD_OUT') throw error;
       this.parts.soldOut.remember(journeyOf(intent));
       return undefined;
     }

@@ -7,6 +7,7 @@
  */
 import type { RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
+import { SharedCall } from '../shared-call.js';
 
 /** Beyond this many journeys the oldest is forgotten, and its next order goes to the nodes. */
 const JOURNEYS_MAX = 10_000;
@@ -24,15 +25,9 @@ export interface Journey {
 /** Resolves to undefined if the read failed. */
 type Read = Promise<RunDetail | undefined>;
 
-/** The shared reads of one run: the read in progress, and the next one, for callers that arrived after the current one began. */
-interface Reads {
-  readonly current: Read;
-  next?: Read;
-}
-
 export class SoldOutJourneys {
   readonly #journeys = new Set<string>();
-  readonly #reads = new Map<string, Reads>();
+  readonly #reads = new Map<string, SharedCall<RunDetail | undefined>>();
 
   constructor(private readonly tickets: Pick<RailkvClient['tickets'], 'run'>) {}
 
@@ -47,29 +42,22 @@ export class SoldOutJourneys {
   async isSoldOut(journey: Journey): Promise<boolean> {
     const key = journeyKey(journey);
     if (!this.#journeys.has(key)) return false;
-    const run = await this.#freshRead(journey.run);
+    const run = await this.freshRead(journey.run);
     if (run !== undefined && lacksSeats(run, journey)) return true;
     this.#journeys.delete(key);
     return false;
   }
 
-  /** A read in progress may have seen the state from before the caller arrived, so the caller shares the next read. */
-  #freshRead(run: RunKey): Read {
-    const reads = this.#reads.get(runKey(run));
-    if (reads === undefined) return this.#beginRead(run);
-    reads.next ??= reads.current.then(() => this.#beginRead(run));
-    return reads.next;
-  }
-
-  #beginRead(run: RunKey): Read {
+  /** Returns the run from a read that began after this call, and that concurrent callers share. */
+  async freshRead(run: RunKey): Read {
     const key = runKey(run);
-    const reads: Reads = {
-      current: this.#read(run).finally(() => {
-        if (reads.next === undefined) this.#reads.delete(key);
-      }),
-    };
+    const reads = this.#reads.get(key) ?? new SharedCall(() => this.#read(run));
     this.#reads.set(key, reads);
-    return reads.current;
+    try {
+      return await reads.run();
+    } finally {
+      if (reads.isIdle && this.#reads.get(key) === reads) this.#reads.delete(key);
+    }
   }
 
   async #read(run: RunKey): Read {

@@ -2,10 +2,12 @@
  * The checks that reject a command before it is proposed, and the errors that explain why and where to retry. They change no
  * state.
  */
+import { mayAdmitToRoom } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import type { CallerRole } from '../../../proto/principal.js';
+import { roomOfRun } from '../../../proto/rooms.js';
 import { SHORT_RUN } from '../../../proto/run-limits.js';
 import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
@@ -180,6 +182,40 @@ export class Gates {
       `tickets of this cluster are sold by its order service, which sets their price; ${where}`,
       { metadata: { services: addresses.join(',') } },
     );
+  }
+
+  /**
+   * Rejects a purchase on a run of a waiting room, unless an order service states that this room has admitted the buyer. A service
+   * that is too old, or has not noticed the room yet, therefore cannot sell around it. Both error reasons are older than waiting
+   * rooms, so that every released client can decode them.
+   * @param notes as in `paymentBlocker`. Only a group whose orders record their changes can have a room.
+   * @param admittedBy the serial of the room that the sender names, or 0
+   * @throws RailkvError NO_LEADER if the node does not know the rooms yet
+   */
+  roomBlocker(
+    notes: boolean,
+    role: CallerRole,
+    admittedBy: number,
+    { run, fares }: pb.Purchase.$Properties,
+  ): RailkvError | undefined {
+    const { revision, rooms } = this.node.view;
+    if (revision === 0 && notes) throw this.#placementUnknown('determine whether the run has a waiting room');
+    if (rooms.length === 0) return undefined;
+    const room = roomOfRun(rooms, run ?? {}, this.node.env.clock.wallMs());
+    if (room === undefined || (admittedBy === room.serial && mayAdmitToRoom(role))) return undefined;
+    const sold = `this run is sold only through waiting room ${room.id}`;
+    const details = { metadata: { room: room.id } };
+    return (fares ?? []).length > 0
+      ? new RailkvError(
+          'VERSION_TOO_OLD',
+          `${sold}, which this order service does not know: upgrade it`,
+          details,
+        )
+      : new RailkvError(
+          'PAYMENT_REQUIRED',
+          `${sold}: join the room, and order at the order service`,
+          details,
+        );
   }
 
   #placementUnknown(action: string): RailkvError {

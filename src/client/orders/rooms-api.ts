@@ -1,0 +1,115 @@
+/** Types of the waiting room API. */
+import type { PassStanding, Room } from '../../proto/room-pass.js';
+import type { RoomSettings } from '../../proto/rooms.js';
+import type { BuyerOption, CallOptions } from '../call-options.js';
+
+export type { PassStanding, Room, RoomSettings };
+
+/**
+ * Waiting rooms, which admit buyers to a crowded sale in a fair order. A buyer joins a room, waits for the turn, and gives the pass to
+ * `orders.place`. `list`, `get`, `join` and `waitForTurn` call an order service, and reject with SERVICES_AWAY if none is running.
+ */
+export interface RoomsApi {
+  /**
+   * Creates a room. From then on, its runs are sold only to admitted buyers. The call is idempotent and audited, and needs the role
+   * `operator` or `railway` and the sales mode `paid`.
+   * @throws RailkvError ROOM_EXISTS, INVALID_REQUEST or VERSION_TOO_OLD.
+   */
+  create(room: NewRoom, options?: CallOptions): Promise<CreatedRoom>;
+
+  /**
+   * Stops admitting buyers. Buyers can still join, and admitted buyers can still order.
+   * @throws RailkvError ROOM_NOT_FOUND.
+   */
+  pause(id: string, options?: CallOptions): Promise<RoomSettings>;
+
+  /**
+   * Admits buyers again.
+   * @throws RailkvError ROOM_NOT_FOUND.
+   */
+  resume(id: string, options?: CallOptions): Promise<RoomSettings>;
+
+  /** Deletes a room, so that its runs are sold without a pass. Returns undefined if there was no such room. */
+  end(id: string, options?: CallOptions): Promise<RoomSettings | undefined>;
+
+  /**
+   * Returns the settings of all rooms from a node, so it needs no order service. Rooms whose end time has passed may be included.
+   * @param options.minRevision Skips the nodes that are behind this `revision` of an earlier result.
+   */
+  settings(options?: CallOptions & { readonly minRevision?: number }): Promise<RoomSettingsList>;
+
+  /** Returns the public state of the rooms that have not ended. Every role may call it. */
+  list(options?: ListRoomsOptions): Promise<readonly Room[]>;
+
+  /**
+   * Returns the public state of one room.
+   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
+   */
+  get(id: string, options?: ListRoomsOptions): Promise<Room>;
+
+  /**
+   * Puts a buyer into the queue. Keep the pass: joining again never gives a better place, and may give a worse one.
+   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
+   */
+  join(id: string, options?: CallOptions & BuyerOption): Promise<JoinedRoom>;
+
+  /**
+   * Resolves when the pass is admitted or its room has ended. It has no time limit, and outlasts outages of the services.
+   * @throws RailkvError PASS_REQUIRED if the pass is malformed, or belongs to an earlier room with the same id.
+   */
+  waitForTurn(pass: string, options?: WaitForTurnOptions): Promise<void>;
+}
+
+/** The parameters of `rooms.create`. Times are milliseconds since the epoch. */
+export interface NewRoom {
+  /** 1 to 32 letters, digits, dashes and underscores. */
+  readonly id: string;
+  /** The room covers the runs that leave their origin on this date (`YYYY-MM-DD`). */
+  readonly date: string;
+  /** Restricts the room to the runs of one line. */
+  readonly line?: string;
+  /** When the places of the early arrivals are drawn, and admission begins. */
+  readonly opensMs: number;
+  /** From this time on, the runs are sold without a pass. */
+  readonly endsMs: number;
+  /** The most buyers that are admitted per second. Defaults to 400. */
+  readonly rateMax?: number;
+  /** The sellers that may join and order for the buyers whom they name. By default no seller may. */
+  readonly sellers?: readonly string[];
+}
+
+/** The result of `rooms.create`. */
+export interface CreatedRoom extends RoomSettings {
+  /** The nodes that did not confirm the room. Such a node could sell the room's runs until it reaches group 0 again. */
+  readonly unconfirmed: readonly string[];
+}
+
+/** The result of `rooms.settings`. */
+export interface RoomSettingsList {
+  /** The revision of group 0 that the list reflects. */
+  readonly revision: number;
+  /** The rooms, oldest first. */
+  readonly rooms: readonly RoomSettings[];
+}
+
+/** Options of `rooms.list` and `rooms.get`. */
+export interface ListRoomsOptions extends CallOptions {
+  /** Makes the service read the state from the cluster first. By default the state is up to a second old, and costs no read. */
+  readonly fresh?: boolean;
+}
+
+/** The result of `rooms.join`. */
+export interface JoinedRoom {
+  /** The pass for `orders.place`: at most 110 letters, digits, dots, dashes and underscores. It is valid only for its buyer. */
+  readonly pass: string;
+  /** The state of the room. `passStanding(room, pass, Date.now())` gives the buyer's place. */
+  readonly room: Room;
+}
+
+/** Options of `rooms.waitForTurn`. */
+export interface WaitForTurnOptions {
+  /** Cancels the wait. */
+  readonly signal?: AbortSignal;
+  /** Called each time the room was read. */
+  readonly onProgress?: (standing: PassStanding, room: Room) => void;
+}

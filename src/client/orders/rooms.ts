@@ -1,0 +1,146 @@
+/** Implements `RoomsApi`. The settings of rooms are changed at group 0, and their queues are served by the order services. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { parsePass, passStanding, roomFromWire } from '../../proto/room-pass.js';
+import { roomSettingsFromWire } from '../../proto/rooms.js';
+import { PLACEMENT, ROOMS } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
+import type { BuyerOption, CallOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Placement } from '../routing/placement.js';
+import type {
+  CreatedRoom,
+  JoinedRoom,
+  ListRoomsOptions,
+  NewRoom,
+  Room,
+  RoomSettings,
+  RoomSettingsList,
+  RoomsApi,
+  WaitForTurnOptions,
+} from './rooms-api.js';
+import type { ServiceCalls } from './service-calls.js';
+
+/** How long `create` waits for each node to learn of the room, and how often it asks. */
+const CONFIRM_MS = 3_000;
+const CONFIRM_POLL_MS = 50;
+/** How long `waitForTurn` pauses after a failed read. */
+const OUTAGE_POLL_MS = 2_000;
+
+export class Rooms implements RoomsApi {
+  constructor(
+    private readonly context: ClientContext,
+    private readonly placement: Placement,
+    private readonly services: Pick<ServiceCalls, 'ask'>,
+  ) {}
+
+  async create(room: NewRoom, options: CallOptions = {}): Promise<CreatedRoom> {
+    const { id, date, line = '', opensMs, endsMs, rateMax, sellers = [] } = room;
+    for (const [field, value] of Object.entries({ opensMs, endsMs, rateMax: rateMax ?? 1 }))
+      if (!Number.isSafeInteger(value) || value < 1 || (field === 'rateMax' && value >= 2 ** 32))
+        throw new RailkvError('INVALID_REQUEST', `${field} must be a positive whole number, not ${value}`, {
+          metadata: { field },
+        });
+    const create = { id, date, line, opensMs, endsMs, rateMax: rateMax ?? 0, sellers: [...sellers] };
+    const created = await this.#change({ create }, options);
+    const { nodes } = await this.placement.cluster(this.context.readDeadline(options));
+    const confirmed = await Promise.all(
+      nodes.map(({ clientAddress }) => this.#reaches(clientAddress, created.revision, options)),
+    );
+    const unconfirmed = nodes.filter((_, at) => !confirmed[at]).map(({ nodeId }) => nodeId);
+    return { ...roomSettingsFromWire(created.room ?? {}), unconfirmed };
+  }
+
+  async pause(id: string, options: CallOptions = {}): Promise<RoomSettings> {
+    return roomSettingsFromWire((await this.#change({ pause: id }, options)).room ?? {});
+  }
+
+  async resume(id: string, options: CallOptions = {}): Promise<RoomSettings> {
+    return roomSettingsFromWire((await this.#change({ resume: id }, options)).room ?? {});
+  }
+
+  async end(id: string, options: CallOptions = {}): Promise<RoomSettings | undefined> {
+    const { room } = await this.#change({ end: id }, options);
+    return room ? roomSettingsFromWire(room) : undefined;
+  }
+
+  async settings(options: CallOptions & { readonly minRevision?: number } = {}): Promise<RoomSettingsList> {
+    const deadline = this.context.readDeadline(options);
+    // A node that has just started has revision 0, and does not know the rooms yet.
+    const least = Math.max(1, options.minRevision ?? 0);
+    const { revision, rooms } = await this.placement.read(PLACEMENT.getCluster, {}, deadline, [], least);
+    return { revision, rooms: rooms.map(roomSettingsFromWire) };
+  }
+
+  async list(options: ListRoomsOptions = {}): Promise<readonly Room[]> {
+    const { rooms } = await this.services.ask(ROOMS.list, { fresh: options.fresh ?? false }, options);
+    return rooms.map(roomFromWire);
+  }
+
+  async get(id: string, options: ListRoomsOptions = {}): Promise<Room> {
+    const find = async (fresh: boolean): Promise<Room | undefined> =>
+      (await this.list({ ...options, fresh })).find((room) => room.id === id);
+    // The service may not have noticed a new room yet.
+    const room = (options.fresh ? undefined : await find(false)) ?? (await find(true));
+    if (room !== undefined) return room;
+    throw new RailkvError('ROOM_NOT_FOUND', `there is no waiting room ${id}, or it has ended`, {
+      metadata: { room: id },
+    });
+  }
+
+  async join(id: string, options: CallOptions & BuyerOption = {}): Promise<JoinedRoom> {
+    const request = { room: id, buyer: options.buyer ?? '' };
+    const { pass, room } = await this.services.ask(ROOMS.join, request, options);
+    return { pass, room: roomFromWire(room ?? {}) };
+  }
+
+  async waitForTurn(pass: string, { signal, onProgress }: WaitForTurnOptions = {}): Promise<void> {
+    const call = signal ? { signal } : {};
+    const id = parsePass(pass)?.room;
+    while (id !== undefined) {
+      let pollMs = OUTAGE_POLL_MS;
+      try {
+        const room = await this.get(id, call);
+        const standing = passStanding(room, pass, this.context.env.clock.wallMs());
+        if (standing.state === 'invalid') break;
+        onProgress?.(standing, room);
+        if (standing.state === 'admitted') return;
+        ({ pollMs } = standing);
+      } catch (error) {
+        if (!(error instanceof RailkvError)) throw error;
+        if (error.reason === 'ROOM_NOT_FOUND') return;
+        if (error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED') throw error;
+      }
+      await this.context.readDeadline({ ...call, timeoutMs: 2 * pollMs }).sleep(pollMs);
+    }
+    throw new RailkvError(
+      'PASS_REQUIRED',
+      'this is not a pass of a current waiting room: join the room again',
+    );
+  }
+
+  async #change(
+    change: pb.ChangeRoomRequest.$Properties,
+    options: CallOptions,
+  ): Promise<pb.ChangeRoomResponse> {
+    const deadline = this.context.commandDeadline(options);
+    await this.placement.requireLevel(LEVEL_OF.rooms, 'the call changes a waiting room', deadline);
+    return await this.placement.write(PLACEMENT.changeRoom, change, deadline);
+  }
+
+  /** Whether the node at this address reaches a revision of group 0 in time. */
+  async #reaches(address: string, revision: number, options: CallOptions): Promise<boolean> {
+    const { transport, metadata } = this.context;
+    const deadline = this.context.readDeadline({ ...options, timeoutMs: CONFIRM_MS });
+    try {
+      while (deadline.remainingMs > CONFIRM_POLL_MS) {
+        const known = await transport.unary(address, PLACEMENT.getCluster, {}, deadline.attempt(metadata));
+        if (known.revision >= revision) return true;
+        await deadline.sleep(CONFIRM_POLL_MS);
+      }
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * The pass of a waiting room, and the place that it gives its buyer. A pass has the form `ROOM.SERIAL.NUMBER.LOT.SIGNATURE`, where
+ * NUMBER counts the joins and LOT is a hash of the buyer's name.
+ *
+ * These functions do not check the signature, because only the order services have the key (services/rooms/passes.ts).
+ */
+import { createHash } from 'node:crypto';
+import type { pb } from './index.js';
+import { type RoomSettings, roomSettingsFromWire } from './rooms.js';
+
+const PASS_SHAPE = /^([\w-]{1,32})\.([1-9]\d{0,15})\.([1-9]\d{0,14})\.([\w-]{16})\.[\w-]{22}$/;
+const POLL_MS_MIN = 1_000;
+const POLL_MS_MAX = 30_000;
+
+/** The public state of a waiting room. */
+export interface Room extends RoomSettings {
+  /** The seed of the lottery. Absent until the room has opened. */
+  readonly seed?: string;
+  /** Passes with a number up to this one took part in the lottery. */
+  readonly drawn: number;
+  /** The highest pass number that was given out. */
+  readonly joined: number;
+  /** Buyers with a place up to this one may order. It never falls. */
+  readonly serving: number;
+  /** The number of places that are not admitted yet. */
+  readonly waiting: number;
+  /** The number of buyers that are admitted per second at present. */
+  readonly rate: number;
+  /** How long ago the order service read this state, in milliseconds. */
+  readonly ageMs: number;
+}
+
+/** Where a pass stands in the queue of its room. Durations are in milliseconds. */
+export type PassStanding =
+  /** The pass is malformed or belongs to another room, so the buyer must join again. */
+  | { readonly state: 'invalid' }
+  /** The room has not opened, so the buyer has no place yet. */
+  | { readonly state: 'early'; readonly pollMs: number }
+  | {
+      readonly state: 'waiting';
+      /** The buyer's place, from 1. */
+      readonly place: number;
+      /** The number of places that are admitted before the buyer. */
+      readonly ahead: number;
+      /** The estimated wait at the present admission rate. Absent while the room is paused. */
+      readonly waitMs?: number;
+      /** When to read the room again, so that the turn is not missed even if the rate rises. */
+      readonly pollMs: number;
+    }
+  /** The buyer may order. */
+  | { readonly state: 'admitted'; readonly place: number };
+
+export interface PassFields {
+  readonly room: string;
+  readonly serial: number;
+  readonly number: number;
+  readonly lot: string;
+}
+
+export function parsePass(pass: string): PassFields | undefined {
+  const [, room, serial, number, lot] = PASS_SHAPE.exec(pass) ?? [];
+  if (room === undefined || lot === undefined) return undefined;
+  return { room, serial: Number(serial), number: Number(number), lot };
+}
+
+export const lotOf = (buyer: string): string =>
+  createHash('sha256').update(buyer).digest('base64url').slice(0, 16);
+
+/**
+ * Returns the place of a pass, or undefined before the lottery. An early pass gets a place that depends only on the seed and the
+ * buyer, so joining several times gives one chance. A later pass has its own number as its place, which is behind all early ones.
+ */
+export function placeOf(
+  { seed, drawn }: { readonly seed?: string | undefined; readonly drawn: number },
+  { number, lot }: PassFields,
+): number | undefined {
+  if (seed === undefined) return undefined;
+  if (number > drawn) return number;
+  const fraction = createHash('sha256').update(`${seed}.${lot}`).digest().readUIntBE(0, 6) / 2 ** 48;
+  return 1 + Math.floor(fraction * drawn);
+}
+
+/**
+ * Returns the place and the estimated wait of a pass. It needs only the public state of the room, and makes no call.
+ * @param nowMs The current time in milliseconds since the epoch.
+ */
+export function passStanding(room: Room, pass: string, nowMs: number): PassStanding {
+  const fields = parsePass(pass);
+  if (fields?.room !== room.id || fields.serial !== room.serial) return { state: 'invalid' };
+  const place = placeOf(room, fields);
+  if (place === undefined) return { state: 'early', pollMs: pollMsWithin(room.opensMs - nowMs) };
+  const distance = place - room.serving;
+  if (distance <= 0) return { state: 'admitted', place };
+  return {
+    state: 'waiting',
+    place,
+    ahead: distance - 1,
+    ...(!room.paused && { waitMs: Math.ceil((1_000 * distance) / room.rate) }),
+    pollMs: pollMsWithin((1_000 * distance) / room.rateMax),
+  };
+}
+
+const pollMsWithin = (soonestMs: number): number =>
+  Math.round(Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, soonestMs)));
+
+export function roomFromWire(wire: pb.Room.$Properties): Room {
+  const [joined, serving] = [wire.joined ?? 0, wire.serving ?? 0];
+  return {
+    ...roomSettingsFromWire(wire.settings ?? {}),
+    ...(wire.seed && { seed: wire.seed }),
+    drawn: wire.drawn ?? 0,
+    joined,
+    serving,
+    waiting: Math.max(0, joined - serving),
+    rate: wire.rate ?? 0,
+    ageMs: wire.ageMs ?? 0,
+  };
+}

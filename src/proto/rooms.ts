@@ -1,0 +1,63 @@
+/** The settings of a waiting room and the runs that it covers. Nodes, order services and the SDK share these definitions. */
+import type { pb } from './index.js';
+
+export const ROOM_ID_SHAPE = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
+/** The default ceiling of the admission rate, per second. It is about the rate of paid orders in docs/performance.md. */
+export const ROOM_RATE_DEFAULT = 400;
+
+/** The settings of a waiting room. Times are milliseconds since the epoch. */
+export interface RoomSettings {
+  /** The name that the operator chose. */
+  readonly id: string;
+  /** The room covers the runs that leave their origin on this date (`YYYY-MM-DD`). */
+  readonly date: string;
+  /** If present, the room covers only the runs of this line. */
+  readonly line?: string;
+  /** When the places of the early arrivals are drawn, and admission begins. */
+  readonly opensMs: number;
+  /** From this time on, the runs are sold without a pass. */
+  readonly endsMs: number;
+  /** The most buyers that are admitted per second. */
+  readonly rateMax: number;
+  /** The sellers that may join and order for the buyers whom they name. */
+  readonly sellers: readonly string[];
+  /** Whether admission is paused. */
+  readonly paused: boolean;
+  /** A number that tells apart rooms that had the same id. */
+  readonly serial: number;
+  /** When the room was created. */
+  readonly createdMs: number;
+}
+
+export const roomSettingsFromWire = (wire: pb.RoomSettings.$Properties): RoomSettings => ({
+  id: wire.id ?? '',
+  date: wire.date ?? '',
+  ...(wire.line && { line: wire.line }),
+  opensMs: wire.opensMs ?? 0,
+  endsMs: wire.endsMs ?? 0,
+  rateMax: wire.rateMax || ROOM_RATE_DEFAULT,
+  sellers: wire.sellers ?? [],
+  paused: wire.paused ?? false,
+  serial: wire.serial ?? 0,
+  createdMs: wire.createdMs ?? 0,
+});
+
+export const roomSettingsToWire = (room: RoomSettings): pb.RoomSettings.$Properties => ({
+  ...room,
+  sellers: [...room.sellers],
+});
+
+/**
+ * Returns the waiting room in which a run is sold, or undefined if there is none. Rooms never overlap.
+ * @param nowMs The current time in milliseconds since the epoch. A room that has ended covers no run.
+ */
+export function roomOfRun<T extends RoomSettings>(
+  rooms: readonly T[],
+  run: { readonly line?: string | null; readonly date?: string | null },
+  nowMs: number,
+): T | undefined {
+  return rooms.find(
+    ({ date, line, endsMs }) =>
+      date === run.date && (line === undefined || line === run.line) && nowMs < endsMs,
+  );
+}

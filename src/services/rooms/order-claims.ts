@@ -1,0 +1,57 @@
+/**
+ * Limits a buyer to one order in a waiting room. Before any seat is held, the buyer's key is set to the order's reference by
+ * compare-and-set, so the limit is exact across processes. The buyer's order list cannot do this, because it is written after the
+ * hold and an order stays valid if that write fails.
+ */
+import type { CallOptions, KvApi, Order, TicketsApi } from '../../client/index.js';
+import { RailkvError } from '../../proto/errors.js';
+
+const TRIES = 4;
+
+export interface ClaimStore {
+  readonly kv: Pick<KvApi, 'compareAndSet'>;
+  readonly tickets: Pick<TicketsApi, 'order' | 'settle'>;
+}
+
+/**
+ * Makes `reference` the buyer's one order. It replaces an order that was never placed, or was cancelled, has expired or was refunded.
+ * @returns undefined on success, or the reference of the buyer's order that is held or sold.
+ * @throws RailkvError SERVER_BUSY, or any error of the store.
+ */
+export async function claimOrder(
+  { kv, tickets }: ClaimStore,
+  key: string,
+  reference: string,
+  call: CallOptions & { readonly buyer: string },
+): Promise<string | undefined> {
+  const { buyer: _, ...ownCall } = call;
+  let expected: string | null = null;
+  for (let tries = 0; tries < TRIES; tries += 1) {
+    const { value }: { value?: Uint8Array } = await kv.compareAndSet(
+      key,
+      { expected, value: reference },
+      ownCall,
+    );
+    expected = value === undefined ? null : Buffer.from(value).toString();
+    if (expected === reference) return undefined;
+    if (expected !== null && (await hasSeats(tickets, expected, call))) return expected;
+  }
+  throw new RailkvError('SERVER_BUSY', `buyer ${call.buyer} has too many concurrent order requests`);
+}
+
+/** Once this has returned false, the order can never get seats. */
+async function hasSeats(
+  tickets: ClaimStore['tickets'],
+  reference: string,
+  call: CallOptions & { readonly buyer: string },
+): Promise<boolean> {
+  const read = (): Promise<Order | undefined> =>
+    tickets.order(reference, { ...call, read: 'linearizable' }).catch((error: unknown) => {
+      if (error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND') return undefined;
+      throw error;
+    });
+  let order = await read();
+  // Another process may be about to hold the seats. Settling either finds that hold, or prevents it.
+  if (order === undefined && (await tickets.settle(reference, call)).outcome === 'done') order = await read();
+  return order?.state === 'held' || order?.state === 'sold';
+}

@@ -1,0 +1,86 @@
+/**
+ * The state of a waiting room's queue, and its transitions. It is one JSON value in the key-value store, which any service process
+ * may advance by compare-and-set, so the queue needs no leader.
+ *
+ * Admission follows the clock and not the departures, so buyers who have left stall nothing. The rate rises steadily while buyers
+ * wait, and is halved on overload, like the window of TCP.
+ */
+import { z } from 'zod';
+
+/** The rates are in buyers per second. */
+export const RATE_START = 25;
+export const RATE_MIN = 1;
+/** Each second the rate grows by this share, and at least by 1. It goes from 25 to 400 in half a minute. */
+const GROWTH = 0.1;
+/** After a slowdown the rate stays unchanged for this long, because the buyers who were admitted before it are still ordering. */
+export const CALM_MS = 5_000;
+/** One step admits buyers for at most this long, so that an outage is not followed by a burst. */
+export const STEP_MS_MAX = 2_000;
+
+export const OVERLOADS = ['store', 'provider', 'service'] as const;
+export type Overload = (typeof OVERLOADS)[number];
+
+// Unknown fields are kept, so that a process does not delete the fields of a newer version.
+const schema = z.looseObject({
+  /** The key that signs the passes. */
+  secret: z.string(),
+  /** The seed of the lottery. Absent until the room has opened. */
+  seed: z.string().optional(),
+  /** The number of passes that were given out before the lottery. */
+  drawn: z.int().min(0),
+  /** The last admitted place, with a fraction. */
+  serving: z.number().min(0),
+  rate: z.number().positive(),
+  /** How much longer the rate stays unchanged. */
+  calmMs: z.number().min(0),
+  /** The number of steps so far. It shows a process whether another one is advancing the queue. */
+  steps: z.int().min(0),
+});
+
+export type QueueState = Readonly<z.output<typeof schema>>;
+
+export const newQueue = (secret: string, rateMax: number): QueueState => ({
+  secret,
+  drawn: 0,
+  serving: 0,
+  rate: Math.min(RATE_START, rateMax),
+  calmMs: 0,
+  steps: 0,
+});
+
+/** Admits the buyers of the time that has passed. @param joined The highest pass number that was given out. */
+export function stepped(state: QueueState, joined: number, elapsedMs: number, rateMax: number): QueueState {
+  const stepMs = Math.min(elapsedMs, STEP_MS_MAX);
+  const { rate } = state;
+  // An empty queue saves up one second of admissions, so that a lone buyer does not wait and a sudden crowd does.
+  const serving = Math.max(state.serving, Math.min(state.serving + (rate * stepMs) / 1_000, joined + rate));
+  // The rate grows only while it is in use, because otherwise nothing has shown that the cluster can take it.
+  const mayGrow = state.calmMs === 0 && serving < joined;
+  const growth = mayGrow ? (Math.max(1, rate * GROWTH) * stepMs) / 1_000 : 0;
+  return {
+    ...state,
+    serving,
+    rate: Math.min(rateMax, rate + growth),
+    calmMs: Math.max(0, state.calmMs - stepMs),
+    steps: state.steps + 1,
+  };
+}
+
+/**
+ * Halves the rate, unless that was just done. Any caller can make a service refuse calls by flooding it, so such refusals do not
+ * lower the rate below its starting value.
+ */
+export function slowed(state: QueueState, overload: Overload): QueueState {
+  const least = overload === 'service' ? RATE_START : RATE_MIN;
+  if (state.calmMs > 0 || state.rate <= least) return state;
+  return { ...state, rate: Math.max(least, state.rate / 2), calmMs: CALM_MS };
+}
+
+/** Returns undefined if the value is not a valid state. */
+export function decodeQueue(value: Uint8Array): QueueState | undefined {
+  try {
+    return schema.parse(JSON.parse(Buffer.from(value).toString()));
+  } catch {
+    return undefined;
+  }
+}

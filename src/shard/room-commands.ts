@@ -1,0 +1,121 @@
+/**
+ * Applies the commands that create, pause, resume and end waiting rooms. The settings of rooms are part of group 0's state, because
+ * every node must refuse the purchases that would bypass a room (server/host/commands/gates.ts).
+ */
+import { addDays, DAY_MS } from '../proto/dates.js';
+import type { pb } from '../proto/index.js';
+import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
+import { CALLER_SHAPE } from '../proto/principal.js';
+import { ROOM_ID_SHAPE, type RoomSettings, roomSettingsFromWire } from '../proto/rooms.js';
+import type { PlacementAnswer } from './placement-answer.js';
+import { type PlacementRefusal, refuse } from './placement-check.js';
+import type { PlacementState } from './placement-state.js';
+
+export const ROOMS_MAX = 16;
+const SELLERS_MAX = 32;
+const RATE_MAX = 100_000;
+/** A room must end within this time of its creation, so that a mistyped year does not close a sale for good. */
+const LIFE_DAYS_MAX = 400;
+
+/** Every change is idempotent, and also deletes the rooms whose end time has passed. */
+export function changeRoom(
+  state: PlacementState,
+  { create, pause, resume, end }: pb.ChangeRoomRequest.$Properties,
+  timeMs: number,
+): PlacementAnswer {
+  const rooms = state.view.rooms.filter(({ endsMs }) => timeMs < endsMs);
+  if (create != null) return createRoom(state, rooms, roomSettingsFromWire(create), timeMs);
+  const id = pause ?? resume ?? end;
+  if (id == null) return refuse('INVALID_REQUEST', 'the request names no change to a waiting room');
+  const found = rooms.find((room) => room.id === id);
+  if (id === end)
+    return stored(
+      state,
+      rooms.filter((room) => room !== found),
+      found,
+    );
+  if (found === undefined)
+    return refuse('ROOM_NOT_FOUND', `there is no waiting room ${id.slice(0, 32)}, or it has ended`);
+  const changed = { ...found, paused: id === pause };
+  return stored(
+    state,
+    rooms.map((room) => (room === found ? changed : room)),
+    changed,
+  );
+}
+
+/** Refuses to leave the sales mode `paid` while a room exists, because a room admits buyers only to the order service. */
+export function checkSalesMode(state: PlacementState, timeMs: number): PlacementRefusal | undefined {
+  const room = state.view.rooms.find(({ endsMs }) => timeMs < endsMs);
+  return (
+    room &&
+    refuse(
+      'INVALID_REQUEST',
+      `the sales mode must stay paid while waiting room ${room.id} exists: end it first with railkv room end ${room.id}`,
+    )
+  );
+}
+
+function createRoom(
+  state: PlacementState,
+  rooms: readonly RoomSettings[],
+  asked: RoomSettings,
+  timeMs: number,
+): PlacementAnswer {
+  const problem = problemOf(asked, timeMs);
+  if (problem !== undefined) return refuse('INVALID_REQUEST', problem);
+  if (state.settings.sales !== 'paid')
+    return refuse(
+      'INVALID_REQUEST',
+      'a waiting room needs the sales mode paid, because it admits buyers to the order service: run railkv sales paid first',
+    );
+  const other = rooms.find(({ id }) => id === asked.id) ?? rooms.find((room) => overlap(room, asked));
+  if (other !== undefined && chosen(other) === chosen(asked)) return stored(state, rooms, other);
+  if (other !== undefined)
+    return refuse(
+      'ROOM_EXISTS',
+      other.id === asked.id
+        ? `waiting room ${other.id} exists with other settings`
+        : `waiting room ${other.id} already covers runs of ${other.date}, and rooms may not overlap`,
+    );
+  if (rooms.length >= ROOMS_MAX)
+    return refuse('INVALID_REQUEST', `a cluster has at most ${ROOMS_MAX} waiting rooms: end one first`);
+  const room = { ...asked, paused: false, serial: state.nextRevision, createdMs: timeMs };
+  return stored(state, [...rooms, room], room);
+}
+
+function stored(
+  state: PlacementState,
+  rooms: readonly RoomSettings[],
+  room: RoomSettings | undefined,
+): PlacementAnswer {
+  state.setRooms(rooms);
+  return { kind: 'room', room, revision: state.head.revision };
+}
+
+const overlap = (a: RoomSettings, b: RoomSettings): boolean =>
+  a.date === b.date && (a.line === undefined || b.line === undefined || a.line === b.line);
+
+/** The settings that the creator of a room chooses, in a form that can be compared. */
+const chosen = ({ id, date, line, opensMs, endsMs, rateMax, sellers }: RoomSettings): string =>
+  JSON.stringify([id, date, line, opensMs, endsMs, rateMax, sellers]);
+
+function problemOf(room: RoomSettings, timeMs: number): string | undefined {
+  const { id, date, line = '', opensMs, endsMs, rateMax, sellers } = room;
+  if (!ROOM_ID_SHAPE.test(id))
+    return 'the id of a waiting room must be 1 to 32 letters, digits, dashes or underscores, and begin with a letter or digit';
+  if (!isDate(date)) return 'the date of a waiting room must be a calendar date in the form YYYY-MM-DD';
+  if (Buffer.byteLength(line) > COMPONENT_BYTES_MAX) return `a line has at most ${COMPONENT_BYTES_MAX} bytes`;
+  if (opensMs === 0 || endsMs <= opensMs)
+    return 'a waiting room needs an opening time, and must end after it';
+  if (endsMs <= timeMs) return 'the end time of the waiting room has already passed';
+  if (endsMs > timeMs + LIFE_DAYS_MAX * DAY_MS) return `a waiting room must end within ${LIFE_DAYS_MAX} days`;
+  if (rateMax > RATE_MAX) return `a waiting room admits at most ${RATE_MAX} buyers a second, not ${rateMax}`;
+  if (sellers.length > SELLERS_MAX) return `a waiting room lists at most ${SELLERS_MAX} sellers`;
+  if (!sellers.every((seller) => CALLER_SHAPE.test(seller)))
+    return 'the name of a seller must be 1 to 64 printable ASCII characters without spaces';
+  return undefined;
+}
+
+const isDate = (text: string): boolean =>
+  /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text)) && addDays(text, 0) === text;
