@@ -7,7 +7,8 @@ import { FakeTerminal, fakeClient, runWith } from '../../src/cli/testing/fakes.j
 import { RailkvError, type RunKey, type TicketsApi } from '../../src/client/index.js';
 import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
-import { type FollowOptions, STABLE_FOR_MS, TimetableFollower } from '../../src/timetable/follow/follower.js';
+import { STABLE_FOR_MS } from '../../src/timetable/amend/cancellation-limit.js';
+import { type FollowOptions, TimetableFollower } from '../../src/timetable/follow/follower.js';
 import { stopTimes, writeFeed } from '../../src/timetable/testing/feeds.js';
 import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
@@ -189,6 +190,19 @@ describe('timetable import', () => {
     expect((await read(2)).cancelled).toBeUndefined();
     expect((await importFeed([...AMEND, '--confirm-cancel', '2'])).code).toBe(EXIT.ok);
     expect((await read(2)).cancelled).toBe(true);
+  });
+
+  it('counts runs that an earlier import shortened, or that were cancelled although the feed has them', async () => {
+    await importFeed();
+    await buy(1, 'D');
+    await buy(2, 'D');
+    setTrains({ 1: WITHOUT_D });
+    expect((await importFeed(AMEND)).code).toBe(EXIT.ok);
+    setTrains({ 1: WITHOUT_D, 2: WITHOUT_D });
+    expect((await importFeed(AMEND)).stderr).toContain(`2 of 20 on ${DATE}`);
+    await tickets.cancelRun({ run: key(3), reason: 'reported by a realtime feed' });
+    expect((await importFeed(AMEND)).stderr).toContain(`3 of 20 on ${DATE}`);
+    expect((await read(2)).planVersion).toBe(1);
   });
 });
 

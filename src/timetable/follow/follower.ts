@@ -4,7 +4,7 @@
  */
 import type { RailkvClient } from '../../client/index.js';
 import { CommandFailed } from '../../text/command-failed.js';
-import { type ExceededDay, exceededDays } from '../amend/cancellation-limit.js';
+import { type DayLosses, exceededDays, STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { applyChanges, previewChanges, type RunChanges } from '../amend/run-changes.js';
 import { type PublishValues, publishPlan } from '../publish/publish-plan.js';
 import { type SaleRules, saleSchedule } from '../publish/sale-rules.js';
@@ -13,8 +13,6 @@ import type { Tally } from '../publish/tally.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { feedStamp } from './feed-stamp.js';
 
-/** A change is applied only after every round for this long has found it, so that a flapping feed refunds no one. */
-export const STABLE_FOR_MS = 30 * 60_000;
 /** The delay after a failed round. It doubles with each further failure, up to the normal interval. */
 const RETRY_AFTER_MS = 10_000;
 
@@ -37,7 +35,7 @@ export interface Amending extends RunChanges {
   /** The number of changes that have not been in the feed for STABLE_FOR_MS yet. */
   readonly waiting: number;
   /** The dates on which nothing was amended or cancelled, because a person has to confirm the changes. */
-  readonly heldDays: readonly ExceededDay[];
+  readonly heldDays: readonly DayLosses[];
 }
 
 export interface Round {
@@ -133,7 +131,7 @@ export class TimetableFollower {
     const { changes, skipped } = await previewChanges(client, tally, nowMs);
     const firstSeenMs = (key: string): number => seenBefore.get(key) ?? nowMs;
     this.#firstSeenMs = new Map(changes.map(({ key }) => [key, firstSeenMs(key)]));
-    const heldDays = exceededDays(changes, tally.days);
+    const heldDays = await exceededDays(client.tickets, changes, tally.days);
     const allowed = changes.filter(({ run }) => !heldDays.some(({ date }) => date === run.date));
     const stable = allowed.filter(({ key }) => nowMs - firstSeenMs(key) >= STABLE_FOR_MS);
     const applied = await applyChanges(client, stable);

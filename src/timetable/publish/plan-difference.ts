@@ -34,7 +34,8 @@ export function compareRun(summary: RunSummary, run: RunDetail, plan: RunPlan): 
 const hashWithoutNames = (plan: RunPlan): string =>
   planHash({ ...plan, stops: plan.stops.map((stop) => ({ ...stop, name: '' })) });
 
-const isServed = ({ boarding, alighting }: StopTime): boolean => boarding !== 'none' || alighting !== 'none';
+export const isServed = ({ boarding, alighting }: StopTime): boolean =>
+  boarding !== 'none' || alighting !== 'none';
 
 export interface PlanDifference {
   /** Present if the stops differ. */

@@ -22,7 +22,7 @@ import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
 import { compareRun, type Verdict } from './plan-difference.js';
 import { hasSameSchedule, nameOf, PublishedRuns } from './published-runs.js';
 import type { FormerNames } from './same-railway.js';
-import { countRefused, type DayCount, newTally, type Tally } from './tally.js';
+import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
 export const LINES_PER_BATCH = 256;
@@ -93,7 +93,7 @@ class Publication {
       if (this.#options.isDryRun !== true) await this.#registerLines(former?.names);
       const own = await this.#ownLines();
       const present = await this.#listPresent(new Set([...own, ...(former?.lines ?? [])]));
-      for (const { run } of present.on(own)) this.#dayOf(run.date).published += 1;
+      for (const summary of present.on(own)) this.#runsOn(summary.run.date).push(summary);
       await this.#compareRuns(await this.#publishRuns(present));
       await this.#findCancelled(present, own);
     } finally {
@@ -167,8 +167,8 @@ class Publication {
     return [...(isDryRun ? [] : planned), ...uncertain.filter((line) => known.has(line))];
   }
 
-  #dayOf(date: string): DayCount {
-    const day = this.#tally.days.get(date) ?? { published: 0, cancelled: 0 };
+  #runsOn(date: string): RunSummary[] {
+    const day = this.#tally.days.get(date) ?? [];
     this.#tally.days.set(date, day);
     return day;
   }
@@ -180,7 +180,6 @@ class Publication {
     const isLeftOut = (each: RunSummary): boolean =>
       present.linesOf(each).some((line) => whole.leavesOut({ ...each.run, line }));
     const missing = present.rest(lines).filter((each) => !isLeftOut(each));
-    for (const { run, cancelled } of missing) if (cancelled) this.#dayOf(run.date).cancelled += 1;
     const running = missing.filter(({ cancelled, departureMs }) => !cancelled && departureMs > nowMs());
     await inParallel(running, LISTS_IN_FLIGHT, async ({ run }) => {
       const { open, inventory } = await this.#withRetries(() =>

@@ -1,6 +1,6 @@
 /** Counts the results of an import, with one example run for each rejection reason. */
 
-import type { RunKey, RunPlan } from '../../client/index.js';
+import type { RunKey, RunPlan, RunSummary } from '../../client/index.js';
 
 export interface Refused {
   readonly reason: string;
@@ -8,13 +8,6 @@ export interface Refused {
   /** One run that was rejected for this reason, such as `jinghu G1 2026-12-01`. */
   readonly example: string;
   count: number;
-}
-
-/** The runs that the timetable's lines had on one date before the import. */
-export interface DayCount {
-  published: number;
-  /** How many of them are cancelled and missing from the timetable. */
-  cancelled: number;
 }
 
 export interface Tally {
@@ -32,7 +25,8 @@ export interface Tally {
   readonly overridden: string[];
   /** The number of runs that were not published again, because they have been archived and retired. */
   retired: number;
-  readonly days: Map<string, DayCount>;
+  /** The runs that the timetable's lines had before the import, by date. */
+  readonly days: Map<string, RunSummary[]>;
   /** Runs that are on sale or have tickets, although the timetable does not have them on their date. */
   readonly cancelled: RunKey[];
   readonly refused: Map<string, Refused>;

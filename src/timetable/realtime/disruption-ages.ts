@@ -2,9 +2,9 @@
  * Measures for how long the realtime feed has reported each cancellation and skipped stop without interruption. Their refunds cannot be
  * undone, so they are applied only after a waiting time. The ages are kept in memory, so a restart begins the wait again.
  */
+import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import type { RunState } from './run-states.js';
 
-const WAIT_MS = 30 * 60_000;
 /** After a longer time without a usable snapshot the wait begins again, because the feed may have changed back and forth meanwhile. */
 const GAP_MS_MAX = 5 * 60_000;
 
@@ -40,7 +40,7 @@ export class DisruptionAges {
       if (since.length > 0) this.#since.set(name, new Map(since));
       const waited = since.filter(
         ([, { feedMs, monotonicMs }]) =>
-          Math.min(now.feedMs - feedMs, now.monotonicMs - monotonicMs) >= WAIT_MS,
+          Math.min(now.feedMs - feedMs, now.monotonicMs - monotonicMs) >= STABLE_FOR_MS,
       );
       if (waited.length > 0) due.set(name, new Map(waited.map(([each, { feedMs }]) => [each, feedMs])));
     }

@@ -2,12 +2,12 @@
  * Applies the snapshots of a GTFS-Realtime feed to the cluster. Delays are applied immediately, because they can be corrected. A
  * cancellation or a skipped stop refunds passengers, so it is applied only after a waiting time and within the daily limit of imports.
  */
-import type { RunKey } from '../../client/index.js';
+import type { RunKey, RunSummary } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { RailkvError } from '../../proto/errors.js';
 import { formatElapsed } from '../../text/format.js';
-import { CANCELLED_SHARE_MAX, type ExceededDay } from '../amend/cancellation-limit.js';
+import { countLosses, type DayLosses, exceedsLimit } from '../amend/cancellation-limit.js';
 import { TimetableError } from '../finding.js';
 import { DisruptionAges, type DueDisruptions, disruptionsOf } from './disruption-ages.js';
 import { nameOf, type RunState, type TripIndex } from './run-states.js';
@@ -39,7 +39,7 @@ export interface RealtimeRound {
   readonly waiting: number;
   readonly applied: { readonly run: RunKey; readonly change: 'cancelled' | 'stops dropped' }[];
   /** The dates on which nothing is cancelled or dropped, because a person has to decide, with the runs that are affected. */
-  readonly heldDays: (ExceededDay & { readonly runs: readonly RunKey[] })[];
+  readonly heldDays: (DayLosses & { readonly runs: readonly RunKey[] })[];
   /** The runs that could not be updated. They are tried again with the next snapshot. */
   readonly failed: { readonly run: RunKey; readonly message: string }[];
 }
@@ -140,7 +140,7 @@ async function changeDay(day: Day, tickets: Tickets, round: RealtimeRound): Prom
   );
   if (changes.length === 0) return;
   const counts = await countRuns(day, tickets);
-  if (!day.amends || counts.lost > CANCELLED_SHARE_MAX * counts.published) {
+  if (!day.amends || exceedsLimit(counts)) {
     round.heldDays.push({ ...counts, runs: changes.map(({ state }) => state.planned.run) });
     return;
   }
@@ -152,21 +152,16 @@ async function changeDay(day: Day, tickets: Tickets, round: RealtimeRound): Prom
   );
 }
 
-/**
- * Counts the published runs of a date, and those that are lost or about to be. Runs that were cancelled or amended earlier are read from
- * the cluster, so that neither a restart nor a feed that cancels a few trains at a time can add up past the limit.
- */
-async function countRuns({ date, disrupted, index }: Day, tickets: Tickets): Promise<ExceededDay> {
-  const lost = new Set(disrupted.map(({ planned }) => nameOf(planned.run)));
-  let published = 0;
+/** Counts the runs whose waiting time is not over too, so that the first few of a mass cancellation are not applied. */
+async function countRuns({ date, disrupted, index }: Day, tickets: Tickets): Promise<DayLosses> {
+  const published: RunSummary[] = [];
   await inParallel(index.timetable.lines, CONCURRENCY, async ({ line }) => {
-    for await (const { run, cancelled, planVersion, closedStops } of tickets.runs(line, {
-      date,
-      read: 'linearizable',
-    })) {
-      published += 1;
-      if (cancelled || (planVersion !== undefined && closedStops !== undefined)) lost.add(nameOf(run));
-    }
+    for await (const summary of tickets.runs(line, { date, read: 'linearizable' })) published.push(summary);
   });
-  return { date, lost: lost.size, published };
+  return await countLosses(
+    tickets,
+    date,
+    published,
+    disrupted.map(({ planned }) => planned.run),
+  );
 }

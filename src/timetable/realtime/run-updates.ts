@@ -2,6 +2,7 @@
 import type { RailkvClient, RunDetail, RunPlan, StopTime } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { DELAY_S_MAX } from '../../proto/run-limits.js';
+import { isServed } from '../publish/plan-difference.js';
 import type { DueDisruptions } from './disruption-ages.js';
 import type { RunState } from './run-states.js';
 
@@ -75,8 +76,7 @@ export async function prepareChange(
   if (cancelledMs !== undefined)
     return () => tickets.cancelRun({ ...change, reason: CANCELLED_REASON, sinceMs: cancelledMs });
   checkStations(run, planned);
-  const isNewlySkipped = ({ boarding, alighting }: StopTime, at: number): boolean =>
-    disruptions.has(at) && (boarding !== 'none' || alighting !== 'none');
+  const isNewlySkipped = (stop: StopTime, at: number): boolean => disruptions.has(at) && isServed(stop);
   if (!run.stops.some(isNewlySkipped)) return undefined;
   const stops = run.stops.map(
     (stop, at): StopTime =>

@@ -1,11 +1,7 @@
 /** `railkv timetable import --amend`: shows what the feed's changes do to passengers, asks for confirmation, and applies them. */
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
-import {
-  type ExceededDay,
-  exceededDays,
-  isIrreversible,
-} from '../../../timetable/amend/cancellation-limit.js';
+import { type DayLosses, exceededDays, isIrreversible } from '../../../timetable/amend/cancellation-limit.js';
 import {
   applyChanges,
   previewChanges,
@@ -27,7 +23,8 @@ export interface Consent {
 export async function amendRuns(tally: Tally, consent: Consent, invocation: Invocation): Promise<RunChanges> {
   const client = await invocation.client();
   const { changes, skipped } = await previewChanges(client, tally, invocation.terminal.now());
-  if (changes.length > 0) await askFirst(changes, exceededDays(changes, tally.days), consent, invocation);
+  const exceeded = await exceededDays(client.tickets, changes, tally.days);
+  if (changes.length > 0) await askFirst(changes, exceeded, consent, invocation);
   const applied = await applyChanges(client, changes);
   return { changes: applied.changes, skipped: [...skipped, ...applied.skipped] };
 }
@@ -35,7 +32,7 @@ export async function amendRuns(tally: Tally, consent: Consent, invocation: Invo
 /** --yes does not cover changes above the limit, because a script passes it whatever the feed contains. */
 async function askFirst(
   changes: readonly RunChange[],
-  exceeded: readonly ExceededDay[],
+  exceeded: readonly DayLosses[],
   { yes, irreversibleCount }: Consent,
   invocation: Invocation,
 ): Promise<void> {

@@ -1,7 +1,7 @@
 /** Formats the amendments and cancellations of an import, with their effects on passengers, as text and JSON. */
 import { type AmendmentEffects, formatAmount } from '../../../client/index.js';
 import { plural } from '../../../text/format.js';
-import { CANCELLED_SHARE_MAX, type ExceededDay } from '../../../timetable/amend/cancellation-limit.js';
+import { CANCELLED_SHARE_MAX, type DayLosses } from '../../../timetable/amend/cancellation-limit.js';
 import type { RunChange, RunChanges, SkippedChange } from '../../../timetable/amend/run-changes.js';
 import { nameOf } from '../../../timetable/publish/published-runs.js';
 import type { Json } from '../../output/json.js';
@@ -44,7 +44,7 @@ export const renderSkipped = (skipped: readonly SkippedChange[]): string =>
     skipped.map(({ run, why }) => `${nameOf(run)}: ${why}`),
   );
 
-export function describeExceeded(days: readonly ExceededDay[]): string {
+export function describeExceeded(days: readonly DayLosses[]): string {
   const [first] = days.map(({ date, lost, published }) => `${lost} of ${published} on ${date}`);
   const more = days.length > 1 ? `, and likewise on ${plural(days.length - 1, 'other date')}` : '';
   return `more than ${100 * CANCELLED_SHARE_MAX} % of a day's runs would be cancelled or lose orders: ${first ?? ''}${more}`;

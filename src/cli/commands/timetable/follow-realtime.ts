@@ -5,6 +5,7 @@ import { addDays } from '../../../proto/dates.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
+import { CANCELLED_SHARE_MAX } from '../../../timetable/amend/cancellation-limit.js';
 import { TimetableError } from '../../../timetable/finding.js';
 import type { FollowOptions } from '../../../timetable/follow/follower.js';
 import { readSource } from '../../../timetable/publish/source.js';
@@ -25,12 +26,14 @@ export interface RealtimeOptions extends Pick<FollowOptions, 'source' | 'amends'
   readonly location: string;
   /** How often the static feed is read again. */
   readonly everyMs: number;
+  /** How often the realtime feed is read. */
+  readonly pollMs?: number;
   readonly signal: AbortSignal;
 }
 
 /** Polls until the signal is aborted. No failure ends it. */
 export async function followRealtime(options: RealtimeOptions, invocation: Invocation): Promise<void> {
-  const { location, source, everyMs, signal, amends = false } = options;
+  const { location, source, everyMs, signal, amends = false, pollMs = POLL_MS } = options;
   const clock = { wallMs: () => invocation.terminal.now(), monotonicMs: () => performance.now() };
   const follower = new RealtimeFollower(clock, amends);
   const print = printer(invocation);
@@ -38,8 +41,13 @@ export async function followRealtime(options: RealtimeOptions, invocation: Invoc
   const poll = async (): Promise<RealtimeRound> => {
     if (read === undefined || clock.monotonicMs() - read.atMs >= everyMs) {
       const from = addDays(dateIn('UTC', clock.wallMs()), -DAYS_AROUND);
-      const timetable = await readSource({ ...source(clock.wallMs()), from, days: 2 * DAYS_AROUND + 1 });
-      read = { index: new TripIndex(timetable), atMs: clock.monotonicMs() };
+      const earlier = read?.index;
+      const index = await readSource({ ...source(clock.wallMs()), from, days: 2 * DAYS_AROUND + 1 }).then(
+        (timetable) => new TripIndex(timetable),
+        // The import reports a static feed that has become invalid. Delays continue meanwhile, with the last valid one.
+        (error: unknown) => earlier ?? Promise.reject(error),
+      );
+      read = { index, atMs: clock.monotonicMs() };
     }
     const snapshot = decodeFeed(await readFeedBytes(location));
     return await follower.apply(snapshot, read.index, (await invocation.client()).tickets);
@@ -56,7 +64,7 @@ export async function followRealtime(options: RealtimeOptions, invocation: Invoc
         print(message, { realtime: null, error: { reason, message } });
       },
     );
-    await sleep(POLL_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(pollMs, undefined, { signal }).catch(() => undefined);
   }
 }
 
@@ -83,7 +91,7 @@ function describe(
     ...applied.map(({ run, change }) => `${nameOf(run)}: ${change}`),
     ...heldDays.map(({ date, lost, published, runs }) => {
       const why = amends
-        ? `${lost} of ${published} runs on ${date} is more than 5 %`
+        ? `${lost} of ${published} runs on ${date} is more than ${100 * CANCELLED_SHARE_MAX} %`
         : '--amend was not given';
       return `not cancelled or amended, because ${why}: ${named(runs)}. Check them, then use railkv run cancel or railkv run amend --drop`;
     }),

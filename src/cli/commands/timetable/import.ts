@@ -174,7 +174,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
     { client, terminal, progress },
   );
   const found = await previewChanges(client, tally, terminal.now());
-  const exceeded = exceededDays(found.changes, tally.days);
+  const exceeded = await exceededDays(client.tickets, found.changes, tally.days);
   return {
     human: [
       renderFeed(feed),

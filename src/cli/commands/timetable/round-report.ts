@@ -1,6 +1,7 @@
 /** Formats one round of following a feed, for `timetable follow` and `start`. */
 import { plural } from '../../../text/format.js';
-import { type Round, STABLE_FOR_MS } from '../../../timetable/follow/follower.js';
+import { STABLE_FOR_MS } from '../../../timetable/amend/cancellation-limit.js';
+import type { Round } from '../../../timetable/follow/follower.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import { renderDifferences, renderRefusals, tallyJson } from './import-report.js';
