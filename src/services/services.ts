@@ -41,7 +41,7 @@ export interface TakesWebhooks {
 
 export interface ChecksPrices {
   /** Returns why the provider that takes new payments cannot charge in this currency, or this amount if one is given. */
-  priceProblem(currency: string, amount?: number): string | undefined;
+  priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined;
 }
 
 /** The background work of a service, such as consuming the outbox. */

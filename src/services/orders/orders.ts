@@ -336,7 +336,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
         if (quote.kind !== 'fare') return [];
         const reduced = [...reducedFares.keys()].map((kind) => ({
           kind,
-          amount: fareOfKind(reducedFares, kind, quote.amount),
+          amount: fareOfKind(reducedFares, kind, quote.amount, table.currency),
         }));
         return [{ class: each, amount: quote.amount, ...(reduced.length > 0 && { reduced }) }];
       });

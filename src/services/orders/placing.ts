@@ -180,7 +180,7 @@ export class Placing {
     readonly fares: readonly number[];
     readonly currency: string;
   }): void {
-    const problem = this.parts.payments.priceProblem(currency, sum(fares));
+    const problem = this.parts.payments.priceProblem(currency, sum(fares), fares);
     if (problem !== undefined)
       throw new RailkvError('NO_FARE', `this order could not be paid: ${problem}`, {
         metadata: { lineHasFares: 'true' },
@@ -467,8 +467,10 @@ function faresOf(
       { metadata: { cause: quote.kind, lineHasFares: String(fares.lines.has(run.line)) } },
     );
   }
-  const amounts = passengers.map(({ kind }) => fareOfKind(rules.reducedFares, kind ?? '', quote.amount));
   const { currency } = fares.table;
+  const amounts = passengers.map(({ kind }) =>
+    fareOfKind(rules.reducedFares, kind ?? '', quote.amount, currency),
+  );
   const total = sum(amounts);
   if (price !== 0 && price !== total)
     throw new RailkvError(

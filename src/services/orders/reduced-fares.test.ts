@@ -7,12 +7,14 @@ const read = (kinds: string) => readRules(`reducedFares: ${kinds}`, 'rules.yaml'
 describe('reduced fares', () => {
   it('are rounded to the smallest unit, and are 0 only if the rule says free', () => {
     const shares = read("{ child: 50%, senior: '1,5', infant: Free }");
-    expect(['', 'child', 'infant'].map((kind) => fareOfKind(shares, kind, 1_001))).toEqual([1_001, 501, 0]);
-    expect(fareOfKind(shares, 'senior', 10)).toBe(1);
+    expect(['', 'child', 'infant'].map((kind) => fareOfKind(shares, kind, 1_001, 'EUR'))).toEqual([
+      1_001, 501, 0,
+    ]);
+    expect(fareOfKind(shares, 'senior', 10, 'EUR')).toBe(1);
   });
 
   it('do not exist by default', () => {
-    expect(() => fareOfKind(DEFAULT_RULES.reducedFares, 'constructor', 100)).toThrow(
+    expect(() => fareOfKind(DEFAULT_RULES.reducedFares, 'constructor', 100, 'EUR')).toThrow(
       'it has no reduced fares',
     );
   });

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { RailkvError } from '../../proto/errors.js';
 import { PASSENGER_KIND, PASSENGER_KIND_SHAPE } from '../../proto/passenger-choices.js';
+import { amountStep, percentageOf } from '../rounding.js';
 import { percent } from './rule-values.js';
 
 const KINDS_MAX = 32;
@@ -37,14 +38,16 @@ export const reducedFares = z
   });
 
 /**
- * The fare of one passenger, rounded to the currency's smallest unit. Rounding never makes a ticket free.
+ * The fare of one passenger, rounded as `percentageOf` does. Rounding never makes a ticket free.
  * @param kind empty for the full fare
  * @throws RailkvError INVALID_REQUEST if the rules do not have the kind
  */
-export function fareOfKind(shares: ReducedFares, kind: string, fullFare: number): number {
+export function fareOfKind(shares: ReducedFares, kind: string, fullFare: number, currency: string): number {
   if (kind === '') return fullFare;
   const share = shares.get(kind);
-  if (share !== undefined) return share === 0 ? 0 : Math.max(1, Math.round((fullFare * share) / 100));
+  if (share === 0) return 0;
+  if (share !== undefined)
+    return percentageOf(fullFare, share, currency) || Math.min(fullFare, amountStep(currency));
   const known = shares.size === 0 ? 'it has no reduced fares' : `it has ${[...shares.keys()].join(', ')}`;
   throw new RailkvError(
     'INVALID_REQUEST',

@@ -3,6 +3,7 @@ import { formatAmount } from '../../client/currency.js';
 import type { Order, RefundQuote, RefundTerms } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { formatDuration } from '../../text/quantities.js';
+import { percentageOf } from '../rounding.js';
 
 export interface Quote {
   /** The amount that was paid for these tickets. */
@@ -89,7 +90,7 @@ export function quoteRefund(
       'DEPARTED',
       "the train has departed, so only the railway's staff can refund its tickets",
     );
-  const feeOf = (percent: number): number => sum(fares.map((fare) => Math.round((fare * percent) / 100)));
+  const feeOf = (percent: number): number => sum(fares.map((fare) => percentageOf(fare, percent, currency)));
   const row = terms.fees.find(({ beforeMs }) => leftMs >= beforeMs);
   const fee = feeOf(row?.percent ?? 0);
   if (order.boughtTimes !== undefined) {

@@ -87,8 +87,8 @@ export class ProviderPayments
     }
   }
 
-  priceProblem(currency: string, amount?: number): string | undefined {
-    return this.parts.provider.priceProblem(currency, amount);
+  priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined {
+    return this.parts.provider.priceProblem(currency, amount, fares);
   }
 
   async begin(

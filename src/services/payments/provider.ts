@@ -12,8 +12,11 @@ export interface PaymentProvider {
   /** The number of calls per second that this process may make. Absent if the provider has no rate limit. */
   readonly callsPerSecond?: number;
 
-  /** Returns why the provider cannot charge in this currency, or this amount if one is given. It makes no request. */
-  priceProblem(currency: string, amount?: number): string | undefined;
+  /**
+   * Returns why the provider cannot charge in this currency, or this amount if one is given. It makes no request.
+   * @param fares The parts of the amount, each of which may be refunded separately.
+   */
+  priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined;
 
   /**
    * Creates a payment without charging anyone. Repeating the terms and the idempotency key returns the same payment for as long as

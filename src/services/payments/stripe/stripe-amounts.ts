@@ -1,12 +1,11 @@
 /** Converts amounts between the units of ISO 4217, which railkv uses, and those of Stripe (docs.stripe.com/currencies). */
 import { formatAmount } from '../../../client/index.js';
+import { amountStep } from '../../rounding.js';
 
 /** Stripe counts these currencies in hundredths, although they have no decimals. */
 const IN_HUNDREDTHS: ReadonlySet<string> = new Set(['ISK', 'UGX']);
 /** Stripe counts this currency in whole units, although it has two decimals. */
 const IN_WHOLE_UNITS = 'MGA';
-/** Stripe ignores the third decimal of these currencies, and requires it to be 0. */
-const THREE_DECIMALS: ReadonlySet<string> = new Set(['BHD', 'JOD', 'KWD', 'OMR', 'TND']);
 /** The smallest charges in common settlement currencies. For other currencies Stripe decides when the payment is created. */
 const AMOUNT_MIN: Readonly<Record<string, number>> = {
   USD: 50,
@@ -31,18 +30,22 @@ export function fromStripe(amount: number, currency: string): number {
 
 /** Returns why Stripe cannot represent an amount, which applies to charges and to refunds. */
 export function precisionProblem(currency: string, amount: number): string | undefined {
-  const step = THREE_DECIMALS.has(currency) ? 10 : currency === IN_WHOLE_UNITS ? 100 : 1;
+  const step = amountStep(currency);
   if (amount % step === 0) return undefined;
   return `Stripe takes only multiples of ${formatAmount(step, currency)}, and the amount is ${formatAmount(amount, currency)}`;
 }
 
-/** Returns why Stripe cannot charge an amount. */
-export function chargeProblem(currency: string, amount: number): string | undefined {
+/** Returns why Stripe cannot charge an amount, or could not refund one of the fares of which it consists. */
+export function chargeProblem(
+  currency: string,
+  amount: number,
+  fares: readonly number[] = [],
+): string | undefined {
   const least = AMOUNT_MIN[currency] ?? 1;
   const price = formatAmount(amount, currency);
   if (amount < least)
     return `Stripe charges at least ${formatAmount(least, currency)}, and the price is ${price}`;
   if (toStripe(amount, currency) > STRIPE_AMOUNT_MAX)
     return `the price ${price} exceeds Stripe's limit of 8 digits`;
-  return precisionProblem(currency, amount);
+  return [amount, ...fares].map((each) => precisionProblem(currency, each)).find(Boolean);
 }

@@ -57,6 +57,11 @@ describe('a Checkout Session', () => {
     expect(rig.fake.calls).toBe(0);
   });
 
+  it('is refused if one of its fares could not be refunded alone', () => {
+    expect(scene.service.priceProblem('KWD', 2_510, [1_255, 1_255])).toContain('the amount is KWD 1.255');
+    expect(scene.service.priceProblem('EUR', 60, [30, 30, 0])).toBeUndefined();
+  });
+
   it('stores a reference that exceeds the limit of a metadata value', async () => {
     const order = { ...ORDER, reference: '🚄%2F'.repeat(150) };
     const { id } = await rig.provider.create(termsOf(order), 'k');

@@ -85,8 +85,8 @@ export class StripeProvider implements PaymentProvider {
     this.#limiter = new RateLimiter('Stripe', options.callsPerSecond, clock);
   }
 
-  priceProblem(currency: string, amount?: number): string | undefined {
-    return amount === undefined ? undefined : chargeProblem(currency, amount);
+  priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined {
+    return amount === undefined ? undefined : chargeProblem(currency, amount, fares);
   }
 
   async probe(): Promise<void> {
