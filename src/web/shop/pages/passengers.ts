@@ -5,7 +5,7 @@ import { type CoachSeats, RailkvError } from '../../../client/index.js';
 import { timeIn } from '../../../text/time-zones.js';
 import type { OfferDetail, PricedClass } from '../../sales/sales.js';
 import { icon } from '../parts/icons.js';
-import { departureDate, remarks, timeline, trainsLink } from '../parts/journey.js';
+import { departureDate, remarks, routeOf, timeline, timezoneOf, trainsLink } from '../parts/journey.js';
 import { errorNotice, field, hidden, message, notice, render, select, steps } from '../parts/layout.js';
 import { seatMap } from '../parts/seat-map.js';
 import { errorText } from '../texts/error-texts.js';
@@ -58,7 +58,7 @@ export async function passengersPage(view: View, draft: Draft, problems: Problem
   // The Enter key presses a form's first button, so that button must be one that orders.
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepPassengers')}
-<h1>${texts.whoTravels}</h1>
+<div><h1>${texts.whoTravels}</h1><p class="lead">${offer.run.train} · ${routeOf(view, offer)} · ${view.format.moment(timezoneOf(offer), offer.departureMs)}</p></div>
 ${failure && errorNotice(view, failure)}${fields && notice('bad', texts.correctFields)}
 <form class="columns" method="post" action="${action}">
 <button class="unseen" tabindex="-1" aria-hidden="true">${texts.reserve}</button>${hidden('key', draft.key)}
@@ -113,7 +113,7 @@ ${field({
   name: 'document',
   label: texts.document,
   value: traveller.document,
-  attributes: html`required maxlength="64" autocomplete="off" autocapitalize="characters" spellcheck="false"`,
+  attributes: html`required maxlength="64" autocomplete="off" placeholder="${texts.documentExample}" autocapitalize="characters" spellcheck="false"`,
   error: fields?.documents[at],
 })}
 ${fares.length > 1 ? select({ id: `fare-${at}`, name: 'fare', label: texts.fareKind, value, options: fares }) : hidden('fare', value)}
@@ -137,8 +137,8 @@ function seatSection(view: View, { draft, fields }: Booking, coaches: readonly C
   const { texts } = view;
   const choice = { ...draft, passengers: draft.travellers.length };
   return html`<section class="card stack" id="seats">
-<div><h2>${texts.chooseSeats} <span class="hint">${texts.optional}</span></h2><p class="hint">${texts.chooseSeatsHint}</p>
-<a class="skip" href="#summary">${texts.skipSeats}</a></div>
+<div><div class="row spread"><h2>${texts.chooseSeats}</h2><a class="link" href="#summary">${texts.skipSeats}</a></div>
+<p class="hint">${texts.chooseSeatsHint}</p></div>
 ${fields?.seats && html`<p class="field-error">${fields.seats}</p>`}
 ${seatMap(view, coaches, choice, `${draftLink(view, draft)}#seats`)}
 </section>`;
@@ -155,13 +155,13 @@ function summary(view: View, { draft, offer, priced }: Booking): Html {
   return html`<section class="card stack summary" id="summary" tabindex="-1">
 <div><h2>${texts.yourJourney}</h2><p class="hint">${format.date(departureDate(offer))}</p></div>
 ${timeline(view, offer)}${remarks(view, offer)}
-${stops.length > 2 && html`<details class="change"><summary>${texts.stopsBetween(stops.length - 2)}</summary><ol class="history stops">${stops}</ol></details>`}
+${stops.length > 2 && html`<details class="disclosure"><summary>${texts.stopsBetween(stops.length - 2)}</summary><ol class="history stops">${stops}</ol></details>`}
 <dl class="sums">
 <div><dt>${format.seatClass(priced.class)}</dt><dd>${texts.passengerCount(draft.travellers.length)}</dd></div>
 <div class="total"><dt>${texts.total}</dt><dd><output data-total data-currency="${currency}" data-digits="${currencyDigits(currency)}">${format.money(total, currency)}</output></dd></div>
 </dl>
 ${priced.reduced.length > 0 && html`<button class="link without-script" name="edit" value="total" formaction="${draftLink(view, draft)}#summary" formnovalidate>${texts.updateTotal}</button>`}
 <button class="button primary">${texts.reserve}</button>
-<p class="hint">${texts.reserveHint} <a href="${trainsLink(view, offer)}">${texts.otherTrains}</a></p>
+<p class="hint">${texts.reserveHint}<br><a class="link" href="${trainsLink(view, offer)}">${texts.otherTrains}</a></p>
 </section>`;
 }

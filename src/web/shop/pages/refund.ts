@@ -100,7 +100,7 @@ ${
 <div class="total"><dt>${texts.back}</dt><dd>${format.money(back, currency)}</dd></div>
 </dl>`
 }
-${terms.length > 0 && notice('plain', terms.join(' '))}
+${terms.length > 0 && notice('plain', terms.join(view.language === 'zh' ? '' : ' '))}
 <p class="hint">${texts.refundIsFinal}</p>
 ${buttons(view, id, texts.refundNow)}
 </form>`;

@@ -79,10 +79,10 @@ function trainsPage(
   const back = view.link('/trains', { ...query, from: query.to, to: query.from });
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepTrain')}
-<div class="row spread"><div><h1>${title}</h1>
+<div><h1>${title}</h1>
 <p class="lead">${view.format.date(query.date)} · ${texts.trainCount(offers.length)}${departed > 0 && ` · ${texts.departedCount(departed)}`}</p></div>
+<div class="refine"><details class="disclosure"><summary>${texts.changeSearch}</summary>${searchForm(view, named)}</details>
 <a class="link" href="${back}">${icon('swap')}${texts.returnJourney}</a></div>
-<details class="change"><summary>${texts.changeSearch}</summary>${searchForm(view, named)}</details>
 ${days(view, query, today)}
 ${found.unanswered.length > 0 && notice('warn', texts.someUnanswered)}
 ${found.pricesMissing && notice('warn', texts.pricesMissing)}

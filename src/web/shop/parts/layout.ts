@@ -7,6 +7,8 @@ import { LANGUAGES, LOCALES } from '../texts/language.js';
 import type { Html, View } from '../view.js';
 import { type IconName, icon } from './icons.js';
 
+const STYLESHEETS = ['shop.css', 'shop-search.css', 'shop-booking.css', 'shop-ticket.css'];
+
 export interface Page {
   readonly title: string;
   readonly content: Html;
@@ -23,7 +25,7 @@ export function render(view: View, { title, content, status = 200 }: Page): Resp
 <meta name="theme-color" content="#0b3a6e">
 <title>${status >= 400 && texts.errorPrefix}${title} · railkv</title>
 <link rel="icon" href="${view.asset('icon.svg')}">
-<link rel="stylesheet" href="${view.asset('shop.css')}">
+${STYLESHEETS.map((name) => html`<link rel="stylesheet" href="${view.asset(name)}">`)}
 <script src="${view.asset('shop.js')}"></script>
 </head>
 <body>

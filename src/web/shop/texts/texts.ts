@@ -137,6 +137,7 @@ const TEXTS = {
     (count) => `${count} 位乘车人`,
   ),
   document: both('ID or passport number', '身份证或护照号码'),
+  documentExample: both('For example, E12345678', '例如 E12345678'),
   documentHint: both(
     'Each passenger shows this document on the train. We store only its last four characters in readable form.',
     '乘车时须出示该证件。我们仅以明文保存号码的后四位。',
@@ -151,12 +152,11 @@ const TEXTS = {
   addPassenger: both('Add a passenger', '添加乘车人'),
   remove: both('Remove', '删除'),
   chooseSeats: both('Choose seats', '选择座位'),
-  optional: both('optional', '可选'),
   chooseSeatsHint: both(
     'Choose one seat for each passenger, all in one coach. If you choose none, we seat you together if we can.',
     '请在同一车厢为每位乘车人各选一个座位。如不选座，我们将尽量安排相邻座位。',
   ),
-  skipSeats: both('Skip the seat map', '跳过座位图'),
+  skipSeats: both('Skip this step', '跳过选座'),
   coaches: both('Coaches', '车厢'),
   coach: both('Coach', '车厢'),
   coachNumber: both(
