@@ -8,13 +8,13 @@ import { authoriseCommand, COMMAND_KINDS } from './permissions.js';
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 
 describe('acting for a buyer', () => {
-  it('is allowed for sellers and operators, and the buyer owns the order', () => {
-    for (const role of ['seller', 'operator'] as const)
+  it('is allowed for sellers, shops and operators, and the buyer owns the order', () => {
+    for (const role of ['seller', 'shop', 'operator'] as const)
       expect(actingFor({ id: 'kiosk-7', role }, 'alice')).toEqual({ caller: 'alice', seller: 'kiosk-7' });
   });
 
   it('is denied to other roles, with an error that lists the allowed ones', () => {
-    for (const role of ROLES.filter((each) => !['seller', 'operator', 'service'].includes(each)))
+    for (const role of ROLES.filter((each) => !['seller', 'shop', 'operator', 'service'].includes(each)))
       expect(() => actingFor({ id: 'bob', role }, 'alice')).toThrow(
         expect.objectContaining({
           reason: 'PERMISSION_DENIED',
@@ -26,6 +26,13 @@ describe('acting for a buyer', () => {
   it('does not apply if the request names no buyer, or the caller itself', () => {
     for (const buyer of ['', null, undefined, 'bob'])
       expect(actingFor({ id: 'bob', role: 'buyer' }, buyer)).toEqual({ caller: 'bob', seller: '' });
+  });
+
+  it('is required of a shop, whose passengers would otherwise share one list of orders', () => {
+    for (const buyer of ['', null, undefined])
+      expect(() => actingFor({ id: 'web-1', role: 'shop' }, buyer)).toThrow(
+        'a shop has no orders of its own',
+      );
   });
 
   it('requires a valid caller name for the buyer', () => {

@@ -63,6 +63,28 @@ describe('the permission tables', () => {
     expect(mayCall('buyer', KV.scan.path)).toBe(false);
   });
 
+  it('let a shop only search at nodes', () => {
+    const methods = Object.values(CLIENT_SERVICES).flatMap((service) =>
+      Object.entries<{ path: string }>(service),
+    );
+    expect(
+      methods
+        .filter(([, { path }]) => mayCall('shop', path))
+        .map(([name]) => name)
+        .sort(),
+    ).toEqual([
+      'findStations',
+      'getCluster',
+      'getRoutes',
+      'getRun',
+      'listLines',
+      'listRuns',
+      'queryLine',
+      'queryStream',
+    ]);
+    for (const kind of COMMAND_KINDS) expect(may('shop', kind), kind).toBe(false);
+  });
+
   it('allow no role to call a peer method or an unknown one', () => {
     expect(mayCall('operator', PEER.exchange.path)).toBe(false);
     expect(mayCall('operator', '/railkv.v1.Tickets/Nothing')).toBe(false);

@@ -4,9 +4,9 @@
  */
 import { TokenBuckets } from '../../edge/admission/token-bucket.js';
 import type { Clock } from '../../env/env.js';
+import { RailkvError } from '../../proto/errors.js';
 import type { Buyer } from '../gateway.js';
 import { isSafeMethod } from '../http/request-guard.js';
-import { PublicError } from '../sales/public-error.js';
 
 /** Changes a second. */
 export interface ChangeRates {
@@ -38,7 +38,7 @@ export class ChangeLimits {
     const { name, seller } = buyer;
     const retryAfterMs = seller === undefined ? this.#buyers.take(name) : this.#sellers.take(seller);
     if (retryAfterMs === 0) return buyer;
-    throw new PublicError(
+    throw new RailkvError(
       'RATE_LIMITED',
       `this ${seller === undefined ? 'buyer' : 'seller'} made too many changes in a short time: try again in ${Math.ceil(retryAfterMs / 1_000)} s`,
       { retryAfterMs },

@@ -3,10 +3,10 @@
  * a header, or else acts as the CLI's default caller, so that `railkv orders` lists the orders placed in the browser.
  */
 import type { Context } from 'hono';
+import { RailkvError } from '../../proto/errors.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import { CALLER_METADATA } from '../../proto/services.js';
 import type { Buyer, Identity } from '../gateway.js';
-import { PublicError } from '../sales/public-error.js';
 import type { ChangeLimits } from './change-limits.js';
 
 /** The header in which a seller names the buyer that it acts for. */
@@ -16,7 +16,7 @@ export function localIdentity(defaultBuyer: string, limits: ChangeLimits): Ident
   const buyerOf = async ({ req }: Context): Promise<Buyer> => {
     const name = req.header(BUYER_HEADER) ?? req.header(CALLER_METADATA) ?? defaultBuyer;
     if (!CALLER_SHAPE.test(name))
-      throw new PublicError(
+      throw new RailkvError(
         'UNAUTHENTICATED',
         `the buyer's name is invalid: send 1 to 64 printable ASCII characters without spaces in the header ${CALLER_METADATA}`,
       );

@@ -7,7 +7,6 @@ import { actingFor } from '../../edge/identity/acting-for.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
 import { isSafeMethod } from '../http/request-guard.js';
-import { PublicError } from '../sales/public-error.js';
 import { ChangeLimits, type ChangeRates } from './change-limits.js';
 import { BUYER_HEADER, localIdentity } from './local-identity.js';
 import { type OidcSettings, OidcSignIn } from './oidc-sign-in.js';
@@ -67,16 +66,11 @@ export function shopIdentity(gateway: Gateway, settings: IdentitySettings): Shop
 function buyerOfToken(context: Context, verify: VerifyToken): Buyer {
   const token = bearerToken(context);
   if (token === undefined)
-    throw new PublicError(
+    throw new RailkvError(
       'UNAUTHENTICATED',
       'this request needs the header "Authorization: Bearer TOKEN", with a token of railkv cert token',
     );
-  try {
-    const { caller: id, role } = claimsOf(token, verify, ['buyer', 'seller']);
-    const name = actingFor({ id, role }, context.req.header(BUYER_HEADER)).caller;
-    return role === 'seller' ? { name, seller: id } : { name };
-  } catch (error) {
-    // The API treats a plain error with these reasons as a fault in the gateway's own credentials.
-    throw error instanceof RailkvError ? new PublicError(error.reason, error.message) : error;
-  }
+  const { caller: id, role } = claimsOf(token, verify, ['buyer', 'seller']);
+  const name = actingFor({ id, role }, context.req.header(BUYER_HEADER)).caller;
+  return role === 'seller' ? { name, seller: id } : { name };
 }

@@ -2,7 +2,7 @@
  * One HTTP or HTTPS listener of the gateway. It enforces the limits on connections and requests, sets the security headers, removes
  * the path prefix, and passes each request to the hono application that owns its path.
  */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http';
 import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
@@ -11,6 +11,7 @@ import { listenError } from '../../edge/grpc/listener.js';
 import type { ServerCertificate } from '../../edge/http/http-server.js';
 import { readBody } from '../../edge/http/incoming-message.js';
 import type { Clock } from '../../env/env.js';
+import { ReplayCache } from '../http/replay-cache.js';
 import {
   BODY_BYTES_MAX,
   BODY_TOO_LARGE,
@@ -46,7 +47,7 @@ export interface Mount {
   /** A first path segment such as `/v1`, or empty for all remaining paths. */
   readonly prefix: string;
   readonly app: Pick<Hono, 'fetch' | 'router'>;
-  /** Set for the API, whose callers need not be browsers. */
+  /** Set for the API, whose callers need not be browsers, and whose public responses may be replayed. */
   readonly forPrograms?: true;
   /** Renders a refusal in the application's own format. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
@@ -55,6 +56,8 @@ export interface Mount {
 export interface ListenerEvents {
   /** @param route The method and the route's pattern, such as `GET /v1/orders/:id`, or `other`. */
   responded(app: string, route: string, status: number, elapsedMs: number): void;
+  /** A response was sent from the replay cache. */
+  replayed(app: string, route: string): void;
   refused(cause: Refusal['cause'] | 'connections'): void;
 }
 
@@ -72,10 +75,21 @@ interface Mounted extends Mount {
   readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 }
 
+/** Remembers the body that it was ended with, for the replay cache. */
+class RecordedResponse<Request extends IncomingMessage = IncomingMessage> extends ServerResponse<Request> {
+  body: unknown;
+
+  override end(...parts: unknown[]): this {
+    [this.body] = parts;
+    return Reflect.apply(super.end, this, parts);
+  }
+}
+
 export class WebListener {
   /** The path of `publicUrl`, or empty. */
   readonly basePath: string;
   readonly #guard: RequestGuard;
+  readonly #replays: ReplayCache;
   readonly #headers: ReturnType<typeof securityHeaders>;
   #mounts: readonly Mounted[] = [];
   #inProgress = 0;
@@ -88,6 +102,7 @@ export class WebListener {
   static async open(settings: ListenerSettings, clock: Clock, events: ListenerEvents): Promise<WebListener> {
     const { address, certificate } = settings;
     const options = {
+      ServerResponse: RecordedResponse,
       maxHeaderSize: HEADER_BYTES_MAX,
       headersTimeout: RECEIVE_MS_MAX,
       requestTimeout: RECEIVE_MS_MAX,
@@ -115,7 +130,7 @@ export class WebListener {
   }
 
   private constructor(
-    private readonly server: Server,
+    private readonly server: Server<typeof IncomingMessage, typeof RecordedResponse>,
     readonly address: string,
     readonly publicUrl: string,
     loopback: boolean,
@@ -126,8 +141,9 @@ export class WebListener {
     const { trustedProxies, limits } = settings;
     this.basePath = new URL(publicUrl).pathname.replace(/\/$/, '');
     this.#guard = new RequestGuard({ publicUrl, loopback, trustedProxies, ...limits }, clock);
+    this.#replays = new ReplayCache(clock);
     this.#headers = securityHeaders(publicUrl);
-    server.on('request', (request, response) => void this.#respond(request, response));
+    server.on('request', (request, response) => this.#receive(request, response));
     server.on('drop', () => events.refused('connections'));
     // A failed accept, as when the process has no file descriptor left, loses one connection and must not end the process.
     server.on('error', () => events.refused('connections'));
@@ -157,21 +173,39 @@ export class WebListener {
     this.server.closeAllConnections();
   }
 
-  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const startedMs = this.clock.monotonicMs();
-    for (const [name, value] of this.#headers) response.setHeader(name, value);
-    if (this.#isClosing) response.setHeader('connection', 'close');
+  #receive(request: IncomingMessage, response: RecordedResponse): void {
     const { method = 'GET', headers, socket } = request;
     const url = withoutPrefix(request.url ?? '', this.basePath);
     const mount = this.#mounts.find(({ prefix }) => url !== undefined && owns(prefix, url));
-    const refusal =
-      this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, mount?.forPrograms === true) ??
-      (this.#inProgress >= this.settings.limits.requestsInProgress ? BUSY : undefined);
-    if (refusal !== undefined) return this.#refuse(request, response, refusal, mount);
-    if (url === undefined || mount === undefined) {
-      response.writeHead(404, { 'content-type': TEXT }).end(`not found: the site is at ${this.publicUrl}/\n`);
-      return this.events.responded('none', 'other', 404, 0);
+    const forPrograms = mount?.forPrograms === true;
+    const refusal = this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, forPrograms);
+    const isReplayable = forPrograms && method === 'GET' && !('if-none-match' in headers) && !this.#isClosing;
+    const replay = isReplayable && refusal === undefined ? this.#replays.get(url ?? '') : undefined;
+    if (mount !== undefined && replay !== undefined) {
+      response.writeHead(200, replay.headers).end(replay.body);
+      this.events.replayed(mount.name, replay.route);
+      return;
     }
+    for (const [name, value] of this.#headers) response.setHeader(name, value);
+    if (this.#isClosing) response.setHeader('connection', 'close');
+    if (refusal !== undefined) this.#refuse(request, response, refusal, mount);
+    else if (url === undefined || mount === undefined) {
+      response.writeHead(404, { 'content-type': TEXT }).end(`not found: the site is at ${this.publicUrl}/\n`);
+      this.events.responded('none', 'other', 404, 0);
+    } else {
+      request.url = url;
+      void this.#pass(request, response, mount, isReplayable);
+    }
+  }
+
+  /** Passes a request to its application. */
+  async #pass(
+    request: IncomingMessage,
+    response: RecordedResponse,
+    mount: Mounted,
+    isReplayable: boolean,
+  ): Promise<void> {
+    const { method = 'GET', url = '' } = request;
     if (!isSafeMethod(method)) {
       // The body is read here, so that a slow sender occupies only a connection. The adapter takes it from `rawBody`.
       const rawBody = await readBody(request, BODY_BYTES_MAX).catch(() => null);
@@ -179,19 +213,19 @@ export class WebListener {
       if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, mount);
       Object.assign(request, { rawBody });
     }
-    request.url = url;
+    if (this.#inProgress >= this.settings.limits.requestsInProgress)
+      return this.#refuse(request, response, BUSY, mount);
+    const startedMs = this.clock.monotonicMs();
     this.#inProgress += 1;
     try {
       await mount.handle(request, response);
     } finally {
       this.#inProgress -= 1;
     }
-    this.events.responded(
-      mount.name,
-      routeOf(mount, method, url),
-      response.statusCode,
-      this.clock.monotonicMs() - startedMs,
-    );
+    const route = routeOf(mount, method, url);
+    const { statusCode: status, body } = response;
+    this.events.responded(mount.name, route, status, this.clock.monotonicMs() - startedMs);
+    if (isReplayable) this.#replays.offer(url, route, { status, headers: response.getHeaders(), body });
   }
 
   #refuse(

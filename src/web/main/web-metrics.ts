@@ -20,6 +20,8 @@ export class WebMetrics implements ListenerEvents {
     registers: [this.registry],
   });
 
+  #replays = 0;
+
   constructor() {
     collectDefaultMetrics({ register: this.registry });
     // promtool rejects these gauges for their suffix. The same counts remain available by type, without the suffix.
@@ -30,18 +32,22 @@ export class WebMetrics implements ListenerEvents {
   /** Exports the counters of the caches for public reads, which are read at each scrape. */
   watchCache(read: () => Readonly<Record<'hits' | 'loads' | 'bytes', number>>): void {
     const registers = [this.registry];
-    const count = (kind: 'hits' | 'loads', help: string) =>
+    const count = (kind: string, value: () => number, help: string) =>
       new Counter({
         name: `railkv_web_cache_${kind}_total`,
         help,
         registers,
         collect() {
           this.reset();
-          this.inc(read()[kind]);
+          this.inc(value());
         },
       });
-    count('hits', 'Public reads that were served from the cache, or that shared a load in progress');
-    count('loads', 'Public reads that were sent to the cluster');
+    count(
+      'hits',
+      () => read().hits + this.#replays,
+      'Public reads that were served from the cache, or that shared a load in progress',
+    );
+    count('loads', () => read().loads, 'Public reads that were sent to the cluster');
     new Gauge({
       name: 'railkv_web_cache_bytes',
       help: 'Estimated size of the cached results',
@@ -54,6 +60,11 @@ export class WebMetrics implements ListenerEvents {
 
   responded(app: string, route: string, status: number, elapsedMs: number): void {
     this.#requests.observe({ app, route, status }, elapsedMs / 1_000);
+  }
+
+  replayed(app: string, route: string): void {
+    this.#replays += 1;
+    this.responded(app, route, 200, 0);
   }
 
   refused(cause: string): void {
