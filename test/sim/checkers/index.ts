@@ -22,6 +22,7 @@ import { Lives } from './lives.js';
 import { LeaderAppendOnly, LogMatching } from './log-matching.js';
 import { ModelAgrees } from './model-agrees.js';
 import { EpochNamesOne, OneNodeOfAReplica } from './names.js';
+import { RetiredRuns } from './retired-runs.js';
 import { RunPast } from './run-past.js';
 import { SleepersAreHeard } from './sleepers-are-heard.js';
 import { StateMachineSafety } from './state-machine-safety.js';
@@ -58,6 +59,7 @@ export function createCheckers(excuses: (event: SimEvent) => readonly string[]):
   const canon = new Canon([
     lineage,
     places,
+    new RetiredRuns(fail),
     books,
     new InventoryAgrees(books, () => world, fail),
     new AmendedRuns(books, () => world, fail),

@@ -5,25 +5,15 @@
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Amendment } from '../../../src/client/types/amendment-requests.js';
 import type { Order, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
-import { RailkvError } from '../../../src/proto/errors.js';
 import { ENTRY_ADJUSTS_MAX } from '../../../src/store/tickets/limits.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { CLASS, DATES, LINES, planOf, SEGMENTS, stationOf } from './timetable.js';
-import { pause } from './until-done.js';
+import { attempt, pause } from './until-done.js';
 
 const FARE = 100;
 const OPTIONS = { timeoutMs: 5_000 };
 const TRAINS_MAX = 4;
-
-async function attempt<T>(call: Promise<T>): Promise<T | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (error instanceof RailkvError) return undefined;
-    throw error;
-  }
-}
 
 export class Amender {
   #winding = false;

@@ -1,11 +1,12 @@
 /**
- * The workload of a simulation: a railway that registers, publishes, amends, closes and opens sales, passengers who compete for its
- * seats, and counters. The seed determines its intensity.
+ * The workload of a simulation: a railway that registers, publishes, amends, archives, closes and opens sales, passengers who
+ * compete for its seats, and counters. The seed determines its intensity.
  */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Workload, World } from '../world.js';
 import { Amender } from './amender.js';
+import { Archivist } from './archivist.js';
 import { CASHIER, Cashier } from './cashier.js';
 import { startMessengers } from './messengers.js';
 import type { Operation } from './operation.js';
@@ -24,6 +25,7 @@ export class Railway implements Workload {
   /** Who sells at a price. */
   #till: Cashier | Payers | undefined;
   #amender: Amender | undefined;
+  #archivist: Archivist | undefined;
   #messengers: { renew(): void } | undefined;
   #winding = false;
   #ready = false;
@@ -42,6 +44,7 @@ export class Railway implements Workload {
     for (const passenger of this.#passengers) passenger.wind();
     this.#till?.wind();
     this.#amender?.wind();
+    this.#archivist?.wind();
   }
 
   /** One of them who holds seats is lost for good, never the last one. */
@@ -52,9 +55,13 @@ export class Railway implements Workload {
   }
 
   get done(): boolean {
-    const paid = (this.#till?.done ?? true) && (this.#amender?.done ?? true);
+    const othersDone = [this.#till, this.#amender, this.#archivist].every((each) => each?.done ?? true);
     return (
-      this.#ready && this.#stocked && !this.#operating && paid && this.#passengers.every(({ done }) => done)
+      this.#ready &&
+      this.#stocked &&
+      !this.#operating &&
+      othersDone &&
+      this.#passengers.every(({ done }) => done)
     );
   }
 
@@ -117,6 +124,10 @@ export class Railway implements Workload {
       const hasPrices = !(this.#till instanceof Payers);
       this.#amender = new Amender(world, random.fork(), timetable[0]?.plan.dayStartMs ?? 0, hasPrices);
       this.#amender.start();
+    }
+    if (random.chance(0.4) && !this.#winding) {
+      this.#archivist = new Archivist(world, random.fork());
+      this.#archivist.start();
     }
   }
 

@@ -1,4 +1,5 @@
-/** Retries until success, for the setup steps that a simulation needs before it can begin. */
+/** How workloads deal with failing calls: they retry the setup steps until those succeed, and try other calls once. */
+import { RailkvError } from '../../../src/proto/errors.js';
 import type { World } from '../world.js';
 
 const AGAIN_MS = 500;
@@ -16,3 +17,13 @@ export async function untilDone(world: World, call: () => Promise<unknown>): Pro
 
 export const pause = (world: World, ms: number): Promise<void> =>
   new Promise((resolve) => world.after(ms, resolve));
+
+/** @returns undefined if the cluster refuses the call or does not respond */
+export async function attempt<T>(call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (error instanceof RailkvError) return undefined;
+    throw error;
+  }
+}
