@@ -149,7 +149,7 @@ export interface TicketsApi {
   /**
    * Cancels sold tickets and releases their seats.
    * @param options.passengers The ids of the passengers whose tickets are cancelled. Defaults to all. An empty list is rejected.
-   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD or ALREADY_REFUNDED.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, ALREADY_REFUNDED or ALREADY_CHECKED.
    */
   refund(
     reference: string,
@@ -282,7 +282,7 @@ export interface TicketsApi {
   amend(amendment: Amendment, options?: CommandOptions): Promise<Amended>;
 
   /**
-   * Cancels a run permanently. All its held and sold orders end, with a refund of the whole fare, even if the train has departed.
+   * Cancels a run permanently. Its held and sold orders end with a refund of the whole fare, except those whose journeys have ended.
    * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED or VERSION_TOO_OLD.
    */
   cancelRun(cancellation: Cancellation, options?: CommandOptions): Promise<Amended>;

@@ -331,7 +331,7 @@ export interface ClassInventory {
   readonly blocked?: readonly number[];
   /**
    * The number of held and sold tickets on each segment whose seats an amendment has removed. They count in addition to `published` until
-   * they get other seats or the amendment ends their orders. Absent if there are none.
+   * they get other seats or the amendment ends their orders. A journey that had ended keeps its seat. Absent if there are none.
    */
   readonly displaced?: readonly number[];
 }

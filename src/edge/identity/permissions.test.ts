@@ -130,6 +130,7 @@ describe('a refusal', () => {
         /set fares/,
       );
       expect(() => authoriseCommand(role, { refund: { owed: 0 } })).toThrow(/only service, operator may/);
+      expect(() => authoriseCommand(role, { refund: { evenIfChecked: true } })).toThrow(/checked tickets/);
       expect(() => authoriseCommand(role, { refund: {} })).not.toThrow();
     }
     expect(() => authoriseCommand('service', { purchase: { fares: [1], currency: 'CNY' } })).not.toThrow();

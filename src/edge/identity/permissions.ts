@@ -293,6 +293,8 @@ export function authoriseCommand(role: CallerRole, command: pb.Command.$Properti
   authoriseKey(role, (kvPut ?? kvDelete ?? kvCompareAndSet ?? kvDecrement)?.key ?? '');
   const namesPrice = (command.purchase?.fares ?? []).length > 0 || typeof command.refund?.owed === 'number';
   if (namesPrice && !SERVICES.includes(role)) throw denied(role, SERVICES, 'set fares or refund amounts');
+  if (command.refund?.evenIfChecked && !SERVICES.includes(role))
+    throw denied(role, SERVICES, 'refund checked tickets');
   if (bodies > 1)
     throw new RailkvError(
       'INVALID_REQUEST',
