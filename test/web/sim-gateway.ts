@@ -9,7 +9,7 @@ import { BarcodeVerifier, type RailkvClient, RailkvError } from '../../src/clien
 import { silentLogger } from '../../src/env/env.js';
 import { BarcodeSigner } from '../../src/proto/barcode.js';
 import type { Caller } from '../../src/proto/principal.js';
-import { type Method, ORDERS, PAYMENTS, PLACEMENT } from '../../src/proto/services.js';
+import { type Method, ORDERS, PAYMENTS, PLACEMENT, ROOMS } from '../../src/proto/services.js';
 import { readRules } from '../../src/services/orders/rules.js';
 import type { Gateway, Identity } from '../../src/web/gateway.js';
 import { Sales } from '../../src/web/sales/sales.js';
@@ -37,7 +37,7 @@ export interface SimGateway {
   readonly sales: Sales;
   /** `cluster.run(ms)` lets time pass. Call `cluster.shutDown()` after the test. */
   readonly cluster: Cluster;
-  /** Its `fares` and `rules` can be replaced. */
+  /** Its `fares` and `rules` can be replaced. A waiting room needs the sales mode `paid` and `services.rooms.start()`. */
   readonly services: OrderServices;
   /** An operator's client, for publishing, amending and delaying trains. */
   readonly railway: RailkvClient;
@@ -47,7 +47,7 @@ export interface SimGateway {
 }
 
 const SERVICES_ADDRESS = 'services.sim:7400';
-const CALLER: Caller = { id: 'gateway', role: 'seller' };
+const CALLER: Caller = { id: 'gateway', role: 'shop' };
 
 export async function simGateway(
   options: Partial<ClusterOptions> & { readonly publicUrl?: string } = {},
@@ -116,10 +116,11 @@ class TransportWithServices extends SimClientTransport {
       if (method.path !== PLACEMENT.getCluster.path) return response;
       return Object.assign(response as DR & object, { services: [SERVICES_ADDRESS] });
     }
-    const { orders, payments, clock } = this.services;
+    const { orders, payments, rooms, clock } = this.services;
     for (const [methods, service] of [
       [ORDERS, orders],
       [PAYMENTS, payments],
+      [ROOMS, rooms],
     ] as const) {
       const name = Object.entries(methods).find(([, { path }]) => path === method.path)?.[0];
       if (name === undefined) continue;

@@ -5,6 +5,7 @@ import { runOf } from '../../../test/sim/split-world.js';
 import { checkedBody } from '../../../test/web/openapi-check.js';
 import { FARE, headerIdentity, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { RailkvError } from '../../client/index.js';
+import { pb } from '../../proto/index.js';
 import { Sales } from '../sales/sales.js';
 import { apiApp } from './app.js';
 import type { Json } from './resources.js';
@@ -244,6 +245,64 @@ describe('an order', () => {
     app = apiApp(sim.gateway, sim.sales, seller);
     expect((await pay('https://agency.example/')).status).toBe(200);
     expect(begin.mock.lastCall?.[1].returnUrl).toBe('https://agency.example/');
+  });
+});
+
+describe('a waiting room', () => {
+  beforeEach(async () => {
+    await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
+    const opensMs = sim.gateway.clock.wallMs() + 10_000;
+    const times = { opensMs, endsMs: opensMs + 600_000 };
+    await sim.railway.rooms.create({ id: 'spring', date: '2026-12-02', ...times, sellers: ['agency'] });
+    sim.services.rooms.start();
+    await sim.cluster.run(3_000);
+  });
+  const join = () => send<Json<'standing'>>('POST', '/rooms/spring/passes');
+
+  it('is shown in offers, and admits an order only with a pass and at its turn', async () => {
+    expect((await get<'offerList'>(SEARCH)).data[0]?.room?.id).toBe('spring');
+    const { body: room } = await send('GET', '/rooms/spring');
+    expect(room).toMatchObject({ state: 'early' });
+    expect(JSON.stringify(room)).not.toContain('agency');
+    const key = { 'idempotency-key': 'one-key-1' };
+    expect(await place({}, key)).toMatchObject(refusal(409, 'PASS_REQUIRED', { room: 'spring' }));
+    const { pass, state } = (await join()).body;
+    expect(state).toBe('early');
+    expect(await place({ pass }, key)).toMatchObject({
+      ...refusal(429, 'NOT_YOUR_TURN', { retry: 'later' }),
+      headers: { 'retry-after': expect.any(String) },
+    });
+    await sim.cluster.run(12_000);
+    expect((await send('GET', `/rooms/spring/standing?pass=${pass}`)).body).toEqual({
+      pass,
+      state: 'admitted',
+      place: 1,
+    });
+    expect(await place({ pass }, { 'x-railkv-caller': 'bob' })).toMatchObject(refusal(409, 'PASS_REQUIRED'));
+    expect((await place({ pass }, key)).status).toBe(201);
+    expect(await send('GET', '/rooms/spring/standing?pass=x')).toMatchObject(refusal(409, 'PASS_REQUIRED'));
+    for (const [method, path] of [
+      ['GET', '/rooms/autumn'],
+      ['POST', '/rooms/autumn/passes'],
+    ] as const)
+      expect(await send(method, path)).toMatchObject(refusal(404, 'ROOM_NOT_FOUND'));
+  });
+
+  it("admits a seller only if it is listed, even with the buyer's own pass", async () => {
+    const { pass } = (await join()).body;
+    await sim.cluster.run(12_000);
+    const actAs = (seller: string): void => {
+      app = apiApp(sim.gateway, sim.sales, {
+        ...headerIdentity,
+        buyerOfHeaders: async () => ({ name: 'alice', seller }),
+      });
+    };
+    actAs('tout');
+    expect(await join()).toMatchObject(refusal(403, 'PERMISSION_DENIED'));
+    expect(await place({ pass })).toMatchObject(refusal(403, 'PERMISSION_DENIED'));
+    expect(await place()).toMatchObject(refusal(409, 'PASS_REQUIRED'));
+    actAs('agency');
+    expect((await place({ pass: (await join()).body.pass })).status).toBe(201);
   });
 });
 

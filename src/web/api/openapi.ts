@@ -4,7 +4,7 @@ import { KEY_SHAPE } from '../sales/sales.js';
 import { cacheControl, type Operation } from './operation.js';
 import { OPERATIONS } from './operations.js';
 import { type ListedReason, REASON_TEXTS, statusOf } from './reasons.js';
-import { components, EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID, problem } from './schemas.js';
+import { components, EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID, EXAMPLE_ROOM_ID, problem } from './schemas.js';
 
 export type JsonSchema = z.core.JSONSchema.JSONSchema;
 
@@ -22,7 +22,11 @@ export const INTRODUCTION =
   "Search for trains, and order, pay for and refund tickets. Requests and responses are JSON. Amounts are integers in the currency's smallest unit, so 55300 CNY is ¥553.00. Times are ISO 8601 with the station's UTC offset. Ids are opaque. Ignore response fields that you do not know, because later versions may add some.";
 
 /** The examples of `{id}`, by the first segment of the path. */
-const EXAMPLE_IDS: Readonly<Record<string, string>> = { offers: EXAMPLE_OFFER_ID, orders: EXAMPLE_ORDER_ID };
+const EXAMPLE_IDS: Readonly<Record<string, string>> = {
+  offers: EXAMPLE_OFFER_ID,
+  orders: EXAMPLE_ORDER_ID,
+  rooms: EXAMPLE_ROOM_ID,
+};
 
 const JSON_SCHEMA_OPTIONS = {
   // A schema of the input side allows unknown fields unless it is strict, as responses must.

@@ -9,7 +9,9 @@ import {
   orderPageJson,
   paymentJson,
   refundQuoteJson,
+  roomJson,
   seatMapJson,
+  standingJson,
   stationListJson,
 } from './resources.js';
 import * as schemas from './schemas.js';
@@ -108,6 +110,9 @@ export const OPERATIONS: readonly Operation[] = [
       'PASSENGER_HOLDS_TRAIN',
       'ORDER_LIMIT',
       'REQUEST_ID_REUSED',
+      'ABANDONED',
+      'PASS_REQUIRED',
+      'NOT_YOUR_TURN',
     ],
     run: async (sales, { buyer, key, body }) => orderJson(await sales.place(buyer, { ...body, key })),
   }),
@@ -194,6 +199,44 @@ export const OPERATIONS: readonly Operation[] = [
     refusals: [...REFUND_REFUSALS, 'PRICE_CHANGED'],
     run: async (sales, { buyer, id, body }) =>
       orderJson(await sales.refund(buyer, id, body.refundAmount, body.passengers)),
+  }),
+  publicRead({
+    operationId: 'getRoom',
+    path: '/rooms/{id}',
+    tag: 'Waiting rooms',
+    summary: 'Get a waiting room',
+    description:
+      'Returns the state of the queue. A buyer who knows their `place` can poll this until `serving` reaches it.',
+    response: schemas.room,
+    refusals: ['ROOM_NOT_FOUND'],
+    maxAgeS: OFFERS_MS / 1_000,
+    load: (sales, { id }) => sales.room(id),
+    json: roomJson,
+  }),
+  buyerCall({
+    operationId: 'joinRoom',
+    method: 'POST',
+    path: '/rooms/{id}/passes',
+    tag: 'Waiting rooms',
+    summary: 'Join the queue',
+    description:
+      'Returns a pass, which is valid only for this buyer. Keep the first one, because joining again never gives a better place. A seller is admitted only if the room lists it.',
+    response: schemas.standing,
+    refusals: ['ROOM_NOT_FOUND'],
+    run: async (sales, { buyer, id }) => standingJson(await sales.joinRoom(buyer, id)),
+  }),
+  buyerCall({
+    operationId: 'getStanding',
+    method: 'GET',
+    path: '/rooms/{id}/standing',
+    tag: 'Waiting rooms',
+    summary: 'Get the place of a pass',
+    description:
+      'Returns the place and the estimated wait. Once the state is `admitted`, send the pass with the order.',
+    query: schemas.standingQuery,
+    response: schemas.standing,
+    refusals: ['ROOM_NOT_FOUND', 'PASS_REQUIRED'],
+    run: async (sales, { id, query }) => standingJson(await sales.standing(id, query.pass)),
   }),
   buyerCall({
     operationId: 'getContact',

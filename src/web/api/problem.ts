@@ -61,7 +61,7 @@ export function problemResponse(
     headers: {
       'content-type': 'application/problem+json',
       'cache-control': 'no-store',
-      ...(body.retry === 'later' && { 'retry-after': retryAfter }),
+      ...((body.retry === 'later' || body.waitlistPosition !== undefined) && { 'retry-after': retryAfter }),
       ...(status === 401 && { 'www-authenticate': 'Bearer' }),
       ...headers,
     },
@@ -76,18 +76,26 @@ function errorForCaller(thrown: unknown): RailkvError {
   return GATEWAY_FAULTS.has(thrown.reason) ? new RailkvError('UNREACHABLE', '') : thrown;
 }
 
+const numberOf = (text: string | undefined): number | undefined =>
+  text === undefined ? undefined : Number(text);
+
 /** Copies only the metadata that is meant for the caller, because other entries name nodes and their addresses. */
 function extensionsOf({ metadata }: RailkvError): Partial<Problem> {
-  const { orderId, price, back, currency, seat, passenger, station, opensMs, why } = metadata;
+  const { orderId, price, back, currency, seat, passenger, station, opensMs } = metadata;
+  const { limit, room, place, waitlist, why } = metadata;
   return {
     orderId,
-    price: price === undefined ? undefined : Number(price),
-    refundAmount: back === undefined ? undefined : Number(back),
+    price: numberOf(price),
+    refundAmount: numberOf(back),
     currency,
     seat,
     passenger,
     station,
     opensAt: opensMs === undefined ? undefined : isoIn('UTC', Number(opensMs)),
+    limit,
+    room,
+    place: numberOf(place),
+    waitlistPosition: numberOf(waitlist),
     cancellationReason: why,
   };
 }

@@ -45,6 +45,10 @@ export const REASON_TEXTS = {
     'Order not found',
     'The buyer has no such order, or the order has no such passenger. Check the ids.',
   ),
+  ROOM_NOT_FOUND: text(
+    'Waiting room not found',
+    'No waiting room has this id, or the room has ended. Order without a pass.',
+  ),
   RUN_RETIRED: text(
     'Train archived',
     'The train has departed, and it and its orders are archived. Ask the railway about such an order.',
@@ -88,6 +92,14 @@ export const REASON_TEXTS = {
     'Order limit reached',
     'The buyer has reached a limit of the railway. If orderId is present, pay or cancel that order first.',
   ),
+  PASS_REQUIRED: text(
+    'Pass required',
+    "The train is sold in a waiting room. Join it, and order with this buyer's pass. The same key can be used.",
+  ),
+  ABANDONED: text(
+    'Key used up',
+    'The order was not placed, and its key can place no order. Order again, with a new key.',
+  ),
   REQUEST_ID_REUSED: text(
     'Idempotency key reused',
     'This key was used for a different order. Use a new key for each order.',
@@ -115,6 +127,10 @@ export const REASON_TEXTS = {
     "Staff have checked one of these tickets, so only the railway's staff can refund it.",
   ),
   MESSAGE_TOO_LARGE: text('Request too large', 'The request is too large. Send a body of at most 16 KiB.'),
+  NOT_YOUR_TURN: text(
+    'Not your turn',
+    'The waiting room has not admitted this pass yet. Repeat the request after Retry-After, with the same key.',
+  ),
   RATE_LIMITED: text(
     'Too many requests',
     'The request exceeded a rate limit and had no effect. Repeat it after Retry-After.',
@@ -153,6 +169,7 @@ const STATUS_OF_REASON: Partial<Record<Reason, number>> = {
   MESSAGE_TOO_LARGE: 413,
   REQUEST_ID_REUSED: 422,
   RATE_LIMITED: 429,
+  NOT_YOUR_TURN: 429,
   // These are faults of the deployment, which the caller cannot correct.
   WRONG_CLUSTER: 503,
   VERSION_TOO_OLD: 503,

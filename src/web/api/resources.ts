@@ -6,12 +6,20 @@ import type {
   OrderContact,
   PaymentLink,
   RefundQuote,
+  Room,
   SeatMap,
   Station,
 } from '../../client/index.js';
 import { seatName } from '../../proto/passenger-choices.js';
 import { isoIn } from '../../text/time-zones.js';
-import type { BuyerOrder, BuyerOrderPage, OfferDetail, OfferList, PricedOffer } from '../sales/types.js';
+import type {
+  BuyerOrder,
+  BuyerOrderPage,
+  OfferDetail,
+  OfferList,
+  PassState,
+  PricedOffer,
+} from '../sales/types.js';
 import type * as schemas from './schemas.js';
 
 export type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
@@ -48,7 +56,7 @@ const journeyJson = ({ run, from, to, departureMs, arrivalMs, delay }: Journey) 
 });
 
 function offerJson(offer: PricedOffer): Json<'offer'> {
-  const { id, from, sale, opensMs, closesMs, currency, classes } = offer;
+  const { id, from, sale, opensMs, closesMs, currency, classes, room } = offer;
   return {
     id,
     ...journeyJson(offer),
@@ -60,6 +68,7 @@ function offerJson(offer: PricedOffer): Json<'offer'> {
       price: each.price,
       reducedFares: each.reduced.map(({ kind, amount }) => ({ kind, price: amount })),
     })),
+    room: room && { id: room.id, opensAt: timeAt(from, room.opensMs) },
   };
 }
 
@@ -159,6 +168,31 @@ export const refundQuoteJson = (quote: RefundQuote): Json<'refundQuote'> => ({
   waiver: quote.waiver,
   explanation: quote.rule,
   validUntil: timeIfAny({}, quote.goodUntilMs),
+});
+
+export const roomJson = (room: Room): Json<'room'> => ({
+  id: room.id,
+  date: room.date,
+  line: room.line,
+  state: room.seed === undefined ? 'early' : room.paused ? 'paused' : 'open',
+  opensAt: isoIn(UTC, room.opensMs),
+  endsAt: isoIn(UTC, room.endsMs),
+  serving: room.serving,
+  waiting: room.waiting,
+  rate: room.rate,
+  seed: room.seed,
+  drawn: room.drawn,
+});
+
+const secondsOf = (ms: number | undefined): number | undefined =>
+  ms === undefined ? undefined : Math.ceil(ms / 1_000);
+
+export const standingJson = ({ pass, standing }: PassState): Json<'standing'> => ({
+  pass,
+  state: standing.state,
+  place: standing.state === 'early' ? undefined : standing.place,
+  waitSeconds: standing.state === 'waiting' ? secondsOf(standing.waitMs) : undefined,
+  pollSeconds: standing.state === 'admitted' ? undefined : secondsOf(standing.pollMs),
 });
 
 export const contactJson = (contact: OrderContact): Json<'contact'> => ({

@@ -39,10 +39,14 @@ const name = (description: string, example: string) =>
 
 export const EXAMPLE_OFFER_ID = 'amluZ2h1CkcxCjIwMjYtMTItMDIKMApWTlAKMwpBT0g';
 export const EXAMPLE_ORDER_ID = 'amluZ2h1L0cxLzIwMjYtMTItMDIvZjgxZDRmYWU';
+export const EXAMPLE_ROOM_ID = 'spring';
+const EXAMPLE_PASS = 'spring.41.1873.K9fTq0xWm2ZrB7uD.c1VnS8pYh3LwE6aJ0tRgXQ';
 const EXAMPLE_PASSENGER_ID = '123X~5d41402abc4b2a76';
 
 const currency = text('The ISO 4217 code of the currency.', 'CNY');
 const seatClass = text('The seat class.', 'second');
+const roomId = text('The id of the waiting room.', EXAMPLE_ROOM_ID);
+const passText = about(z.string().min(1).max(200), "The buyer's pass of the waiting room.", EXAMPLE_PASS);
 const run = {
   line: text('The id of the railway line.', 'jinghu'),
   train: text('The train number.', 'G1'),
@@ -138,6 +142,10 @@ const offerFields = {
     .describe('Whether the journey is on sale.'),
   currency: currency.optional(),
   classes: list(classOffer, 'The classes of the train.'),
+  room: z
+    .object({ id: roomId, opensAt: time('When admission begins.', '2026-11-18T08:00:00+08:00') })
+    .describe('Present if the train is sold in a waiting room. An order then needs a pass.')
+    .optional(),
 };
 
 export const offer = named('Offer', 'A train between two of its stops.', z.object(offerFields));
@@ -244,6 +252,7 @@ export const orderRequest = named(
         examples: [[{ document: 'E1234123X' }]],
       }),
     price: count('The total price that the buyer was shown. The order is refused if it differs.', 55_300),
+    pass: passText.optional(),
   }),
 );
 
@@ -392,6 +401,48 @@ export const refundRequest = named(
   }),
 );
 
+// --- waiting rooms ---
+
+export const room = named(
+  'Room',
+  'A waiting room, which admits buyers to a crowded sale in a fair order.',
+  z.object({
+    id: roomId,
+    date: text('The room covers the trains that leave their first stop on this date.', '2026-12-02'),
+    line: text('Present if the room covers only this line.', 'jinghu').optional(),
+    state: about(
+      z.enum(['early', 'open', 'paused']),
+      'Buyers who join a room that is `early` get their places by lot.',
+      'open',
+    ),
+    opensAt: time('When the lots are drawn and admission begins, in UTC.', '2026-11-18T00:00:00+00:00'),
+    endsAt: time('From when the trains are sold without a pass, in UTC.', '2026-11-18T02:00:00+00:00'),
+    serving: count('Buyers with a place up to this one may order. It never falls.', 1_200),
+    waiting: count('The number of places that are not admitted yet.', 18_800),
+    rate: about(z.number().min(0), 'The number of buyers that are admitted in a second.', 100),
+    seed: text('The seed of the lottery, with which a place can be checked.', '9f2c41d07be3a865').optional(),
+    drawn: count('The number of passes that took part in the lottery.', 15_000),
+  }),
+);
+
+export const standingQuery = z.strictObject({ pass: passText });
+
+export const standing = named(
+  'Standing',
+  'A pass, and where it stands in the queue.',
+  z.object({
+    pass: passText,
+    state: about(
+      z.enum(['early', 'waiting', 'admitted']),
+      'The buyer may order in the state `admitted`.',
+      'waiting',
+    ),
+    place: count("The buyer's place, from 1. Absent until the room opens.", 4_200).optional(),
+    waitSeconds: count('The estimated wait. Absent while the room is early or paused.', 30).optional(),
+    pollSeconds: count('When to ask again. Absent once the buyer is admitted.', 8).optional(),
+  }),
+);
+
 // --- contact ---
 
 export const contactRequest = named(
@@ -463,7 +514,14 @@ export const problem = named(
     seat: text('The seat that the error is about.', '3-12A').optional(),
     passenger: text('The passenger that the error is about.', EXAMPLE_PASSENGER_ID).optional(),
     station: text('The station that was not found.', 'Bejing').optional(),
-    opensAt: time('When the sale opens, in UTC.', '2026-11-18T00:00:00+00:00').optional(),
+    opensAt: time('When the sale or the waiting room opens, in UTC.', '2026-11-18T00:00:00+00:00').optional(),
+    limit: text('The limit that was reached: `unpaid`, `dropped` or `room`.', 'unpaid').optional(),
+    room: text('The waiting room that the error is about.', EXAMPLE_ROOM_ID).optional(),
+    place: count("The buyer's place in the waiting room.", 4_200).optional(),
+    waitlistPosition: count(
+      "The buyer's position among those who wait for returned seats. To keep it, order again after `Retry-After` with a new key.",
+      3,
+    ).optional(),
     cancellationReason: text('Why the railway cancelled the train.', 'snow').optional(),
   }),
 );

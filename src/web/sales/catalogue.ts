@@ -1,8 +1,10 @@
-/** The public reads of the gateway, with their caches: stations, offers with prices, and seat maps. */
+/** The public reads of the gateway, with their caches: stations, offers with prices, seat maps and waiting rooms. */
 import {
   type Offer,
   RailkvError,
+  type Room,
   type RunDetail,
+  roomOfRun,
   type SeatMap,
   type Trip,
   type TripFares,
@@ -23,12 +25,13 @@ import type {
   StationMatches,
 } from './types.js';
 
-/** How long seat counts and seat maps are cached. */
+/** How long seat counts, seat maps and waiting rooms are cached. */
 export const OFFERS_MS = 1_000;
 export const STATIONS_MS = 60_000;
 /** Finding cancelled trains reads the run lists of whole lines, so it is repeated less often than a search. */
 const CANCELLED_MS = 30_000;
 const CANCELLED_TIMEOUT_MS = 1_000;
+const ROOMS_TIMEOUT_MS = 2_000;
 
 const MIB = 1_024 * 1_024;
 /** The sizes in memory include the encoded response that the API keeps beside a value. */
@@ -45,6 +48,8 @@ export class Catalogue {
   readonly #seats: LoadCache<SeatMap>;
   readonly #stations: LoadCache<StationMatches>;
   readonly #cancelled: LoadCache<readonly CancelledTrain[]>;
+  /** Its only entry is the list of all rooms. */
+  readonly #rooms: LoadCache<readonly Room[]>;
 
   constructor(private readonly gateway: Gateway) {
     const { railkv, clock } = gateway;
@@ -58,6 +63,7 @@ export class Catalogue {
     );
     this.#stations = cache(STATIONS_MS, 4, ({ stations }) => stations.length * STOP_BYTES);
     this.#cancelled = cache(CANCELLED_MS, 4, (trains) => trains.length * STOP_BYTES);
+    this.#rooms = cache(OFFERS_MS, 1, (rooms) => rooms.length * OFFER_BYTES);
   }
 
   stations(text: string): Promise<StationMatches> {
@@ -84,8 +90,16 @@ export class Catalogue {
     );
   }
 
+  async room(id: string): Promise<Room> {
+    const room = (await this.#allRooms()).find((each) => each.id === id);
+    if (room !== undefined) return room;
+    throw new RailkvError('ROOM_NOT_FOUND', 'no waiting room has this id, or the room has ended');
+  }
+
   counters(): CacheCounters {
-    const all = [this.#searches, this.#offers, this.#seats, this.#stations].map(({ counters }) => counters);
+    const all = [this.#searches, this.#offers, this.#seats, this.#stations, this.#rooms].map(
+      ({ counters }) => counters,
+    );
     const total = (name: keyof CacheCounters): number => all.reduce((sum, each) => sum + each[name], 0);
     return { hits: total('hits'), loads: total('loads'), bytes: total('bytes') };
   }
@@ -143,44 +157,59 @@ export class Catalogue {
         ? new RailkvError('UNREACHABLE', "the train's line did not respond")
         : notServed(trip);
     }
-    const fares = this.#fares.peek(found) ?? (await this.#faresOrNone([found]))[0];
-    return { ...this.#withFares(found, fares), stops, ...(amended !== undefined && { amended }) };
+    const [priced] = (await this.#priced([found])).offers;
+    return { ...priced!, stops, ...(amended !== undefined && { amended }) };
   }
 
   async #priced(offers: readonly Offer[]): Promise<Pick<OfferList, 'offers' | 'pricesMissing'>> {
     const cached = offers.map((offer) => this.#fares.peek(offer));
     const missing = offers.filter((_, at) => cached[at] === undefined);
-    const loaded = await this.#faresOrNone(missing);
+    const [loaded, rooms] = await Promise.all([
+      this.#orNone(this.#fares.load(missing)),
+      this.#orNone(this.#allRooms()),
+    ]);
+    const nowMs = this.gateway.clock.wallMs();
     let next = 0;
     return {
-      offers: offers.map((offer, at) => this.#withFares(offer, cached[at] ?? loaded[next++])),
+      offers: offers.map((offer, at) => pricedOffer(offer, cached[at] ?? loaded[next++], rooms, nowMs)),
       pricesMissing: loaded.length < missing.length,
     };
   }
 
-  /** Returns an empty list if no order service responds, because the timetable is useful without prices too. */
-  async #faresOrNone(trips: readonly Trip[]): Promise<readonly TripFares[]> {
+  #allRooms(): Promise<readonly Room[]> {
+    return this.#rooms.get('', () => this.gateway.railkv.rooms.list({ timeoutMs: ROOMS_TIMEOUT_MS }));
+  }
+
+  /** Returns an empty list if no order service responds, because the timetable is useful without prices and rooms too. */
+  async #orNone<Item>(read: Promise<readonly Item[]>): Promise<readonly Item[]> {
     try {
-      return await this.#fares.load(trips);
+      return await read;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      this.gateway.log.debug({ reason: error.reason, error: error.message }, 'reading fares failed');
+      this.gateway.log.debug({ reason: error.reason, error: error.message }, 'order service read failed');
       return [];
     }
   }
+}
 
-  #withFares(offer: Offer, fares: TripFares | undefined): PricedOffer {
-    return {
-      ...offer,
-      id: offerIdOf(offer),
-      sale: saleStateOf(offer, this.gateway.clock.wallMs()),
-      currency: fares?.currency ?? '',
-      classes: offer.classes.map((each) => {
-        const fare = fares?.classes.find((priced) => priced.class === each.class);
-        return { ...each, ...(fare && { price: fare.amount }), reduced: fare?.reduced ?? [] };
-      }),
-    };
-  }
+function pricedOffer(
+  offer: Offer,
+  fares: TripFares | undefined,
+  rooms: readonly Room[],
+  nowMs: number,
+): PricedOffer {
+  const room = roomOfRun(rooms, offer.run, nowMs);
+  return {
+    ...offer,
+    id: offerIdOf(offer),
+    sale: saleStateOf(offer, nowMs),
+    currency: fares?.currency ?? '',
+    classes: offer.classes.map((each) => {
+      const fare = fares?.classes.find((priced) => priced.class === each.class);
+      return { ...each, ...(fare && { price: fare.amount }), reduced: fare?.reduced ?? [] };
+    }),
+    ...(room && { room }),
+  };
 }
 
 function saleStateOf({ open, opensMs = 0, departureMs }: Offer, nowMs: number): SaleState {

@@ -9,15 +9,18 @@ import {
   type Passenger,
   type PaymentLink,
   type PlacedOrder,
+  passStanding,
   RailkvError,
   type Reason,
   type RefundOptions,
   type RefundQuote,
+  type Room,
   type SeatMap,
   type Trip,
 } from '../../client/index.js';
 import { isLoopback } from '../../edge/address.js';
 import { DOCUMENT_SHAPE } from '../../proto/passenger-document.js';
+import { parsePass } from '../../proto/room-pass.js';
 import type { Buyer, Gateway } from '../gateway.js';
 import { Catalogue } from './catalogue.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from './ids.js';
@@ -31,6 +34,7 @@ import type {
   OfferQuery,
   OrderPassenger,
   OrderRequest,
+  PassState,
   StationMatches,
 } from './types.js';
 
@@ -88,6 +92,33 @@ export class Sales {
   }
 
   /**
+   * Returns the state of a waiting room. It is cached for 1 s.
+   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
+   */
+  room(id: string): Promise<Room> {
+    return this.#catalogue.room(id);
+  }
+
+  /**
+   * Puts the buyer into the queue of a waiting room.
+   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
+   */
+  async joinRoom({ name, seller }: Buyer, id: string): Promise<PassState> {
+    const { rooms } = this.gateway.railkv;
+    if (seller !== undefined) checkSeller(await rooms.get(id), seller);
+    const { room, pass } = await rooms.join(id, { buyer: name });
+    return this.#stateOf(room, pass);
+  }
+
+  /**
+   * Returns the place of a pass, from the cached state of its room. Only an order checks the signature of a pass.
+   * @throws RailkvError ROOM_NOT_FOUND, or PASS_REQUIRED if the pass is malformed or belongs to another room.
+   */
+  async standing(id: string, pass: string): Promise<PassState> {
+    return this.#stateOf(await this.room(id), pass);
+  }
+
+  /**
    * Places an order. A repeated request returns the order as it is now.
    * @throws RailkvError with the reasons of `orders.place`. UNKNOWN has the order's id in `metadata.orderId`.
    */
@@ -98,9 +129,10 @@ export class Sales {
     try {
       if (price === 0) await this.#checkFree(offer, request);
       const passengers = await this.#identify(request.passengers);
+      const pass = await this.#passOf(buyer, request);
       // Every attempt counts as a retry, because another gateway may be working on the same key.
       const order = { offer, class: request.class, passengers, price, key, retry: true, buyer: buyer.name };
-      return withId(await this.gateway.railkv.orders.place(order));
+      return withId(await this.gateway.railkv.orders.place({ ...order, ...(pass && { pass }) }));
     } catch (error) {
       if (is(error, 'PRICE_CHANGED')) this.#catalogue.forgetPrices(request.offer);
       if (is(error, 'SEAT_TAKEN')) this.#catalogue.forgetSeats(request.offer);
@@ -225,6 +257,27 @@ export class Sales {
     return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
   }
 
+  #stateOf(room: Room, pass: string): PassState {
+    const standing = passStanding(room, pass, this.gateway.clock.wallMs());
+    if (standing.state !== 'invalid') return { room, pass, standing };
+    throw new RailkvError('PASS_REQUIRED', 'the pass is not of this room', { metadata: { room: room.id } });
+  }
+
+  /**
+   * Returns the pass to send with an order. The gateway checks a seller itself, because the order service sees only the gateway. A pass
+   * whose room cannot be found is not sent, so that the service refuses the order if a room does cover its train.
+   * @throws RailkvError PERMISSION_DENIED
+   */
+  async #passOf({ seller }: Buyer, { pass }: OrderRequest): Promise<string | undefined> {
+    if (seller === undefined || pass === undefined) return pass;
+    const fields = parsePass(pass);
+    const rooms = await this.gateway.railkv.rooms.list();
+    const room = rooms.find(({ id, serial }) => id === fields?.room && serial === fields.serial);
+    if (room === undefined) return undefined;
+    checkSeller(room, seller);
+    return pass;
+  }
+
   /** Whether an address stays on this site or on the visitor's own machine, so that a payment link cannot lure a visitor elsewhere. */
   #isHarmless(url: string): boolean {
     if (!URL.canParse(url)) return false;
@@ -262,6 +315,13 @@ export class Sales {
         metadata: { price: String(total), currency: fares.currency },
       });
   }
+}
+
+/** A room admits only the sellers that it lists, because a seller can invent buyers, and each buyer is a chance in the lottery. */
+function checkSeller({ id, sellers }: Room, seller: string): void {
+  if (sellers.includes(seller)) return;
+  const message = `the waiting room ${id} does not admit the seller ${seller}: ask the railway to list it`;
+  throw new PublicError('PERMISSION_DENIED', message, { metadata: { room: id } });
 }
 
 const withId = (placed: PlacedOrder): BuyerOrder => ({ ...placed, id: orderIdOf(placed.order.reference) });

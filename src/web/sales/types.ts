@@ -1,10 +1,21 @@
 /** The requests and results of `Sales`. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch. */
-import type { ClassOffer, Offer, PlacedOrder, Station, StopDelay, StopUse } from '../../client/index.js';
+import type {
+  ClassOffer,
+  JoinedRoom,
+  Offer,
+  PassStanding,
+  PlacedOrder,
+  Room,
+  Station,
+  StopDelay,
+  StopUse,
+} from '../../client/index.js';
 import type { CancelledTrain } from '../../health/cancelled-trains.js';
 
 export interface StationMatches {
-  /** True if the text is the code or a name of `stations`. Otherwise they are suggestions, best first. */
+  /** True if the text is the code or a name of the first station. */
   readonly exact: boolean;
+  /** The matches and suggestions, best first. */
   readonly stations: readonly Station[];
 }
 
@@ -32,6 +43,8 @@ export interface PricedOffer extends Offer {
   /** Empty if the prices are unknown. */
   readonly currency: string;
   readonly classes: readonly PricedClass[];
+  /** The waiting room in which the train is sold, if there is one. */
+  readonly room?: Room;
 }
 
 /** The result of a search. Equal searches get the same object while it is cached, so it can be the key of a `WeakMap`. */
@@ -86,6 +99,13 @@ export interface OrderRequest {
   readonly passengers: readonly OrderPassenger[];
   /** The total price that the buyer was shown. */
   readonly price: number;
+  /** The buyer's pass, if the train is sold in a waiting room. */
+  readonly pass?: string | undefined;
+}
+
+/** A pass, with its room and its place there. */
+export interface PassState extends JoinedRoom {
+  readonly standing: Exclude<PassStanding, { readonly state: 'invalid' }>;
 }
 
 export interface BuyerOrder extends PlacedOrder {
