@@ -117,6 +117,7 @@ describe('the catalogue', () => {
         .near('北京')
         .map((station) => station.code),
     ).toEqual(['VNP']);
+    expect(catalogue.near('Kolm').map((station) => station.name)).toEqual(['Köln Hbf', 'Köln Messe/Deutz']);
     expect(catalogue.near('Paris')).toEqual([]);
   });
 

@@ -40,10 +40,17 @@ function distance(wanted: string, name: string): number {
   const lengths = Math.abs(wanted.length - name.length);
   if (name.startsWith(wanted) || wanted.startsWith(name)) return lengths;
   if (wanted.length > 1 && name.includes(wanted)) return 50 + lengths;
+  // The first word is often the city, so `Bejing` finds `Beijing South`.
+  const [firstWord = ''] = name.split(' ', 1);
+  return Math.min(100 + misspelling(wanted, name), 200 + misspelling(wanted, firstWord), FAR);
+}
+
+/** Returns the number of edits between two texts, or FAR if more than a third of the letters differ. */
+function misspelling(wanted: string, name: string): number {
   const allowed = Math.floor(wanted.length / 3);
-  if (lengths > allowed) return FAR;
+  if (Math.abs(wanted.length - name.length) > allowed) return FAR;
   const edits = editDistance(wanted, name);
-  return edits <= allowed ? 100 + edits : FAR;
+  return edits <= allowed ? edits : FAR;
 }
 
 /** Computes the Levenshtein distance, keeping one row of the matrix at a time. */
