@@ -19,6 +19,24 @@ const SUBMIT_AGAIN = both(
   '订单未提交成功，请重新提交。',
 );
 
+/** An older order service does not name the limit, but only its limit on unpaid orders names an order. */
+function limitOf({ limit, reference }: RailkvError['metadata']): Translated<string> {
+  if (limit === 'room')
+    return both(
+      'Each buyer gets one order in this sale, and you already have one.',
+      '本次发售每人限购一单，您已有订单。',
+    );
+  if (reference !== undefined)
+    return both(
+      'You have an unpaid order. Please pay or cancel it first.',
+      '您有未支付的订单，请先支付或取消。',
+    );
+  return both(
+    'Too many of your orders were cancelled or not paid today. You can order again tomorrow.',
+    '您今天取消或未支付的订单已达上限，请明天再购票。',
+  );
+}
+
 /** The refusals that a buyer can meet. Each one means for certain that the request changed nothing. */
 const REFUSALS: Partial<Record<Reason, ErrorText>> = {
   SOLD_OUT: both(
@@ -48,12 +66,12 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
   CLASS_NOT_FOUND: both('This train has no such class.', '该车次没有此席别。'),
   NO_FARE: both('This journey is not sold online in this class.', '该行程的此席别暂不支持网上购票。'),
   SEAT_NOT_FOUND: detailed(
-    ({ seat }) => `This class has no seat ${seat}. Please choose another.`,
-    ({ seat }) => `该席别没有座位 ${seat}，请重新选座。`,
+    ({ seat = '' }) => `This class has no seat ${seat}. Please choose another.`,
+    ({ seat = '' }) => `该席别没有座位 ${seat}，请重新选座。`,
   ),
   SEAT_TAKEN: detailed(
-    ({ seat }) => `Seat ${seat} has just been taken. Please choose another.`,
-    ({ seat }) => `座位 ${seat} 刚刚被占用，请重新选座。`,
+    ({ seat = '' }) => `Seat ${seat} has just been taken. Please choose another.`,
+    ({ seat = '' }) => `座位 ${seat} 刚刚被占用，请重新选座。`,
   ),
   PASSENGER_HOLDS_TRAIN: detailed(
     ({ passenger = '' }, format) =>
@@ -61,25 +79,21 @@ const REFUSALS: Partial<Record<Reason, ErrorText>> = {
     ({ passenger = '' }, format) => `乘车人 ${format.passenger(passenger)} 已有本车次的车票。`,
   ),
   PRICE_CHANGED: detailed(
-    ({ price, back, currency = '' }, format) =>
+    ({ price = 0, back, currency = '' }, format) =>
       back === undefined
         ? `The price has changed to ${format.money(Number(price), currency)}. Nothing was ordered.`
         : `The refund has changed to ${format.money(Number(back), currency)}. Nothing was refunded.`,
-    ({ price, back, currency = '' }, format) =>
+    ({ price = 0, back, currency = '' }, format) =>
       back === undefined
         ? `票价已变为 ${format.money(Number(price), currency)}，订单未提交。`
         : `应退金额已变为 ${format.money(Number(back), currency)}，尚未退票。`,
   ),
   ORDER_LIMIT: detailed(
-    ({ reference }) =>
-      reference === undefined
-        ? 'Too many of your orders were cancelled or not paid today. You can order again tomorrow.'
-        : 'You have an unpaid order. Please pay or cancel it first.',
-    ({ reference }) =>
-      reference === undefined
-        ? '您今天取消或未支付的订单已达上限，请明天再购票。'
-        : '您有未支付的订单，请先支付或取消。',
+    (metadata) => limitOf(metadata).en,
+    (metadata) => limitOf(metadata).zh,
   ),
+  PASS_REQUIRED: SUBMIT_AGAIN,
+  ROOM_NOT_FOUND: SUBMIT_AGAIN,
   REQUEST_ID_REUSED: both(
     'This form has already been submitted. Check “My orders” before you submit it again.',
     '该表单已提交过。再次提交前，请先查看“我的订单”。',

@@ -1,0 +1,358 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { flatFares } from '../../../test/sim/order-services.js';
+import { runOf } from '../../../test/sim/split-world.js';
+import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
+import { RailkvError, type Reason } from '../../client/index.js';
+import type { Identity } from '../gateway.js';
+import { shopApp } from './app.js';
+import { Visitor } from './testing/visitor.js';
+
+const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
+const RESERVE = 'Reserve and continue';
+const ALICE = { name: 'alice' };
+
+let sim: SimGateway;
+let alice: Visitor;
+beforeEach(async () => {
+  sim = await simGateway();
+  alice = visitor();
+});
+afterEach(() => sim.cluster.shutDown());
+
+const visitor = (headers = {}, identity: Identity = headerIdentity): Visitor =>
+  new Visitor(shopApp(sim.gateway, sim.sales, identity), headers);
+const bob = (): Visitor => visitor({ 'x-railkv-caller': 'bob' });
+const openForm = async (who = alice): Promise<Visitor> => (await who.open(TRAINS)).follow('G1 Second class');
+const ordersOfAlice = async () => (await sim.sales.orders(ALICE)).orders.map(({ order }) => order);
+const keyOf = (who: Visitor, button = RESERVE) => who.form(button)[1]?.get('key');
+
+async function reserve(...documents: string[]): Promise<string> {
+  await openForm();
+  for (const _ of documents.slice(1)) await alice.press('Add a passenger');
+  return (await alice.press(RESERVE, { document: documents })).url;
+}
+
+async function buy(...documents: string[]): Promise<string> {
+  const order = await reserve(...documents);
+  await sim.payAtBank((await alice.follow('Pay ¥')).url);
+  return (await alice.open(order)).url;
+}
+
+const failure = (reason: Reason): RailkvError => new RailkvError(reason, 'node n1 at 10.0.0.7:7201 failed');
+
+describe('the first page', () => {
+  it("is in the browser's language", async () => {
+    expect((await visitor({ 'accept-language': 'de, zh-TW;q=0.8, en;q=0.5' }).open('/')).url).toBe('/zh/');
+    expect((await visitor({ 'accept-language': 'de' }).open('/')).url).toBe('/en/');
+  });
+
+  it('reaches trains in one click', async () => {
+    await (await alice.open('/en/')).follow('VNP To AOH');
+    expect(alice.text).toContain('G1 Second class ¥553 Available');
+  });
+
+  it('keeps its form when the cluster does not respond', async () => {
+    const tickets = Object.create(sim.gateway.railkv.tickets, {
+      sampleJourneys: { value: () => Promise.reject(failure('UNREACHABLE')) },
+    });
+    const gateway = { ...sim.gateway, railkv: { ...sim.gateway.railkv, tickets } };
+    const page = await new Visitor(shopApp(gateway, sim.sales, headerIdentity)).open('/en/');
+    expect(page.status).toBe(200);
+    expect(page.text).not.toContain('No trains are on sale');
+  });
+
+  it('starts every link with the path prefix, and links to the same page in the other language', async () => {
+    const app = shopApp({ ...sim.gateway, basePath: '/rail' }, sim.sales, headerIdentity);
+    const page = await new Visitor(app).open(TRAINS);
+    expect(page.markup.match(/ (href|src|action|data-suggest)="(?!\/rail\/|#)[^"]*"/g)).toBeNull();
+    expect(page.link('中文')).toBe(`/rail${TRAINS.replace('/en/', '/zh/')}`);
+  });
+});
+
+describe('the list of trains', () => {
+  it.each([
+    ['from=&to=AOH&date=2026-12-02', 'Enter a city or station.'],
+    ['from=AOH&to=AOH&date=2026-12-02', 'Choose two different stations.'],
+    ['from=VNP&to=AOH&date=2026-02-30', 'Enter a date'],
+    ['from=VNP&to=AOH&date=tomorrow', 'Enter a date'],
+    ['from=VNP&to=%00&date=2026-12-02', 'No station is called'],
+  ])('explains the invalid search %s at its field', async (query, error) => {
+    await alice.open(`/en/trains?${query}`);
+    expect([alice.status, alice.text]).toEqual([400, expect.stringContaining(error)]);
+  });
+
+  it('offers similar stations as links', async () => {
+    await alice.open('/en/trains?from=VNX&to=AOH&date=2026-12-02');
+    expect(alice.text).toContain('No station is called “VNX”. Did you mean: VNP');
+    expect(alice.link('VNP')).toBe(TRAINS);
+  });
+
+  it('leads to the next day, which may have no trains', async () => {
+    await (await alice.open(TRAINS)).follow('3 Dec');
+    expect(alice.text).toContain('No trains on this day');
+  });
+
+  it('shows delays and cancellations with their reasons', async () => {
+    const stops = Array.from({ length: 4 }, () => ({ arrivalS: 1_500, departureS: 1_500 }));
+    await sim.railway.tickets.setDelays(runOf('G1'), { stops, reason: 'Signal failure' });
+    await sim.railway.tickets.cancelRun({ run: runOf('G3'), reason: 'Typhoon' });
+    await alice.open(TRAINS);
+    expect(alice.text).toMatch(/18:02 VNP Expected 18:27.* 25 min late Signal failure/);
+    expect(alice.text).toContain('G3 Cancelled Typhoon');
+  });
+
+  it('links only to classes that can be ordered, and says why the others cannot', async () => {
+    await sim.railway.tickets.setSaleTimes(runOf('G1'), {
+      opensMs: Date.parse('2026-12-02T08:00+08:00') + 3_600_000,
+    });
+    await sim.railway.tickets.setSale(runOf('G3'), false);
+    await alice.open(TRAINS);
+    expect(alice.text).toMatch(/On sale from 2 Dec 09:00.*Not on sale yet.*Sale closed/);
+    expect(alice.markup).not.toContain('/book/');
+  });
+});
+
+describe('the passenger form', () => {
+  it('keeps its input while passengers are added and removed, up to five', async () => {
+    await openForm();
+    await alice.press('Add a passenger', { document: 'AAAAA1', preference: 'window', seat: '1-2A' });
+    await alice.press('Add a passenger', { document: ['AAAAA1', 'BBBBB2'], fare: [`:${FARE}`, 'child:1'] });
+    await alice.press('Remove Passenger 3');
+    const fields = alice.form(RESERVE)[1];
+    expect(['document', 'fare', 'preference', 'seat'].map((name) => fields?.getAll(name))).toEqual([
+      ['AAAAA1', 'BBBBB2'],
+      [`:${FARE}`, `child:${FARE / 2}`],
+      ['window', ''],
+      ['1-2A'],
+    ]);
+    expect(alice.text).toContain('Total ¥829.50');
+    for (const _ of [3, 4, 5]) await alice.press('Add a passenger');
+    expect(alice.text).not.toContain('Add a passenger');
+  });
+
+  it('marks invalid and repeated numbers and a wrong number of seats, and orders nothing', async () => {
+    await openForm();
+    await alice.press(RESERVE, { document: ['e1234-5678', 'E12345678', 'x'], seat: '1-1A' });
+    expect(alice.status).toBe(400);
+    expect(alice.text).toMatch(
+      /Passenger 2.*same number.*Passenger 3.*5 to 32 letters.*Choose exactly 3 seats, or none/,
+    );
+    expect(await ordersOfAlice()).toEqual([]);
+  });
+
+  it('orders the chosen seats and fares once, however often it is submitted', async () => {
+    const values = {
+      document: ['AAAAA1', 'BBBBB2'],
+      fare: [`:${FARE}`, `child:${FARE / 2}`],
+      seat: ['1-3D', '1-3F'],
+    };
+    const request = (await openForm()).form(RESERVE, values);
+    await Promise.all([alice.open(...request), visitor().open(...request)]);
+    expect(alice.text).toMatch(/Pay by \d\d:\d\d.*Pay ¥829.50.*AAA1 Adult.*seat 3D.*BBB2 Child.*seat 3F/);
+    expect(await ordersOfAlice()).toHaveLength(1);
+  });
+
+  it('issues the ticket immediately if it is free', async () => {
+    await (await openForm()).press(RESERVE, { document: 'AAAAA1', fare: 'infant:0' });
+    expect(alice.text).toContain('You are ready to travel');
+  });
+
+  it('takes a new key after a refusal, so that a corrected order succeeds', async () => {
+    const refused = keyOf(await openForm());
+    await (await openForm(bob())).press(RESERVE, { document: 'BBBBB2', seat: '1-1A' });
+    await alice.press(RESERVE, { document: 'AAAAA1', seat: '1-1A' });
+    expect([alice.status, alice.text]).toEqual([
+      409,
+      expect.stringContaining('Seat 1-1A has just been taken'),
+    ]);
+    expect(alice.markup).not.toContain('value="1-1A"');
+    expect(keyOf(alice)).not.toBe(refused);
+    expect((await alice.press(RESERVE, { seat: '1-1B' })).text).toContain('Your seats are reserved');
+  });
+
+  it('asks again if the price has changed', async () => {
+    await openForm();
+    sim.services.fares = flatFares(60_000);
+    await alice.press(RESERVE, { document: 'AAAAA1' });
+    expect(alice.text).toMatch(/The price has changed to ¥600.*Total ¥600/);
+    expect((await alice.press(RESERVE)).text).toContain('Pay ¥600');
+  });
+
+  it('links to the unpaid order that blocks another one', async () => {
+    const unpaid = await reserve('AAAAA1');
+    await reserve('BBBBB2');
+    expect(alice.text).toContain('You have an unpaid order');
+    expect(alice.link('View the order')).toBe(unpaid);
+  });
+
+  it('keeps the input and the key when the cluster is busy', async () => {
+    const key = keyOf(await openForm());
+    vi.spyOn(sim.sales, 'place').mockRejectedValueOnce(failure('SERVER_BUSY'));
+    await alice.press(RESERVE, { document: 'AAAAA1' });
+    expect([alice.status, keyOf(alice)]).toEqual([503, key]);
+    expect((await alice.press(RESERVE)).text).toContain('Your seats are reserved');
+  });
+
+  it('sends the same key until an unknown outcome is settled', async () => {
+    const key = keyOf(await openForm());
+    const place = sim.sales.place.bind(sim.sales);
+    vi.spyOn(sim.sales, 'place')
+      .mockImplementationOnce((...request) =>
+        place(...request).then(() => Promise.reject(failure('UNKNOWN'))),
+      )
+      .mockRejectedValueOnce(failure('UNREACHABLE'))
+      .mockRejectedValueOnce(failure('PERMISSION_DENIED'));
+    await alice.press(RESERVE, { document: 'AAAAA1', seat: '1-4C' });
+    for (const _ of [1, 2, 3]) {
+      expect(alice.text).toContain('We are checking your order');
+      expect(keyOf(alice, 'Check again')).toBe(key);
+      await alice.press('Check again');
+    }
+    expect(alice.text).toContain('seat 4C');
+    expect(await ordersOfAlice()).toHaveLength(1);
+  });
+});
+
+describe('an order', () => {
+  it('can be cancelled before it is paid', async () => {
+    await reserve('AAAAA1');
+    expect((await alice.press('Cancel the order')).text).toContain('This order is cancelled');
+  });
+
+  it('explains that it has expired when the buyer pays too late', async () => {
+    await reserve('AAAAA1');
+    await sim.cluster.run(31 * 60_000);
+    await alice.follow('Pay ¥');
+    expect([alice.status, alice.text]).toEqual([409, expect.stringContaining('Please order again')]);
+  });
+
+  it('waits for the bank when the buyer returns without having paid', async () => {
+    const order = await reserve('AAAAA1');
+    const pay = vi.spyOn(sim.sales, 'pay');
+    await alice.follow('Pay ¥');
+    expect(pay.mock.calls[0]?.[2]).toBe(`http://localhost${order}?from=bank`);
+    expect((await alice.open(`${order}?from=bank`)).text).toMatch(
+      /has not confirmed a payment yet.*Pay ¥553/,
+    );
+  });
+
+  it('is hidden from every other buyer, on every page', async () => {
+    const order = await buy('AAAAA1');
+    const refund = (await alice.follow('Refund tickets')).form('Refund now')[1];
+    const other = bob();
+    const requests = [
+      [order],
+      [order, new URLSearchParams()],
+      [`${order}/pay`],
+      [`${order}/refund`],
+      [`${order}/refund`, refund],
+    ] as const;
+    for (const [url, body] of requests) {
+      await other.open(url, body);
+      expect([other.status, other.text]).toEqual([404, expect.stringContaining('You have no such order')]);
+    }
+    expect((await other.open('/en/orders')).text).toContain('You have no orders');
+    expect(await ordersOfAlice()).toMatchObject([{ state: 'sold' }]);
+  });
+
+  it('says why the railway has withdrawn it, and shows no ticket', async () => {
+    const order = await buy('AAAAA1');
+    await sim.railway.tickets.cancelRun({ run: runOf('G1'), reason: 'Typhoon' });
+    await sim.cluster.run(5_000);
+    expect((await alice.open(order)).text).toMatch(/Reason: Typhoon.*¥553 is on its way back/);
+    expect(alice.markup).not.toContain('class="qr"');
+  });
+});
+
+describe('a refund', () => {
+  it('takes the chosen ticket and leaves the other', async () => {
+    await buy('AAAAA1', 'BBBBB2');
+    await (await alice.follow('Refund tickets')).press('Show the refund');
+    expect(alice.text).toContain('Choose at least one ticket');
+    await alice.press('Show the refund', { ticket: '1' });
+    expect(alice.text).toMatch(/BBB2.*You get back ¥553.*only just paid.*the fee is \d+%/);
+    await alice.press('Refund now');
+    expect(alice.markup.match(/aria-label="Ticket for [^"]*"/g)).toEqual([
+      'aria-label="Ticket for •••• AAA1"',
+    ]);
+  });
+
+  it('asks again if the amount has changed since the quote', async () => {
+    await buy('AAAAA1');
+    await alice.follow('Refund tickets');
+    await sim.cluster.run(31 * 60_000);
+    await alice.press('Refund now');
+    expect(alice.text).toMatch(/The refund has changed to ¥497.70.*Refund fee \(10%\) ¥55.30/);
+    expect((await alice.press('Refund now')).text).toContain('This order is refunded');
+  });
+
+  it('refunds nothing if the form names no passenger', async () => {
+    await buy('AAAAA1');
+    await (await alice.follow('Refund tickets')).press('Refund now', { passenger: [] });
+    expect(alice.status).toBe(400);
+    expect(await ordersOfAlice()).toMatchObject([{ state: 'sold' }]);
+  });
+});
+
+describe('with a sign-in', () => {
+  const identityOf = (buyer: { name: string; email?: string } | undefined): Identity => ({
+    ...headerIdentity,
+    buyerOfSession: async () => buyer,
+    signInUrl: (returnTo) => `/auth/sign-in?to=${returnTo}`,
+    signOutUrl: '/auth/sign-out',
+  });
+
+  it('lets anyone search, and leads back to the page that needed a buyer', async () => {
+    const stranger = await visitor({}, identityOf(undefined)).open(TRAINS);
+    const form = stranger.link('G1 Second class');
+    for (const page of [form, '/en/orders', '/en/contact']) {
+      expect((await stranger.open(page)).text).toContain('Please sign in');
+      expect(stranger.link('Sign in')).toBe(`/auth/sign-in?to=${page}`);
+    }
+    await stranger.open(...(await openForm()).form(RESERVE, { document: 'AAAAA1' }));
+    expect(stranger.text).toContain('Please sign in');
+  });
+
+  it('sends e-mail only to the verified address', async () => {
+    const member = await visitor({}, identityOf({ ...ALICE, email: 'alice@example.com' })).open(
+      '/en/contact',
+    );
+    expect(member.form('Sign out')[0]).toBe('/auth/sign-out');
+    await member.press('Save', { email: 'stranger@example.com' });
+    expect((await sim.sales.contact(ALICE)).email).toBeUndefined();
+    await member.press('Save', { email: 'alice@example.com', language: 'zh' });
+    expect(await sim.sales.contact(ALICE)).toMatchObject({ email: 'alice@example.com', language: 'zh' });
+  });
+});
+
+describe('the notification settings of a local cluster', () => {
+  it('take any valid address', async () => {
+    await (await alice.open('/en/contact')).press('Save', { email: 'no address' });
+    expect([alice.status, alice.text]).toEqual([400, expect.stringContaining('Enter an address such as')]);
+    expect((await alice.press('Save', { email: 'a@example.com' })).text).toContain('Your settings are saved');
+  });
+});
+
+describe('error pages', () => {
+  it.each([
+    ['/zh/nothing', 404, '页面不存在'],
+    ['/fr/', 404, 'This page does not exist'],
+    ['/en/book/x?class=second', 404, 'not in the timetable'],
+    ['/en/orders/%ff', 404, 'You have no such order'],
+    ['/en/orders?cursor=x', 400, 'were not accepted'],
+  ])('answer %s with %i', async (url, status, text) => {
+    await alice.open(url);
+    expect([alice.status, alice.text]).toEqual([status, expect.stringContaining(text)]);
+  });
+
+  it.each([
+    [failure('NO_LEADER'), 503],
+    [failure('UNAUTHENTICATED'), 503],
+    [new TypeError('10.0.0.7 is not a function'), 500],
+  ])('reveal nothing of %s', async (error, status) => {
+    vi.spyOn(sim.sales, 'search').mockRejectedValue(error);
+    await alice.open(TRAINS);
+    expect([alice.status, alice.link('Try again')]).toEqual([status, TRAINS]);
+    expect(alice.markup).not.toContain('10.0.0.7');
+  });
+});
