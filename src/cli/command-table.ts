@@ -32,6 +32,7 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   fares: async () => (await import('./commands/fares/fares.js')).addFares,
   run: async () => (await import('./commands/run/run.js')).addRun,
   sale: async () => (await import('./commands/sale.js')).addSale,
+  room: async () => (await import('./commands/room/room.js')).addRoom,
   sales: async () => (await import('./commands/sales.js')).addSales,
   query: async () => (await import('./commands/query.js')).addQuery,
   seats: async () => (await import('./commands/seats.js')).addSeats,

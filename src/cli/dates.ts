@@ -2,6 +2,7 @@
 
 import { parseDate } from '../text/dates.js';
 import { parseDuration } from '../text/quantities.js';
+import { dateIn, timeIn } from '../text/time-zones.js';
 import { UsageError } from '../text/usage-error.js';
 
 /** The time zone of the sample timetable. It defines "today" unless --timezone or RAILKV_TIMEZONE is set. */
@@ -39,5 +40,27 @@ export function parseDurationFlag(text: string): number {
   throw new UsageError(
     `'${text}' is not a valid duration`,
     'write a whole number and a unit, such as 500ms, 30s, 10m, 2h or 7d',
+  );
+}
+
+/** Parses a local date and time, such as `2026-12-01 08:00` or `tomorrow 08:00`, into milliseconds since the epoch. */
+export function parseInstant(text: string, timezone: string, nowMs: number): number {
+  const [, date, time] = /^(\S+?)[ T]+(\S+)$/.exec(text.trim()) ?? [];
+  if (date === undefined || time === undefined)
+    throw new UsageError(
+      `'${text}' is not a date and a time`,
+      "write it as '2026-12-01 08:00' or 'tomorrow 08:00'",
+    );
+  const local = `${parseDate(date, dateIn(timezone, nowMs))}T${parseTime(time)}`;
+  const errorAt = (ms: number): number =>
+    Date.parse(`${dateIn(timezone, ms)}T${timeIn(timezone, ms)}Z`) - Date.parse(`${local}Z`);
+  // Correct the estimate twice, because the first may lie on the other side of a clock change.
+  let ms = Date.parse(`${local}Z`);
+  ms -= errorAt(ms);
+  ms -= errorAt(ms);
+  if (errorAt(ms) === 0) return ms;
+  throw new UsageError(
+    `'${text}' does not exist in ${timezone}, because the clocks go forward`,
+    'choose another time',
   );
 }

@@ -32,6 +32,7 @@ import {
   OR_NO_PRICE,
 } from '../orders/no-price.js';
 import { hasOrderService } from '../orders/order-service.js';
+import { throughRoom } from '../orders/waiting-room.js';
 import { errorReportOf } from '../output/errors.js';
 import { NEXT_STEPS } from '../output/next-steps.js';
 import { parsePassengers, withChoices } from '../passengers.js';
@@ -62,6 +63,7 @@ interface BuyValues extends JourneyValues, NoPriceValues {
   readonly requestId?: string;
   readonly buyer?: string;
   readonly card?: string;
+  readonly pass?: string;
 }
 
 const NOTES = `On a line that has fares, a seat is sold only at its price. If the price is unavailable, for example because no order service is
@@ -139,7 +141,11 @@ function purchaseOptions(command: Command): Command {
       'a particular seat, such as 3-12A (see railkv seats); one for each passenger',
       collect,
     )
-    .option('--kind <[id=]kind>', "a passenger's reduced fare, such as B=child; repeat for each", collect);
+    .option('--kind <[id=]kind>', "a passenger's reduced fare, such as B=child; repeat for each", collect)
+    .option(
+      '--pass <pass>',
+      "your pass for the train's waiting room; without it, the command joins the room and waits",
+    );
   return clusterOptions(timezoneOption(requestIdOption(buyerOption(noPriceOption(command)))));
 }
 
@@ -175,7 +181,7 @@ function purchase(cli: Cli, command: Command, values: BuyValues, hold: string | 
     };
     const isSpanGiven = command.getOptionValueSource('for') === 'cli' || typeof values.hold === 'string';
     const askedMs = isSpanGiven ? holdMs : undefined;
-    const placed = noPrice ? undefined : await placeOrder(client, request, askedMs, invocation);
+    const placed = noPrice ? undefined : await placeOrder(client, request, askedMs, values, invocation);
     if (placed !== undefined) {
       const { createdMs, holdUntilMs = createdMs } = placed;
       if (askedMs !== undefined && placed.state === 'held' && holdUntilMs - createdMs < askedMs)
@@ -206,8 +212,10 @@ async function placeOrder(
   client: RailkvClient,
   { requestId, ...request }: BuyRequest & CommandOptions & BuyerOption & { readonly offer: Offer },
   holdMs: number | undefined,
-  { call }: Invocation,
+  values: BuyValues,
+  invocation: Invocation,
 ): Promise<Order | undefined> {
+  const { call } = invocation;
   const { line } = request.offer.run;
   if (!(await hasOrderService(client, call))) {
     const fares = await faresOfLine(client, line, call);
@@ -224,7 +232,9 @@ async function placeOrder(
     ...(holdMs !== undefined && { holdMs }),
   };
   try {
-    return (await settled(client.orders.place({ ...request, ...asked }), request.buyer)).order;
+    const place = (pass: string) =>
+      settled(client.orders.place({ ...request, ...asked, ...(pass && { pass }) }), request.buyer);
+    return (await throughRoom(client, values, invocation, place)).order;
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'NO_FARE') throw error;
     // The service knows whether its fares cover a new line before the record does. An older service does not report it.

@@ -1,12 +1,10 @@
 /** `railkv sale times`: shows or sets when the sale of a run opens and closes. */
 import { type Command, Option } from 'commander';
 import type { RunDetail, SaleTimes } from '../../../client/index.js';
-import { parseDate } from '../../../text/dates.js';
 import { formatDuration } from '../../../text/quantities.js';
-import { dateIn, isoIn, timeIn } from '../../../text/time-zones.js';
-import { UsageError } from '../../../text/usage-error.js';
+import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';
-import { checkDate, parseDurationFlag, parseTime } from '../../dates.js';
+import { checkDate, parseDurationFlag, parseInstant } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
@@ -82,28 +80,6 @@ function saleTimesOf(detail: RunDetail, { opens = [], closesBefore }: TimesValue
   const [first = 0] = times;
   if (times.some((each) => each !== first)) return { opensMs: times, closesBeforeS };
   return first === 0 ? { closesBeforeS } : { opensMs: first, closesBeforeS };
-}
-
-/** Parses a local date and time, such as `2026-12-01 08:00` or `tomorrow 08:00`, into milliseconds since the epoch. */
-function parseInstant(text: string, timezone: string, nowMs: number): number {
-  const [, date, time] = /^(\S+?)[ T]+(\S+)$/.exec(text.trim()) ?? [];
-  if (date === undefined || time === undefined)
-    throw new UsageError(
-      `'${text}' is not a date and a time`,
-      "write it as '2026-12-01 08:00' or 'tomorrow 08:00'",
-    );
-  const local = `${parseDate(date, dateIn(timezone, nowMs))}T${parseTime(time)}`;
-  const errorAt = (ms: number): number =>
-    Date.parse(`${dateIn(timezone, ms)}T${timeIn(timezone, ms)}Z`) - Date.parse(`${local}Z`);
-  // Correct the estimate twice, because the first may lie on the other side of a clock change.
-  let ms = Date.parse(`${local}Z`);
-  ms -= errorAt(ms);
-  ms -= errorAt(ms);
-  if (errorAt(ms) === 0) return ms;
-  throw new UsageError(
-    `'${text}' does not exist in ${timezone}, because the clocks go forward`,
-    'choose another time',
-  );
 }
 
 function present(detail: RunDetail, times: SaleTimes, { colours }: Invocation): Result {

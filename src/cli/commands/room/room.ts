@@ -1,0 +1,189 @@
+/** `railkv room`: creates, shows, pauses, resumes and ends waiting rooms. */
+import type { Command } from 'commander';
+import { RailkvError, type Room, type RoomSettings } from '../../../client/index.js';
+import { ROOM_RATE_DEFAULT } from '../../../proto/rooms.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { parseDate } from '../../../text/dates.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import { confirm } from '../../confirm.js';
+import { parseDurationFlag, parseInstant } from '../../dates.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, parseCount, timezoneOption } from '../../options.js';
+import { repeated } from '../run/run-options.js';
+import { roomFacts, roomJson, roomsTable } from './room-output.js';
+
+interface CreateValues {
+  readonly date: string;
+  readonly line?: string;
+  readonly opens: string;
+  readonly for: string;
+  readonly rate: string;
+  readonly seller?: readonly string[];
+}
+
+const HOW_IT_WORKS = `While a room exists, its trains are sold only to the buyers that it has admitted, and each buyer gets one order. Buyers who
+join before the opening get their places by lot, and later ones in order of arrival. The admission rate starts at 25 a second,
+rises to --rate, and falls while the cluster or the payment provider is slow. railkv buy and the web shop join by themselves.`;
+
+export function addRoom(parent: Command, cli: Cli): void {
+  const room = parent
+    .command('room')
+    .helpGroup('Timetable:')
+    .description('Manage waiting rooms, which admit buyers to a crowded sale in a fair order.')
+    .addHelpText(
+      'after',
+      examples(
+        ["railkv room create spring --date +14d --opens 'tomorrow 08:00'", 'railkv room list'],
+        HOW_IT_WORKS,
+      ),
+    );
+  const add = (usage: string, description: string, lines: readonly string[], notes?: string): Command =>
+    room.command(usage).description(description).addHelpText('after', examples(lines, notes));
+  const common = (command: Command): Command => clusterOptions(timezoneOption(command));
+
+  const create = add(
+    'create <id>',
+    'Create a waiting room for the trains of one date.',
+    [
+      "railkv room create spring --date +14d --opens 'tomorrow 08:00' --for 2h",
+      'railkv room create trial --date +14d --line jinghu --opens +2m --rate 50 --seller kiosk-7',
+    ],
+    `${HOW_IT_WORKS}
+
+A room needs the sales mode paid. It closes the sale as soon as it exists, so create it before you publish the trains, and let it
+open when their sale does. Dates and times are in --timezone (default Asia/Shanghai).`,
+  )
+    .requiredOption('--date <date>', 'the date on which the trains leave their origin')
+    .option('--line <line>', 'only the trains of this line (default: all lines)')
+    .requiredOption(
+      '--opens <time>',
+      "when admission begins: '2026-12-01 08:00', 'tomorrow 08:00', +10m or now",
+    )
+    .option('--for <duration>', 'how long after the opening the room ends', '2h')
+    .option('--rate <number>', 'the most buyers admitted per second', String(ROOM_RATE_DEFAULT))
+    .option(
+      '--seller <name>',
+      'a seller that may queue for the buyers whom it names; can be repeated',
+      repeated,
+    );
+  common(create).action((id: string, values: CreateValues) =>
+    cli.run(create, 'changes', (invocation) => createRoom(id, values, invocation)),
+  );
+
+  const list = common(add('list', 'List the waiting rooms and their queues.', ['railkv room list']));
+  list.action(() => cli.run(list, 'reads', listRooms));
+
+  const show = common(
+    add('show <id>', 'Show the settings and the queue of a waiting room.', ['railkv room show spring']),
+  );
+  show.action((id: string) => cli.run(show, 'reads', (invocation) => showRoom(id, invocation)));
+
+  for (const [change, description, state] of [
+    [
+      'pause',
+      'Stop admitting buyers. Buyers keep their places, and admitted ones can still order.',
+      'is paused',
+    ],
+    ['resume', 'Admit buyers again after a pause.', 'is not paused'],
+  ] as const) {
+    const command = common(add(`${change} <id>`, description, [`railkv room ${change} spring`]));
+    command.action((id: string) =>
+      cli.run(command, 'changes', async (invocation) => {
+        const changed = await (await invocation.client()).rooms[change](id, invocation.call);
+        return { human: `waiting room ${id} ${state}\n`, json: roomJson(changed, invocation) };
+      }),
+    );
+  }
+
+  const end = add(
+    'end <id>',
+    'End a waiting room before its time. Its trains are then sold to all buyers at once.',
+    ['railkv room end spring'],
+    'The queue is deleted, and cannot be restored. To stop admitting buyers for a while, use railkv room pause.',
+  ).option('--yes', 'end the room even if buyers are waiting');
+  common(end).action((id: string, { yes }: { readonly yes?: true }) =>
+    cli.run(end, 'changes', (invocation) => endRoom(id, yes === true, invocation)),
+  );
+}
+
+async function createRoom(id: string, values: CreateValues, invocation: Invocation): Promise<Result> {
+  const { line, seller: sellers = [] } = values;
+  const date = parseDate(values.date, invocation.today);
+  const opensMs = openingOf(values.opens, invocation);
+  const endsMs = opensMs + parseDurationFlag(values.for);
+  const rateMax = parseCount(values.rate, '--rate', 1, 100_000);
+  if (line === '') throw new UsageError('--line is empty', 'name a line, or omit --line to cover all lines');
+  const client = await invocation.client();
+  const lines = line === undefined ? [] : await client.tickets.lines(invocation.call);
+  const asked = { id, date, ...(line && { line }), opensMs, endsMs, rateMax, sellers };
+  const room = await client.rooms.create(asked, invocation.call);
+  const warnings = room.unconfirmed.map(
+    (node) =>
+      `node ${node} did not confirm the room, and could sell its trains until it does: see railkv status`,
+  );
+  if (line !== undefined && !lines.some((each) => each.line === line))
+    warnings.push(`there is no line ${line} yet: check the spelling with railkv line list`);
+  return {
+    human: `${invocation.colours.green('done')} created waiting room ${id}\n${roomFacts(room, invocation)}`,
+    aside: warnings.map((text) => `warning: ${text}\n`).join(''),
+    next: `watch the queue: railkv room show ${id}`,
+    json: { ...roomJson(room, invocation), warnings },
+  };
+}
+
+function openingOf(text: string, { terminal, timezone }: Invocation): number {
+  const nowMs = Math.round(terminal.now());
+  if (text === 'now') return nowMs;
+  const delay = /^\+(\S+)$/.exec(text)?.[1];
+  return delay === undefined ? parseInstant(text, timezone, nowMs) : nowMs + parseDurationFlag(delay);
+}
+
+/** Returns the rooms with their queues, or only their settings if no order service is running. */
+async function readRooms(invocation: Invocation): Promise<readonly (Room | RoomSettings)[]> {
+  const client = await invocation.client();
+  try {
+    return await client.rooms.list({ ...invocation.call, fresh: true });
+  } catch (error) {
+    if (!(error instanceof RailkvError) || error.reason !== 'SERVICES_AWAY') throw error;
+    const { rooms } = await client.rooms.settings(invocation.call);
+    const current = rooms.filter(({ endsMs }) => invocation.terminal.now() < endsMs);
+    if (current.length > 0)
+      invocation.note(
+        'warning: no order service that supports waiting rooms is running, so nobody is admitted\n',
+      );
+    return current;
+  }
+}
+
+async function listRooms(invocation: Invocation): Promise<Result> {
+  const rooms = await readRooms(invocation);
+  const json = { rooms: rooms.map((room) => roomJson(room, invocation)) };
+  if (rooms.length > 0) return { human: roomsTable(rooms, invocation), json };
+  return { human: 'there are no waiting rooms\n', next: 'to create one: railkv room create --help', json };
+}
+
+async function showRoom(id: string, invocation: Invocation): Promise<Result> {
+  const room = (await readRooms(invocation)).find((each) => each.id === id);
+  if (room === undefined)
+    throw new CommandFailed('ROOM_NOT_FOUND', `there is no waiting room ${id}, or it has ended`, {
+      next: 'list the waiting rooms: railkv room list',
+    });
+  return { human: `waiting room ${id}\n${roomFacts(room, invocation)}`, json: roomJson(room, invocation) };
+}
+
+async function endRoom(id: string, isConfirmed: boolean, invocation: Invocation): Promise<Result> {
+  const room = isConfirmed ? undefined : (await readRooms(invocation)).find((each) => each.id === id);
+  if (room !== undefined && !('waiting' in room && room.waiting === 0))
+    await confirm(
+      invocation,
+      `ending waiting room ${id} deletes its queue, and lets ${'waiting' in room ? `the buyers of ${room.waiting} waiting places` : 'all waiting buyers'} order at once`,
+    );
+  const ended = (await (await invocation.client()).rooms.end(id, invocation.call)) !== undefined;
+  return {
+    human: ended
+      ? `${invocation.colours.green('done')} waiting room ${id} has ended, and its trains are sold without a pass\n`
+      : `nothing to do: there is no waiting room ${id}\n`,
+    json: { id, changed: ended },
+  };
+}

@@ -1,0 +1,50 @@
+/** Takes `railkv buy` and `railkv hold` through the waiting room of their train, if it has one. */
+import { type PassStanding, type RailkvClient, RailkvError, type Room } from '../../client/index.js';
+import type { Invocation } from '../invocation.js';
+import { dateAndTime } from '../output/order.js';
+
+/** The place is printed at most this often. */
+const REPORT_MS = 5_000;
+
+/**
+ * Places an order. If a waiting room refuses it, this joins the room unless a pass was given, waits for the turn, and places it again.
+ * @param place Places the order with a pass, or without one if it is empty.
+ */
+export async function throughRoom<T>(
+  client: RailkvClient,
+  { pass: given = '', buyer }: { readonly pass?: string | undefined; readonly buyer?: string | undefined },
+  invocation: Invocation,
+  place: (pass: string) => Promise<T>,
+): Promise<T> {
+  let pass = given;
+  try {
+    return await place(pass);
+  } catch (error) {
+    const expected = given === '' ? 'PASS_REQUIRED' : 'NOT_YOUR_TURN';
+    if (!(error instanceof RailkvError) || error.reason !== expected) throw error;
+    if (given === '') {
+      const { room = '' } = error.metadata;
+      ({ pass } = await client.rooms.join(room, { ...invocation.call, ...(buyer && { buyer }) }));
+      invocation.note(
+        `joined waiting room ${room}; to keep your place in a later command, add --pass ${pass}\n`,
+      );
+    }
+  }
+  let reportedMs = Number.NEGATIVE_INFINITY;
+  await client.rooms.waitForTurn(pass, {
+    onProgress: (standing, room) => {
+      if (invocation.terminal.now() - reportedMs < REPORT_MS) return;
+      reportedMs = invocation.terminal.now();
+      invocation.note(progressOf(standing, room, invocation.timezone));
+    },
+  });
+  return await place(pass);
+}
+
+function progressOf(standing: PassStanding, { opensMs }: Room, timezone: string): string {
+  if (standing.state === 'early') return `places are drawn at ${dateAndTime(timezone, opensMs)}\n`;
+  if (standing.state !== 'waiting') return '';
+  const { place, ahead, waitMs } = standing;
+  const wait = waitMs === undefined ? 'admission is paused' : `about ${Math.ceil(waitMs / 1_000)} s to wait`;
+  return `place ${place}, ${ahead} ahead of you: ${wait}\n`;
+}
