@@ -15,6 +15,7 @@ import type { Reply, TicketsService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { readResponse } from './reads.js';
 import type { ResponseCache } from './response-cache.js';
+import { unservedGroup } from './routed-group.js';
 
 export class NodeTicketsService implements TicketsService {
   constructor(
@@ -37,12 +38,12 @@ export class NodeTicketsService implements TicketsService {
   }
 
   executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void {
-    const { env, registry, gates } = this.node.core;
+    const { env, registry } = this.node.core;
     const deadline = monotonicDeadline(env.clock, deadlineMs);
     for (const { group, buyer, commands } of partsOf(batch.commands ?? [])) {
       try {
         const proposals = registry.tickets(group);
-        if (proposals === undefined) throw gates.absent(group);
+        if (proposals === undefined) throw unservedGroup(this.node.core, group);
         const { caller: owner, seller } = actingFor(caller, buyer);
         const submission: Submission = {
           caller: owner,

@@ -1,10 +1,11 @@
 /** Generates the OpenAPI 3.1 document from the operations and their schemas. `npm run docs` writes it to docs/openapi.json. */
 import { z } from 'zod';
 import { KEY_SHAPE } from '../sales/sales.js';
+import { components } from './fields.js';
 import { cacheControl, type Operation } from './operation.js';
 import { OPERATIONS } from './operations.js';
 import { type ListedReason, REASON_TEXTS, statusOf } from './reasons.js';
-import { components, EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID, EXAMPLE_ROOM_ID, problem } from './schemas.js';
+import { EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID, EXAMPLE_ROOM_ID, problem } from './schemas.js';
 
 export type JsonSchema = z.core.JSONSchema.JSONSchema;
 

@@ -5,37 +5,7 @@
 import { z } from 'zod';
 import { PASSENGER_KIND } from '../../proto/passenger-choices.js';
 import { SALE_STATES } from '../sales/types.js';
-
-/** The schemas that the OpenAPI document lists by name. */
-export const components = z.registry<{ id: string }>();
-
-function named<Schema extends z.ZodType>(id: string, description: string, schema: Schema): Schema {
-  const described = schema.describe(description);
-  components.add(described, { id });
-  return described;
-}
-
-const about = <Schema extends z.ZodType>(schema: Schema, description: string, example: unknown): Schema =>
-  schema.meta({ description, examples: [example] });
-
-const text = (description: string, example: string) => about(z.string(), description, example);
-const count = (description: string, example: number) => about(z.int().min(0), description, example);
-const flag = (description: string, example: boolean) => about(z.boolean(), description, example);
-const time = (description: string, example = '2026-12-02T09:00:00+08:00') =>
-  z.string().meta({ description, examples: [example], format: 'date-time' });
-const list = <Item extends z.ZodType>(item: Item, description: string) =>
-  z.array(item).readonly().describe(description);
-/** A text of a request. Nodes accept no control character in a name. */
-const name = (description: string, example: string) =>
-  about(
-    z
-      .string()
-      .min(1)
-      .max(64)
-      .refine((given) => !/\p{Cc}/u.test(given), 'must not contain control characters'),
-    description,
-    example,
-  );
+import { about, count, flag, list, name, named, text, time } from './fields.js';
 
 export const EXAMPLE_OFFER_ID = 'amluZ2h1CkcxCjIwMjYtMTItMDIKMApWTlAKMwpBT0g';
 export const EXAMPLE_ORDER_ID = 'amluZ2h1L0cxLzIwMjYtMTItMDIvZjgxZDRmYWU';
