@@ -1,13 +1,16 @@
-# Three nodes, the services and a sandbox bank on one machine, for evaluation. In production, run one node per machine.
+# Three nodes, the services, a web gateway and a sandbox bank on one machine, for evaluation. In production, run one node per machine.
 # With railkv installed, run these commands as root in this folder:
 #   mkdir -p site/bank && cp cluster.example.yaml site/cluster.yaml && cp -r ../examples/sample-fares site/fares
 #   railkv cert ca --cluster-name look --dir site/certs && railkv cert client operator --role operator --dir site/certs
 #   for n in 1 2 3; do railkv cert node n$n --host 10.79.0.1$n --dir site/certs; done
 #   railkv cert client services --role service --host 10.79.0.21 --dir site/certs
+#   railkv cert client shop --role shop --host 10.79.0.41 --dir site/certs && railkv cert client reader --role reader --dir site/certs
+#   railkv cert token me --role buyer --dir site/certs   # paste it into the shop; the console needs one with --role reader
 #   railkv init --config site/cluster.yaml           # prints the id of the cluster
 #   for n in 1 2 3; do mkdir -p site/n$n && mv site/data/n$n site/n$n/; done
-#   rm site/certs/*-ca.key && chown -R 10001 site     # 10001 is the image's user. Keep the CA keys elsewhere.
+#   rm site/certs/*-ca.key site/certs/token.key && chown -R 10001 site     # 10001 is the image's user. Keep these keys elsewhere.
 #   CLUSTER_ID=look-... podman-compose up            (or docker compose up)
+# The shop is at https://10.79.0.41:7500, and the console on port 7501. A browser warns unless it trusts site/certs/client-ca.crt.
 x-railkv: &railkv
   image: railkv
   build: { context: .., dockerfile: deploy/Containerfile }
@@ -56,10 +59,16 @@ services:
       - ./site/certs:/etc/railkv/certs:ro
       - ./site/fares:/etc/railkv/fares:ro
       - ./site/bank:/etc/railkv/bank:ro
+  web:
+    <<: *railkv
+    command: [web, --config, /etc/railkv/cluster.yaml]
+    environment: { HTTP_ADDRESS: '10.79.0.41:7502' }
+    networks: { railkv: { ipv4_address: 10.79.0.41 } }
+    volumes: ['./site/cluster.yaml:/etc/railkv/cluster.yaml:ro', './site/certs:/etc/railkv/certs:ro']
   # It takes no real money.
   bank:
     <<: *railkv
-    command: [payments, sandbox, --directory, /etc/railkv/bank, --listen, '10.79.0.31:7500']
+    command: [payments, sandbox, --directory, /etc/railkv/bank, --listen, '10.79.0.31:7600']
     healthcheck: { disable: true }
     networks: { railkv: { ipv4_address: 10.79.0.31 } }
     volumes: ['./site/bank:/etc/railkv/bank']
