@@ -41,6 +41,11 @@ it('is installed from a git address with its command, which starts a cluster in 
     code: 0,
   });
 
+  // The shop runs too, with the assets that the build copies and those that come from a dependency.
+  const shop = /^ +Shop +(\S+)/m.exec(running.out)?.[1];
+  for (const path of ['en/', 'assets/shop.css', 'assets/uPlot.min.css', 'v1/stations?q=Beijing'])
+    expect((await fetch(`${shop}${path}`)).status, path).toBe(200);
+
   // Ctrl-C reaches every process of the terminal: npx, and the command.
   process.kill(-(running.child.pid ?? 0), 'SIGINT');
   await running.ended;

@@ -15,7 +15,11 @@ import { railkv } from '../cluster/faults/command-line.js';
 import { until } from '../until.js';
 import { startWebCluster, type WebCluster } from './web-cluster.js';
 
-const JOURNEY = { from: 'VNP', to: 'AOH', date: new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10) };
+const JOURNEY = {
+  from: 'VNP',
+  to: 'AOH',
+  date: new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10),
+};
 
 let cluster: WebCluster;
 let operator: RailkvClient;
@@ -27,7 +31,9 @@ beforeAll(async () => {
   operator = await cluster.connect();
   offer = (await operator.tickets.search(JOURNEY)).offers[0] as Offer;
   const found = await fetch(`${cluster.shop}/v1/offers?${new URLSearchParams(JOURNEY)}`);
-  const { data } = (await found.json()) as { data: { id: string; train: string; classes: { class: string; price: number }[] }[] };
+  const { data } = (await found.json()) as {
+    data: { id: string; train: string; classes: { class: string; price: number }[] }[];
+  };
   const { id, classes = [] } = data.find(({ train }) => train === offer.run.train) ?? {};
   const price = classes.find((each) => each.class === 'second')?.price;
   orderBody = (document) => JSON.stringify({ offer: id, class: 'second', passengers: [{ document }], price });
@@ -36,15 +42,25 @@ afterAll(() => cluster?.stop());
 
 const tokenOf = (caller: string, role: CallerRole): string =>
   makeToken(join(cluster.directory, 'certs'), caller, role, { nowMs: Date.now(), lengthMs: 3_600_000 });
-const as = (caller: string, role: CallerRole = 'buyer') => ({ authorization: `Bearer ${tokenOf(caller, role)}` });
+const as = (caller: string, role: CallerRole = 'buyer') => ({
+  authorization: `Bearer ${tokenOf(caller, role)}`,
+});
 
-function place(shop: string, key: string, passenger: string, headers: Record<string, string>): Promise<Response> {
+function place(
+  shop: string,
+  key: string,
+  passenger: string,
+  headers: Record<string, string>,
+): Promise<Response> {
   const all = { ...headers, 'idempotency-key': key, 'content-type': 'application/json' };
   return fetch(`${shop}/v1/orders`, { method: 'POST', headers: all, body: orderBody(passenger) });
 }
 
 it("shows a seller's order to its buyer and to no other caller", async () => {
-  const placed = await place(cluster.shop, 'kiosk-key-1', 'E10000001', { ...as('kiosk', 'seller'), 'railkv-buyer': 'carol' });
+  const placed = await place(cluster.shop, 'kiosk-key-1', 'E10000001', {
+    ...as('kiosk', 'seller'),
+    'railkv-buyer': 'carol',
+  });
   expect(placed.status).toBe(201);
   const order = placed.headers.get('location') ?? '';
   const statusFor = async (headers: Record<string, string>, path = '', method = 'GET') =>
@@ -57,7 +73,9 @@ it("shows a seller's order to its buyer and to no other caller", async () => {
   expect(await statusFor({ 'x-railkv-caller': 'carol' })).toBe(401);
   expect(await statusFor(as('carol'), '/payment', 'POST')).toBe(200);
   expect(await statusFor(as('carol'), '/cancel', 'POST')).toBe(200);
-  expect(readFileSync(join(cluster.directory, 'logs/web.log'), 'utf8')).toContain('"seller":"kiosk","buyer":"carol"');
+  expect(readFileSync(join(cluster.directory, 'logs/web.log'), 'utf8')).toContain(
+    '"seller":"kiosk","buyer":"carol"',
+  );
 });
 
 it('signs a visitor in, and refuses posts from another origin', async () => {
@@ -74,14 +92,18 @@ it('signs a visitor in, and refuses posts from another origin', async () => {
 
   const origin = 'https://other.example';
   expect((await signIn(origin)).status).toBe(403);
-  expect((await place(cluster.shop, 'cross-origin', 'E10000002', { ...as('dave'), origin })).status).toBe(403);
+  expect((await place(cluster.shop, 'cross-origin', 'E10000002', { ...as('dave'), origin })).status).toBe(
+    403,
+  );
   expect((await operator.orders.list({ buyer: 'dave' })).orders).toEqual([]);
 });
 
 it("lets the gateway's certificate neither buy at a node nor order for itself", async () => {
   const shop = await cluster.connect('shop');
   const request = { offer, class: 'second', passengers: [{ id: 'P1' }] };
-  await expect(shop.tickets.buy({ ...request, buyer: 'eve' })).rejects.toMatchObject({ reason: 'PERMISSION_DENIED' });
+  await expect(shop.tickets.buy({ ...request, buyer: 'eve' })).rejects.toMatchObject({
+    reason: 'PERMISSION_DENIED',
+  });
   await expect(shop.orders.place(request)).rejects.toThrow('a shop has no orders of its own');
 });
 
@@ -107,16 +129,26 @@ it('serves HTTPS under a path prefix, and exits with 0 on SIGTERM', async () => 
   const response = await new Promise<IncomingMessage>((resolve, reject) =>
     get(`${shop}/`, { ca: read('certs/client-ca.crt') }, resolve).on('error', reject),
   );
-  expect(response.resume().headers).toMatchObject({ location: '/rail/en/', 'strict-transport-security': expect.any(String) });
+  expect(response.resume().headers).toMatchObject({
+    location: '/rail/en/',
+    'strict-transport-security': expect.any(String),
+  });
   process.child.kill('SIGTERM');
-  expect(await process.ended).toMatchObject({ code: 0, out: expect.stringContaining('the gateway has stopped') });
+  expect(await process.ended).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('the gateway has stopped'),
+  });
 });
 
-const lacksPromtool = spawnSync('promtool', ['--version']).error !== undefined && process.env['RAILKV_CI'] === undefined;
+const lacksPromtool =
+  spawnSync('promtool', ['--version']).error !== undefined && process.env['RAILKV_CI'] === undefined;
 
 it.skipIf(lacksPromtool)('exports metrics that promtool accepts and that docs/metrics.md lists', async () => {
   const input = await (await fetch(cluster.metrics)).text();
-  expect(spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
+  expect(spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stderr: '',
+  });
   const manual = readFileSync(new URL('../../docs/metrics.md', import.meta.url), 'utf8');
   const names = [...input.matchAll(/^# TYPE (railkv_web_\w+)/gm)].map(([, name]) => `\`${name}\``);
   expect(names.length).toBeGreaterThan(0);

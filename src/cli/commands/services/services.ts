@@ -85,7 +85,7 @@ export function addServices(parent: Command, cli: Cli): void {
       'after',
       examples(
         [
-          'railkv services --cluster-id main-1a2b3c4d --fares fares/ --bank http://127.0.0.1:7500 --bank-secret .railkv/bank/secret',
+          'railkv services --cluster-id main-1a2b3c4d --fares fares/ --bank http://127.0.0.1:7600 --bank-secret .railkv/bank/secret',
           'railkv services --config cluster.yaml --only notifications',
           'railkv services --cluster-id main-1a2b3c4d --sandbox',
         ],

@@ -169,7 +169,7 @@ function bankOf(
       'run a test bank with railkv payments sandbox, and pass it: --bank http://127.0.0.1:PORT --bank-secret FILE; or configure a real provider in services.payments (docs/payment-providers.md)',
     );
   if (!/^https?:\/\//.test(address) || !URL.canParse(address))
-    throw new UsageError(`--bank ${address} is not a valid URL`, 'write it as http://127.0.0.1:7500');
+    throw new UsageError(`--bank ${address} is not a valid URL`, 'write it as http://127.0.0.1:7600');
   return {
     address: address.replace(/\/+$/, ''),
     secret: secretIn(secret),

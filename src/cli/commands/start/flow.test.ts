@@ -10,6 +10,7 @@ import { pendingSample } from '../../../local-cluster/data-directory.js';
 import { markInitialising } from '../../../local-cluster/init-marker.js';
 import type { SidecarRunner } from '../../../local-cluster/sidecars.js';
 import { FakeNodes, settle } from '../../../local-cluster/testing/fake-nodes.js';
+import type { WebReport } from '../../../local-cluster/web-sidecar.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { coloursFor } from '../../output/colour.js';
@@ -104,7 +105,15 @@ class Machine {
     stop: async () => void this.done.push(`services end before ${this.nodes.signals.length} nodes`),
   };
 
-  start(over: { readonly sample?: boolean; readonly restart?: boolean; readonly services?: true } = {}) {
+  start(
+    over: {
+      readonly sample?: boolean;
+      readonly restart?: boolean;
+      readonly services?: true;
+      readonly web?: WebReport;
+    } = {},
+  ) {
+    const { web } = over;
     return startCluster(
       {
         file: readClusterFile(this.config),
@@ -151,6 +160,7 @@ class Machine {
         },
         signals: { asked: this.#asked, insisted: new Promise(() => {}), isAsked: () => this.#isAsked },
         ...(over.services && { sidecars: this.around }),
+        web: web && { start: async () => web, stop: async () => void this.done.push('gateway ends') },
       },
     );
   }
@@ -237,6 +247,19 @@ describe('start', () => {
     await machine.startAndStop();
     expect(machine.terminal.stderr).toContain('no leader');
     expect(pendingSample(machine.data)).toBe('2026-11-23');
+  });
+
+  it.each([
+    [
+      { shop: 'http://s/', console: 'http://c/' },
+      /\n +Shop +http:\/\/s\/ .*\n +Console +http:\/\/c\/ .*\n\nready: /,
+    ],
+    [{ failure: 'the port is in use' }, /are not served: the port is in use\n\nready: /],
+  ])('shows the gateway %j above the ready line, and stops it before the services', async (web, screen) => {
+    const machine = new Machine();
+    await machine.startAndStop({ services: true, web });
+    expect(machine.terminal.stdout).toMatch(screen);
+    expect(machine.done.slice(-2)).toEqual(['gateway ends', 'services end before 0 nodes']);
   });
 
   it('starts the services after the sample, lists them on the screen, and stops them before the nodes', async () => {
