@@ -12,6 +12,9 @@ export const healthOf = (node: Descriptor | null | undefined): string =>
 export const labelsOf = (node: Descriptor | null | undefined): [string, string][] =>
   Object.entries(node?.labels ?? {}).sort(([a], [b]) => compareText(a, b));
 
+export const formatLabels = (labels: readonly (readonly [string, string])[]): string =>
+  labels.map(([key, value]) => `${key}=${value}`).join(' ') || '-';
+
 /** A short description of a state. The terminal and the console choose its colour by `tone`. */
 export interface StateWord {
   readonly text: string;

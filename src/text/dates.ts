@@ -19,7 +19,8 @@ export function parseDate(text: string, today: string): string {
   );
 }
 
-function isCalendarDate(text: string): boolean {
+/** Whether `text` is a date of the calendar, written as YYYY-MM-DD. */
+export function isCalendarDate(text: string): boolean {
   const ms = Date.parse(`${text}T00:00:00Z`);
   return !Number.isNaN(ms) && new Date(ms).toISOString().slice(0, 10) === text;
 }

@@ -6,9 +6,6 @@ import { plural } from '../../text/format.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';
 
-export const formatLabels = (labels: readonly (readonly [string, string])[]): string =>
-  labels.map(([key, value]) => `${key}=${value}`).join(' ') || '-';
-
 export const paint = ({ text, tone }: StateWord, colours: Colours): string =>
   ({ good: colours.green, warn: colours.yellow, bad: colours.red, quiet: colours.dim, plain: String })[tone](
     text,

@@ -1,15 +1,98 @@
 /** The operator console: read-only pages about one cluster. The process that mounts it adds authentication and the security headers. */
-import { Hono } from 'hono';
-import { html } from 'hono/html';
+import { type Context, Hono } from 'hono';
 import type { Gateway } from '../gateway.js';
+import { type Frame, renderPage } from './layout.js';
+import { Lookups } from './lookups.js';
+import { linkTo, type Page, type Screen } from './page.js';
+import { empty } from './parts/elements.js';
 import type { ClusterPoller } from './poller.js';
+import { doctorScreen } from './screens/doctor.js';
+import { groupScreen, groupsScreen } from './screens/groups.js';
+import { movesScreen } from './screens/moves.js';
+import { nodesScreen } from './screens/nodes.js';
+import { outboxScreen } from './screens/outbox.js';
+import { overviewScreen, problemsScreen } from './screens/overview.js';
+import { runsScreen, seatsScreen } from './screens/runs.js';
+import { trafficScreen } from './screens/traffic.js';
 
-export function consoleApp(_gateway: Gateway, poller: ClusterPoller): Hono {
-  return new Hono().get('/', async (context) => {
-    await poller.watch();
-    const problems = poller.status.value?.problems ?? [];
-    return context.html(
-      html`<!doctype html><html lang="en"><title>railkv console</title><h1>Problems</h1><ul>${problems.map(({ message, next }) => html`<li>${message}: ${next}</li>`)}</ul></html>`,
-    );
+const SCREENS: Readonly<Record<string, (page: Page) => Screen | Promise<Screen>>> = {
+  '/': overviewScreen,
+  '/problems': problemsScreen,
+  '/traffic': trafficScreen,
+  '/groups': groupsScreen,
+  '/groups/:group{[0-9]{1,15}}': groupScreen,
+  '/nodes': nodesScreen,
+  '/moves': movesScreen,
+  '/runs': runsScreen,
+  '/runs/seats': seatsScreen,
+  '/outbox': outboxScreen,
+  '/doctor': doctorScreen,
+};
+
+/** A result of the doctor's checks that is younger than this is shown again, because the checks read every replica's status twice. */
+const DOCTOR_PAUSE_MS = 5_000;
+
+const UNREAD: Screen = {
+  title: 'Connecting',
+  body: empty('The console has not read the cluster yet.'),
+  httpStatus: 503,
+};
+const NOT_FOUND: Screen = {
+  title: 'Page not found',
+  body: empty('The console has no page at this address.'),
+  httpStatus: 404,
+};
+const FAILED: Screen = {
+  title: 'Internal error',
+  body: empty('This page failed. The log of railkv web has the cause.'),
+  httpStatus: 500,
+};
+
+/**
+ * @param poller The caller starts and stops it.
+ * @param signOutUrl The action of the form that signs a viewer out, if viewers must sign in.
+ */
+export function consoleApp(
+  gateway: Pick<Gateway, 'railkv' | 'clock' | 'log' | 'basePath'>,
+  poller: ClusterPoller,
+  signOutUrl?: string,
+): Hono {
+  const app = new Hono();
+  const lookups = new Lookups(gateway);
+  const link: Page['link'] = (path, query) => linkTo(gateway.basePath, path, query);
+  const frameOf = ({ req }: Context): Frame => ({
+    link,
+    path: req.path,
+    query: req.query(),
+    reading: poller.status,
+    signOutUrl,
   });
+  const respond = async (context: Context, screen: Screen, frame = frameOf(context)): Promise<Response> =>
+    context.html(await renderPage(frame, screen), screen.httpStatus ?? 200);
+  // The path of a failed request may be anything, including `//host`, so the page's own links must not repeat it.
+  const respondWithError = (context: Context, screen: Screen) =>
+    respond(context, screen, { ...frameOf(context), path: '/', query: {} });
+
+  for (const [route, render] of Object.entries(SCREENS))
+    app.get(route, async (context) => {
+      await poller.watch();
+      const frame = frameOf(context);
+      const status = frame.reading.value;
+      if (status === undefined) return respond(context, UNREAD);
+      return respond(
+        context,
+        await render({ ...frame, poller, lookups, status, nowMs: gateway.clock.wallMs() }),
+        frame,
+      );
+    });
+  app.post('/doctor', async (context) => {
+    await lookups.doctor.refresh(DOCTOR_PAUSE_MS);
+    return context.redirect(link('/doctor'), 303);
+  });
+  app.notFound((context) => respondWithError(context, NOT_FOUND));
+  app.onError((error, context) => {
+    gateway.log.error({ err: error, path: context.req.path }, 'console page failed');
+    return respondWithError(context, FAILED);
+  });
+  return app;
 }

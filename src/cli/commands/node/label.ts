@@ -3,11 +3,10 @@
  * first, then across hosts.
  */
 import { compareText } from '../../../env/sorted.js';
-import { labelsOf, stateOf } from '../../../health/node-state.js';
+import { formatLabels, labelsOf, stateOf } from '../../../health/node-state.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { formatLabels } from '../../output/node-format.js';
 import { labelOf } from './show.js';
 
 export async function labelNode(

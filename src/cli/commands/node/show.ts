@@ -1,7 +1,7 @@
 /** Implements `railkv node list` and `railkv node show`. */
 import { type NodePicture, type RailkvClient, RailkvError } from '../../../client/index.js';
 import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
-import { healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
+import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
 import { describeProgress, subjectOf } from '../../../health/operators.js';
 import { OPERATORS_COUNTED } from '../../../health/placement.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -12,7 +12,6 @@ import type { Invocation, Result } from '../../invocation.js';
 import {
   describeState,
   formatCertificateDays,
-  formatLabels,
   impactJson,
   movingOf,
   nodeJson,

@@ -1,0 +1,101 @@
+/** The reads that only some screens need. Each is made when a viewer asks for it, and all viewers share its result for a few seconds. */
+import { LRUCache } from 'lru-cache';
+import type {
+  CoachSeats,
+  OperationsApi,
+  PlacementOperator,
+  RunDetail,
+  RunKey,
+  RunSummary,
+} from '../../client/index.js';
+import { inParallel } from '../../env/in-parallel.js';
+import { type DoctorReport, runChecks } from '../../health/doctor/diagnosis.js';
+import { examine } from '../../health/doctor/examination.js';
+import type { Gateway } from '../gateway.js';
+import { CALL, withoutBuyers } from './poller.js';
+import { type Reading, SharedRead } from './shared-read.js';
+
+const SHARED_MS = 3_000;
+/** The number of results that are kept of each kind, such as the seats of different runs. */
+const RESULTS_MAX = 32;
+const HISTORY_MAX = 50;
+export const RUNS_MAX = 2_000;
+/** The seats of a longer run are not drawn, because each segment takes one read. */
+export const SEGMENTS_MAX = 64;
+const READS_IN_FLIGHT = 4;
+const RECHECK_MS = 2_000;
+
+export type Explanation = Awaited<ReturnType<OperationsApi['explainGroup']>>;
+
+export interface RunSeats {
+  readonly detail: RunDetail;
+  /** The layouts of the coaches. Empty if the run has more than SEGMENTS_MAX segments. */
+  readonly coaches: readonly Omit<CoachSeats, 'free'>[];
+  /** The names of the free seats on each segment. */
+  readonly free: readonly ReadonlySet<string>[];
+}
+
+/** Reads may come from any replica, so that the console shows a run while its group has no leader. */
+const STALE = { ...CALL, read: 'stale' } as const;
+
+export class Lookups {
+  readonly doctor: SharedRead<DoctorReport>;
+  readonly finishedMoves: () => Promise<Reading<readonly PlacementOperator[]>>;
+  readonly explanation: (group: number) => Promise<Reading<Explanation>>;
+  readonly runs: (line: string, date: string) => Promise<Reading<readonly RunSummary[]>>;
+  readonly seats: (run: RunKey) => Promise<Reading<RunSeats>>;
+
+  constructor(private readonly gateway: Pick<Gateway, 'railkv' | 'clock'>) {
+    const { railkv, clock } = gateway;
+    this.doctor = new SharedRead(clock, () => this.#runDoctor());
+    this.finishedMoves = this.#shared(
+      async () => (await railkv.operations.operators({ history: true, limit: HISTORY_MAX }, CALL)).operators,
+    );
+    this.explanation = this.#shared((group) => railkv.operations.explainGroup(group, CALL));
+    this.runs = this.#shared((line, date) => this.#readRuns(line, date));
+    this.seats = this.#shared((run) => this.#readSeats(run));
+  }
+
+  #shared<Key extends unknown[], T>(read: (...key: Key) => Promise<T>): (...key: Key) => Promise<Reading<T>> {
+    const reads = new LRUCache<string, SharedRead<T>>({ max: RESULTS_MAX });
+    return (...key) => {
+      const name = JSON.stringify(key);
+      const shared = reads.get(name) ?? new SharedRead(this.gateway.clock, () => read(...key));
+      reads.set(name, shared);
+      return shared.refreshBriefly(SHARED_MS);
+    };
+  }
+
+  #runDoctor(): Promise<DoctorReport> {
+    const { railkv, clock } = this.gateway;
+    return runChecks(
+      async () => {
+        const examination = await examine(railkv, CALL);
+        return { ...examination, view: withoutBuyers(examination.view) };
+      },
+      () => new Promise((resolve) => clock.after(RECHECK_MS, resolve)),
+    );
+  }
+
+  async #readRuns(line: string, date: string): Promise<RunSummary[]> {
+    const runs: RunSummary[] = [];
+    for await (const run of this.gateway.railkv.tickets.runs(line, { ...STALE, date }))
+      if (runs.push(run) === RUNS_MAX) break;
+    return runs.sort((a, b) => a.departureMs - b.departureMs);
+  }
+
+  async #readSeats(run: RunKey): Promise<RunSeats> {
+    const { tickets } = this.gateway.railkv;
+    const detail = await tickets.run(run, STALE);
+    const stops = detail.stops.map(({ station }, stop) => ({ station, stop }));
+    const segments =
+      stops.length - 1 > SEGMENTS_MAX ? [] : stops.slice(1).map((to, at) => ({ run, from: stops[at]!, to }));
+    let coaches: readonly CoachSeats[] = [];
+    const free: Set<string>[] = [];
+    await inParallel(segments, READS_IN_FLIGHT, async (segment) => {
+      ({ coaches } = await tickets.seats(segment, STALE));
+      free[segment.from.stop] = new Set(coaches.flatMap((coach) => coach.free));
+    });
+    return { detail, coaches, free };
+  }
+}

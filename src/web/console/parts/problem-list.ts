@@ -1,0 +1,47 @@
+/** Shows problems with their remedies. The console changes nothing itself, so a remedy offers commands to copy. */
+import { html } from 'hono/html';
+import type { Finding } from '../../../health/doctor/finding.js';
+import { needsAttention } from '../../../health/problems.js';
+import { splitCommands } from '../../../text/suggested-commands.js';
+import type { Content, Html } from '../page.js';
+
+/** Renders a sentence in which each railkv command has a button that copies it. */
+export function withCommands(text: string): Content {
+  return splitCommands(text).map(({ text: passage, isCommand }) =>
+    isCommand
+      ? html`<span class="command"><code>${passage}</code><button type="button" data-copy aria-label="Copy ${passage}">Copy</button></span>`
+      : passage,
+  );
+}
+
+/** Problems of one kind that have the same remedy, such as all groups that lost their leader with the same nodes. */
+export type Alike = readonly [Finding, ...Finding[]];
+
+export function groupAlike(problems: readonly Finding[]): Alike[] {
+  const found = new Map<string, [Finding, ...Finding[]]>();
+  for (const problem of problems) {
+    const key = `${problem.kind} ${problem.next}`;
+    const alike = found.get(key);
+    if (alike === undefined) found.set(key, [problem]);
+    else alike.push(problem);
+  }
+  return [...found.values()];
+}
+
+/** @param messagesMax The number of messages that are listed above one remedy. The others are counted. */
+export function problemList(groups: readonly Alike[], messagesMax = Number.POSITIVE_INFINITY): Html {
+  const items = groups.map((alike) => {
+    const [first] = alike;
+    const tone = needsAttention(first) ? 'bad' : 'warn';
+    const more = alike.length - messagesMax;
+    return html`<li class="problem ${tone}" data-key="${first.kind} ${first.subject}">
+      <div><span class="pill ${tone}">${first.kind}</span></div>
+      <div>
+        ${alike.slice(0, messagesMax).map(({ kind, subject, message }) => html`<p class="message" data-problem="${kind} ${subject}">${message}</p>`)}
+        ${more > 0 && html`<p class="more">and ${more} more with the same remedy</p>`}
+        <p class="remedy"><b>Next:</b> ${withCommands(first.next)}</p>
+      </div>
+    </li>`;
+  });
+  return html`<ul class="problems">${items}</ul>`;
+}
