@@ -7,7 +7,7 @@ export interface Passage {
 }
 
 /** A word that a shell takes literally. A comma belongs to it only if more of the word follows, as in `n1,n2`. */
-const PLAIN_WORD = /(?:[\p{L}\p{M}\p{N}_@%+=:./-]|,(?=[\p{L}\p{N}]))+/u;
+const PLAIN_WORD = /(?:[\p{L}\p{M}\p{N}_@%+=:./-]|,(?![\s;)]|$))+/u;
 const CLAUSE_END = /(?=$|[;,)](?:[\s;,)]|$)|\n| \()/;
 const COMMAND = new RegExp(
   `${COMMAND_START.source}${PLAIN_WORD.source}(?: (?:${QUOTED_WORD.source}|${PLAIN_WORD.source}))*${CLAUSE_END.source}`,

@@ -12,6 +12,7 @@ import { movesScreen } from './screens/moves.js';
 import { nodesScreen } from './screens/nodes.js';
 import { outboxScreen } from './screens/outbox.js';
 import { overviewScreen, problemsScreen } from './screens/overview.js';
+import { roomsScreen } from './screens/rooms.js';
 import { runsScreen, seatsScreen } from './screens/runs.js';
 import { trafficScreen } from './screens/traffic.js';
 
@@ -25,6 +26,7 @@ const SCREENS: Readonly<Record<string, (page: Page) => Screen | Promise<Screen>>
   '/moves': movesScreen,
   '/runs': runsScreen,
   '/runs/seats': seatsScreen,
+  '/rooms': roomsScreen,
   '/outbox': outboxScreen,
   '/doctor': doctorScreen,
 };

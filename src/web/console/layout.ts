@@ -5,7 +5,7 @@ import type { ClusterStatus } from '../../health/status.js';
 import { escapeControlsInLines } from '../../text/escape.js';
 import type { Content, Page, Screen } from './page.js';
 import { ago } from './parts/elements.js';
-import { withCommands } from './parts/problem-list.js';
+import { remedy } from './parts/problem-list.js';
 import type { Reading } from './shared-read.js';
 
 /** The sections of the navigation, each with the path of its 16 by 16 icon. */
@@ -17,9 +17,12 @@ const SECTIONS = [
   ['/nodes', 'Nodes', 'M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.75h.1M4.5 11.25h.1'],
   ['/moves', 'Moves', 'M2 5h11l-2.5-2.5M14 11H3l2.5 2.5'],
   ['/runs', 'Runs', 'M5 2h6q2 0 2 2v7H3V4q0-2 2-2zM3 7h10M5.5 11L4 14M10.5 11l1.5 3'],
-  ['/outbox', 'Money and messages', 'M2 3.5h12v9H2zM2 4l6 5 6-5'],
+  ['/rooms', 'Waiting rooms', 'M4 2h8M4 14h8M5 2v2.5L11 11.5V14M11 2v2.5L5 11.5V14'],
+  ['/outbox', 'Outbox', 'M2 3.5h12v9H2zM2 4l6 5 6-5'],
   ['/doctor', 'Doctor', 'M6 2h4v4h4v4h-4v4H6v-4H2V6h4z'],
 ] as const;
+
+const STYLES = ['uPlot.min.css', 'console.css', 'console-cards.css', 'console-tables.css'];
 
 export interface Frame extends Pick<Page, 'link' | 'path' | 'query'> {
   readonly reading: Reading<ClusterStatus>;
@@ -45,8 +48,7 @@ export async function renderPage(frame: Frame, { title, lead, body }: Screen): P
   <meta name="viewport" content="width=device-width, initial-scale=1">
   <title>${warning}${title} - ${cluster && `${cluster.clusterId} - `}railkv console</title>
   <link rel="icon" href="${link('/assets/icon.svg')}">
-  <link rel="stylesheet" href="${link('/assets/uPlot.min.css')}">
-  <link rel="stylesheet" href="${link('/assets/console.css')}">
+  ${STYLES.map((name) => html`<link rel="stylesheet" href="${link(`/assets/${name}`)}">`)}
   <script defer src="${link('/assets/uPlot.iife.min.js')}"></script>
   <script type="module" src="${link('/assets/console.js')}"></script>
 </head>
@@ -83,6 +85,6 @@ function silence({ value, ageMs, failure }: Reading<ClusterStatus>): Content {
   return html`<div class="verdict bad" data-key="silence">
     <p role="alert"><b>The console cannot read the cluster</b></p>
     <p>${value && html`This page shows the last view, which was read ${ago(ageMs)}.`} The latest attempt failed: ${failure.message}</p>
-    <p class="remedy"><b>Next:</b> ${withCommands('check that the nodes are running, and that the console can reach them: railkv status')}</p>
+    ${remedy('check that the nodes are running, and that the console can reach them: railkv status')}
   </div>`;
 }

@@ -1,12 +1,15 @@
 /** The reads that only some screens need. Each is made when a viewer asks for it, and all viewers share its result for a few seconds. */
 import { LRUCache } from 'lru-cache';
-import type {
-  CoachSeats,
-  OperationsApi,
-  PlacementOperator,
-  RunDetail,
-  RunKey,
-  RunSummary,
+import {
+  type CoachSeats,
+  type OperationsApi,
+  type PlacementOperator,
+  RailkvError,
+  type Room,
+  type RoomSettings,
+  type RunDetail,
+  type RunKey,
+  type RunSummary,
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { type DoctorReport, runChecks } from '../../health/doctor/diagnosis.js';
@@ -27,6 +30,12 @@ const RECHECK_MS = 2_000;
 
 export type Explanation = Awaited<ReturnType<OperationsApi['explainGroup']>>;
 
+export interface RoomView {
+  readonly settings: RoomSettings;
+  /** Undefined if no order service has reported the room. */
+  readonly queue: Room | undefined;
+}
+
 export interface RunSeats {
   readonly detail: RunDetail;
   /** The layouts of the coaches. Empty if the run has more than SEGMENTS_MAX segments. */
@@ -42,7 +51,10 @@ export class Lookups {
   readonly doctor: SharedRead<DoctorReport>;
   readonly finishedMoves: () => Promise<Reading<readonly PlacementOperator[]>>;
   readonly explanation: (group: number) => Promise<Reading<Explanation>>;
+  /** Returns the date of a run of the line that has not arrived yet, if there is one among the first RUNS_MAX. */
+  readonly comingDate: (line: string) => Promise<Reading<string | undefined>>;
   readonly runs: (line: string, date: string) => Promise<Reading<readonly RunSummary[]>>;
+  readonly rooms: () => Promise<Reading<readonly RoomView[]>>;
   readonly seats: (run: RunKey) => Promise<Reading<RunSeats>>;
 
   constructor(private readonly gateway: Pick<Gateway, 'railkv' | 'clock'>) {
@@ -52,7 +64,9 @@ export class Lookups {
       async () => (await railkv.operations.operators({ history: true, limit: HISTORY_MAX }, CALL)).operators,
     );
     this.explanation = this.#shared((group) => railkv.operations.explainGroup(group, CALL));
+    this.comingDate = this.#shared((line) => this.#findComingDate(line));
     this.runs = this.#shared((line, date) => this.#readRuns(line, date));
+    this.rooms = this.#shared(() => this.#readRooms());
     this.seats = this.#shared((run) => this.#readSeats(run));
   }
 
@@ -75,6 +89,31 @@ export class Lookups {
       },
       () => new Promise((resolve) => clock.after(RECHECK_MS, resolve)),
     );
+  }
+
+  async #findComingDate(line: string): Promise<string | undefined> {
+    let listed = 0;
+    for await (const { run, arrivalMs } of this.gateway.railkv.tickets.runs(line, STALE)) {
+      if (arrivalMs > this.gateway.clock.wallMs()) return run.date;
+      listed += 1;
+      if (listed === RUNS_MAX) break;
+    }
+    return undefined;
+  }
+
+  /** The settings come from a node, so that a room is shown, and can be ended, while no order service runs. */
+  async #readRooms(): Promise<RoomView[]> {
+    const { railkv, clock } = this.gateway;
+    const rooms = (await railkv.rooms.settings(CALL)).rooms.filter(({ endsMs }) => endsMs > clock.wallMs());
+    if (rooms.length === 0) return [];
+    const queues = await railkv.rooms.list(CALL).catch((error: unknown) => {
+      if (!(error instanceof RailkvError)) throw error;
+      return [];
+    });
+    return rooms.map((settings) => ({
+      settings,
+      queue: queues.find(({ serial }) => serial === settings.serial),
+    }));
   }
 
   async #readRuns(line: string, date: string): Promise<RunSummary[]> {

@@ -5,6 +5,7 @@
 import type { RailkvClient } from '../../client/index.js';
 import type { Timer } from '../../env/env.js';
 import type { OutboxView } from '../../health/outbox.js';
+import { ifAvailable } from '../../health/placement.js';
 import { type Rates, ratesBetween, type Sample, sampleNodes } from '../../health/rates.js';
 import { askStatus, type ClusterStatus, statusOf } from '../../health/status.js';
 import type { Gateway } from '../gateway.js';
@@ -14,7 +15,7 @@ import { type Reading, SharedRead } from './shared-read.js';
 /** The pause between two samples of the traffic counters, which are cheap to read. */
 const TRAFFIC_MS = 2_000;
 /** The pauses between two polls of the status, whose cost grows with the number of groups. */
-const STATUS_MS = { changed: 1_000, watched: 5_000, unwatched: 30_000 } as const;
+const STATUS_MS = { changing: 1_000, watched: 5_000, unwatched: 30_000 } as const;
 /** The console counts as watched for this long after a request. */
 const WATCHED_MS = 15_000;
 const TICK_MS = 500;
@@ -97,8 +98,12 @@ export class ClusterPoller {
   }
 
   #statusPauseMs(): number {
-    if (this.#isWatched()) return this.#hasChanged ? STATUS_MS.changed : STATUS_MS.watched;
-    return this.#hasChanged ? STATUS_MS.watched : STATUS_MS.unwatched;
+    if (!this.#isWatched()) return this.#hasChanged ? STATUS_MS.watched : STATUS_MS.unwatched;
+    const status = this.status.value;
+    const isMoving = status !== undefined && (ifAvailable(status.placement)?.operators ?? 0) > 0;
+    if (!this.#hasChanged && !isMoving) return STATUS_MS.watched;
+    // Each group adds a millisecond, so that a large cluster is not polled harder just when it is repairing itself.
+    return Math.min(STATUS_MS.watched, STATUS_MS.changing + (status?.view.groups.length ?? 0));
   }
 
   #poll(read: SharedRead<unknown>, pauseMs: number): void {

@@ -6,7 +6,7 @@ import type { Clock } from '../../env/env.js';
 export interface Reading<T> {
   /** Undefined until an attempt has succeeded. */
   readonly value: T | undefined;
-  /** The time since `value` was read, or since the read was created if there is no value. */
+  /** The time since the attempt that read `value` began, or since the read was created if there is no value. */
   readonly ageMs: number;
   /** The error of the latest attempt, if it failed. */
   readonly failure: RailkvError | undefined;
@@ -56,9 +56,10 @@ export class SharedRead<T> {
   }
 
   async #attempt(): Promise<void> {
+    const beganMs = this.clock.monotonicMs();
     try {
       this.#value = await this.read();
-      this.#readAtMs = this.clock.monotonicMs();
+      this.#readAtMs = beganMs;
       this.#failure = undefined;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;

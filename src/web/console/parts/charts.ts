@@ -87,7 +87,7 @@ export function chart({ poller, nowMs }: Page, { title, unit, series }: Chart): 
   );
   return html`<section class="card chart" data-key="${title}" data-chart="${JSON.stringify(data)}">
     <header><h2>${title}</h2>${age(traffic)}</header>
-    <p class="latest">${latest}</p>
+    <p class="latest">${latest}${outages.length > 0 && html`<span class="key"><i class="mark outage"></i>node down</span>`}</p>
     <div class="plot" role="img" aria-label="${title} in the last ${span}: at most ${format(most)}">
       <div data-keep>
         <span class="scale">${format(most)}</span>

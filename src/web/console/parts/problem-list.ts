@@ -2,16 +2,26 @@
 import { html } from 'hono/html';
 import type { Finding } from '../../../health/doctor/finding.js';
 import { needsAttention } from '../../../health/problems.js';
-import { splitCommands } from '../../../text/suggested-commands.js';
+import { type Passage, splitCommands } from '../../../text/suggested-commands.js';
 import type { Content, Html } from '../page.js';
 
 /** Renders a sentence in which each railkv command has a button that copies it. */
-export function withCommands(text: string): Content {
-  return splitCommands(text).map(({ text: passage, isCommand }) =>
-    isCommand
-      ? html`<span class="command"><code>${passage}</code><button type="button" data-copy aria-label="Copy ${passage}">Copy</button></span>`
-      : passage,
-  );
+export const withCommands = (text: string): Content => splitCommands(text).map(renderPassage);
+
+const renderPassage = ({ text, isCommand }: Passage): Content =>
+  isCommand
+    ? html`<span class="command"><code>${text}</code><button type="button" data-copy aria-label="Copy ${text}">Copy</button></span>`
+    : text;
+
+/** Renders a next step as a list of its clauses, so that a command stays beside the condition under which it applies. */
+export function remedy(next: string): Html {
+  const steps: Content[][] = [[]];
+  for (const passage of splitCommands(next)) {
+    const [first = '', ...others] = passage.isCommand ? [passage.text] : passage.text.split('; ');
+    steps.at(-1)?.push(renderPassage({ ...passage, text: first }));
+    steps.push(...others.map((text) => [text]));
+  }
+  return html`<ol class="remedy" aria-label="Next steps">${steps.map((step) => html`<li>${step}</li>`)}</ol>`;
 }
 
 /** Problems of one kind that have the same remedy, such as all groups that lost their leader with the same nodes. */
@@ -39,7 +49,7 @@ export function problemList(groups: readonly Alike[], messagesMax = Number.POSIT
       <div>
         ${alike.slice(0, messagesMax).map(({ kind, subject, message }) => html`<p class="message" data-problem="${kind} ${subject}">${message}</p>`)}
         ${more > 0 && html`<p class="more">and ${more} more with the same remedy</p>`}
-        <p class="remedy"><b>Next:</b> ${withCommands(first.next)}</p>
+        ${remedy(first.next)}
       </div>
     </li>`;
   });

@@ -31,8 +31,8 @@ export function outboxScreen({ status: { view }, poller }: Page): Screen {
       { reading },
     );
   return {
-    title: 'Money and messages',
-    lead: 'The tasks that orders have queued for the payment and notification services. Groups without a leader are not counted.',
+    title: 'Outbox',
+    lead: 'The payments, refunds and notifications that orders are waiting for. Groups without a leader are not counted.',
     body: [
       problems.length > 0 && card('Problems', problemList(groupAlike(problems)), { reading }),
       html`<div class="columns two">

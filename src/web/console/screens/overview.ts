@@ -16,8 +16,8 @@ import { lacksReplica, mapRows, replicaMap } from '../parts/replica-map.js';
 
 const REMEDIES_SHOWN = 3;
 const MESSAGES_SHOWN = 2;
-const GROUPS_SHOWN = 8;
-const EVENTS_SHOWN = 8;
+const GROUPS_SHOWN = 6;
+const EVENTS_SHOWN = 6;
 const HOT_SHOWN = 5;
 
 export function overviewScreen(page: Page): Screen {
@@ -36,7 +36,6 @@ export function overviewScreen(page: Page): Screen {
           html`<p class="rest">${all('/problems', `Show all ${count(status.problems.length)}`)}</p>`,
       ]),
       summary(page),
-      html`<div class="columns" data-key="charts">${[CHARTS.sales, CHARTS.refusals, CHARTS.latency].map((each) => chart(page, each))}</div>`,
       html`<div class="columns wide-first" data-key="map">
         ${card('Replicas', replicaMap(page, rows.slice(0, GROUPS_SHOWN)), {
           reading: poller.status,
@@ -44,6 +43,7 @@ export function overviewScreen(page: Page): Screen {
         })}
         ${card('Events', events(page, EVENTS_SHOWN), { aside: poller.events.length > EVENTS_SHOWN && all('/problems', 'Earlier events') })}
       </div>`,
+      html`<div class="columns" data-key="charts">${[CHARTS.sales, CHARTS.refusals, CHARTS.latency].map((each) => chart(page, each))}</div>`,
       hotLists(page, HOT_SHOWN),
     ],
   };
@@ -87,6 +87,8 @@ function summary({ status, link, poller }: Page): Html {
   const short = mapRows(status).filter(lacksReplica).length;
   const placement = ifAvailable(status.placement);
   const outbox = outboxStatsOf(status.view);
+  // Only a group's leader reports its outbox.
+  const pending = led < groups.length ? 'or more pending' : 'pending';
   const list = figures([
     {
       label: 'Nodes up',
@@ -117,8 +119,8 @@ function summary({ status, link, poller }: Page): Html {
       tone: placement === undefined || placement.maintenance.on ? 'warn' : 'plain',
       href: link('/moves'),
     },
-    { label: 'Payments, refunds', value: count(outbox.money), detail: 'pending', href: link('/outbox') },
-    { label: 'Notifications', value: count(outbox.messages), detail: 'pending', href: link('/outbox') },
+    { label: 'Payments, refunds', value: count(outbox.money), detail: pending, href: link('/outbox') },
+    { label: 'Notifications', value: count(outbox.messages), detail: pending, href: link('/outbox') },
   ]);
   return html`<div class="summary${poller.status.failure && ' old'}" data-key="summary">${list}</div>`;
 }

@@ -12,10 +12,10 @@ import { coachPicture, coachTable } from '../parts/seat-picture.js';
 export async function runsScreen(page: Page): Promise<Screen> {
   const { lines = [] } = page.status.view;
   const line = page.query['line'] || lines[0]?.line;
-  const date = page.query['date'] || dateIn('UTC', page.nowMs);
   const screen = { title: 'Runs', lead: 'A run is one train on one date. Choose a run to see its seats.' };
   if (line === undefined)
     return { ...screen, body: empty('No line is registered, or the lines could not be read.') };
+  const date = page.query['date'] || (await page.lookups.comingDate(line)).value || dateIn('UTC', page.nowMs);
   const form = html`<form class="filter" action="${page.link('/runs')}" data-keep>
     ${choice(
       'Line',
@@ -88,13 +88,14 @@ export async function seatsScreen(page: Page): Promise<Screen> {
       title,
       lead: back,
       body: whenRead(reading, () => undefined),
-      httpStatus: failure?.reason.endsWith('_NOT_FOUND') ? 404 : 503,
+      httpStatus:
+        failure?.reason === 'INVALID_REQUEST' ? 400 : failure?.reason.endsWith('_NOT_FOUND') ? 404 : 503,
     };
   const { detail, coaches } = seats;
   const chosen = coaches.find(({ number }) => String(number) === page.query['coach']);
   return {
     title,
-    lead: html`${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} ${saleState(detail)} ${back}`,
+    lead: html`${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} ${saleState(detail)} · ${back}`,
     body: [
       card('Seats by segment', pictures(page, seats), { reading }),
       chosen &&
