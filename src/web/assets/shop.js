@@ -179,15 +179,16 @@ async function awaitBank(link) {
 
 /** Shows the buyer's place as it changes, and submits the prepared order at the buyer's turn. */
 async function awaitTurn(form) {
-  let standing = form.querySelector('[data-poll-ms]');
-  let pauseMs = Number(standing.dataset.pollMs);
-  do {
-    await sleep(pauseMs);
+  const status = form.querySelector('[role=status]');
+  let { dataset } = status.firstElementChild;
+  await sleep(Number(dataset.pollMs));
+  while (!('submit' in dataset)) {
     const next = (await fetchPage(form.dataset.queue))?.querySelector('[data-poll-ms]');
-    pauseMs = next ? Number(next.dataset.pollMs) : RETRY_MS;
-    if (next) standing.replaceWith(next);
-    standing = next ?? standing;
-  } while (!('submit' in standing.dataset));
+    // A screen reader reads the status aloud each time that it is replaced.
+    if (next && next.textContent !== status.textContent) status.replaceChildren(next);
+    dataset = next?.dataset ?? { pollMs: RETRY_MS };
+    await sleep(Number(dataset.pollMs));
+  }
   form.submit();
 }
 

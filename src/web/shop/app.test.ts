@@ -3,6 +3,7 @@ import { flatFares } from '../../../test/sim/order-services.js';
 import { runOf } from '../../../test/sim/split-world.js';
 import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { RailkvError, type Reason } from '../../client/index.js';
+import { pb } from '../../proto/index.js';
 import type { Identity } from '../gateway.js';
 import { shopApp } from './app.js';
 import { Visitor } from './testing/visitor.js';
@@ -210,6 +211,75 @@ describe('the passenger form', () => {
     }
     expect(alice.text).toContain('seat 4C');
     expect(await ordersOfAlice()).toHaveLength(1);
+  });
+});
+
+describe('a waiting room', () => {
+  const QUEUE = 'You are in the queue';
+  beforeEach(async () => {
+    await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
+    const opensMs = sim.gateway.clock.wallMs() + 20_000;
+    await sim.railway.rooms.create({ id: 'spring', date: JOURNEY.date, opensMs, endsMs: opensMs + 600_000 });
+    sim.services.rooms.start();
+    await sim.cluster.run(3_000);
+  });
+  /** Returns what the page's script would fetch. */
+  async function poll(who: Visitor): Promise<string> {
+    const script = visitor();
+    for (const cookie of who.cookies) script.cookies.set(...cookie);
+    return (await script.open(/data-queue="([^"]*)"/.exec(who.markup)![1]!.replace('&amp;', '&'))).markup;
+  }
+
+  it('gives a pass when the form opens, and keeps the order and its key until the turn', async () => {
+    const key = keyOf(await openForm());
+    const pass = alice.cookies.get('railkv-pass-spring');
+    expect(pass).toMatch(/^spring\./);
+    await alice.press(RESERVE, { document: 'AAAAA1', seat: '1-4C' });
+    expect(alice.text).toMatch(/The sale opens.*Seats left 25.*by lot/);
+    expect(await poll(alice)).not.toContain('data-submit');
+    expect((await alice.press('Check again')).text).toContain(QUEUE);
+    await sim.cluster.run(25_000);
+    expect(await poll(alice)).toContain('data-submit');
+    expect([keyOf(alice, 'Check again'), alice.cookies.get('railkv-pass-spring')]).toEqual([key, pass]);
+    expect((await alice.press('Check again')).text).toContain('seat 4C');
+  });
+
+  it('shows the place of a late buyer, and lets the order through when the room ends', async () => {
+    await sim.railway.rooms.pause('spring');
+    await sim.cluster.run(25_000);
+    await openForm(bob());
+    await reserve('AAAAA1');
+    expect(alice.text).toMatch(/Your place 2.*The queue is paused/);
+    await sim.railway.rooms.end('spring');
+    await sim.cluster.run(3_000);
+    expect(await poll(alice)).toContain('data-submit');
+    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+  });
+
+  it("replaces another buyer's pass", async () => {
+    const pass = (await openForm(bob())).cookies.get('railkv-pass-spring') ?? '';
+    alice.cookies.set('railkv-pass-spring', pass);
+    await reserve('AAAAA1');
+    expect(alice.text).toContain(QUEUE);
+    expect(alice.cookies.get('railkv-pass-spring')).not.toBe(pass);
+  });
+
+  it('keeps a buyer on the waitlist with new keys until seats come back', async () => {
+    const key = keyOf(await openForm());
+    await sim.cluster.run(25_000);
+    const others = await Promise.all(
+      [1, 2, 3, 4, 5].map((n) => openForm(visitor({ 'x-railkv-caller': `b${n}` }))),
+    );
+    await sim.cluster.run(3_000);
+    for (const [n, other] of others.entries()) {
+      const document = [1, 2, 3, 4, 5].map((at) => `OTHER${n}${at}`);
+      await other.press(RESERVE, { document, fare: document.map(() => `:${FARE}`) });
+    }
+    await alice.press(RESERVE, { document: 'AAAAA1' });
+    expect(alice.text).toContain('Your place on the waitlist 1');
+    expect(keyOf(alice, 'Check again')).not.toBe(key);
+    await others[0]?.press('Cancel the order');
+    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
   });
 });
 

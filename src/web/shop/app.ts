@@ -13,6 +13,7 @@ import { showOrders } from './pages/orders.js';
 import { confirmRefund, showRefund } from './pages/refund.js';
 import { Starters, showSearch, suggestStations } from './pages/search.js';
 import { showTrains } from './pages/trains.js';
+import { showStanding } from './pages/waiting-room.js';
 import { LANGUAGES } from './texts/language.js';
 import { View } from './view.js';
 
@@ -36,6 +37,7 @@ export function shopApp(gateway: Gateway, sales: Sales, identity: Identity): Hon
     ['GET', '/trains', (view) => showTrains(view, starters)],
     ['GET', '/book/:offer', showBooking],
     ['POST', '/book/:offer', submitBooking],
+    ['GET', '/book/:offer/queue', showStanding],
     ['GET', '/orders', showOrders],
     ['GET', '/orders/:id', showOrder],
     ['POST', '/orders/:id', cancelOrder],

@@ -1,7 +1,7 @@
 /** What the shop's handlers and templates know about one request: its language, its visitor, and how to link to other pages. */
 import type { Context } from 'hono';
 import type { html } from 'hono/html';
-import { type Station, stationName } from '../../client/index.js';
+import { RailkvError, type Station, stationName } from '../../client/index.js';
 import type { Buyer, Gateway, Identity } from '../gateway.js';
 import type { Sales } from '../sales/sales.js';
 import { FORMAT_IN, type Format } from './texts/format.js';
@@ -19,6 +19,16 @@ export interface Shop {
 
 /** Thrown when a page needs a buyer and the visitor has not signed in. */
 export class SignInRequired extends Error {}
+
+/** Awaits a read that a page can do without. Returns undefined if the cluster refuses it or does not respond. */
+export async function optional<Value>(read: Promise<Value>): Promise<Value | undefined> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof RailkvError) return undefined;
+    throw error;
+  }
+}
 
 /** A stop of a train, whose name is in the timetable's language. */
 interface NamedStop {
@@ -91,8 +101,8 @@ export class View {
   /** Loads the translations for `nameOf`. A station whose translations do not come keeps the timetable's own name. */
   async translate(stops: readonly NamedStop[]): Promise<void> {
     const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
-    const found = await Promise.allSettled(codes.map((code) => this.shop.sales.stations(code)));
-    const stations = found.flatMap((each) => (each.status === 'fulfilled' ? each.value.stations : []));
+    const found = await Promise.all(codes.map((code) => optional(this.shop.sales.stations(code))));
+    const stations = found.flatMap((each) => each?.stations ?? []);
     this.#stations = new Map(stations.map((station) => [station.code, station]));
   }
 

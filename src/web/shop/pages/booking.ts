@@ -3,26 +3,24 @@
  * and replaced after a certain refusal, because the store would repeat that refusal for the old key.
  */
 import { html } from 'hono/html';
-import { RailkvError } from '../../../client/index.js';
+import { RailkvError, type Reason } from '../../../client/index.js';
 import { message, render } from '../parts/layout.js';
 import { isRefusal, isUncertain } from '../texts/error-texts.js';
 import type { View } from '../view.js';
-import {
-  checkDraft,
-  type Draft,
-  draftFields,
-  draftLink,
-  editDraft,
-  orderRequestOf,
-  readDraft,
-} from './draft.js';
+import { checkDraft, type Draft, draftFields, draftLink, editDraft, readDraft } from './draft.js';
 import { logFault } from './errors.js';
-import { redirectToOrder } from './order.js';
 import { passengersPage } from './passengers.js';
+import { joinEarly, placeOrWait } from './waiting-room.js';
+
+/** A waiting room refuses an order before its key is looked up, so these refusals say nothing about an earlier attempt. */
+const LEAVE_KEY_OPEN: ReadonlySet<Reason> = new Set(['PASS_REQUIRED', 'ROOM_NOT_FOUND']);
 
 export async function showBooking(view: View): Promise<Response> {
-  await view.buyer();
-  return await passengersPage(view, readDraft(view));
+  const buyer = await view.buyer();
+  const draft = readDraft(view);
+  const { room } = await view.shop.sales.offer(draft.offer);
+  if (room !== undefined) await joinEarly(view, buyer, room);
+  return await passengersPage(view, draft);
 }
 
 export async function submitBooking(view: View): Promise<Response> {
@@ -36,7 +34,7 @@ export async function submitBooking(view: View): Promise<Response> {
     return await passengersPage(view, editDraft(draft, edit ?? ''), { fields });
   }
   try {
-    return redirectToOrder(view, await view.shop.sales.place(await view.buyer(), orderRequestOf(draft)));
+    return await placeOrWait(view, await view.buyer(), draft);
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return await afterFailure(view, draft, error);
@@ -45,7 +43,7 @@ export async function submitBooking(view: View): Promise<Response> {
 
 async function afterFailure(view: View, draft: Draft, failure: RailkvError): Promise<Response> {
   logFault(view, failure);
-  if (isRefusal(failure))
+  if (isRefusal(failure) && !LEAVE_KEY_OPEN.has(failure.reason))
     return await passengersPage(view, { ...draft, key: view.shop.gateway.newKey() }, { failure });
   if (draft.uncertain || isUncertain(failure)) return await checkingPage(view, draft);
   return await passengersPage(view, draft, { failure });

@@ -9,7 +9,7 @@ import { departureDate, remarks, routeOf, timeline, timezoneOf, trainsLink } fro
 import { errorNotice, field, hidden, message, notice, render, select, steps } from '../parts/layout.js';
 import { seatMap } from '../parts/seat-map.js';
 import { errorText } from '../texts/error-texts.js';
-import type { Html, View } from '../view.js';
+import { type Html, optional, type View } from '../view.js';
 import {
   type Draft,
   type DraftErrors,
@@ -49,10 +49,11 @@ export async function passengersPage(view: View, draft: Draft, problems: Problem
       status: 409,
     });
   }
-  const [coaches] = await Promise.all([
-    coachesOf(view, draft),
+  const [map] = await Promise.all([
+    optional(view.shop.sales.seats(draft.offer)),
     view.translate([offer.to, ...callingPoints(offer)]),
   ]);
+  const coaches = map?.coaches.filter((coach) => coach.class === draft.class) ?? [];
   const booking = { ...problems, draft, offer, priced };
   const action = draftLink(view, draft);
   // The Enter key presses a form's first button, so that button must be one that orders.
@@ -74,16 +75,6 @@ ${summary(view, booking)}
 </div>`;
   const status = failure ? pageStatusOf(failure) : fields && 400;
   return await render(view, { title: texts.whoTravels, content, status: status ?? 200 });
-}
-
-/** Returns no coaches if the seat map cannot be read, because an order does not need it. */
-async function coachesOf({ shop }: View, draft: Draft): Promise<readonly CoachSeats[]> {
-  try {
-    return (await shop.sales.seats(draft.offer)).coaches.filter((coach) => coach.class === draft.class);
-  } catch (error) {
-    if (error instanceof RailkvError) return [];
-    throw error;
-  }
 }
 
 const callingPoints = ({ stops, from, to }: OfferDetail): OfferDetail['stops'] =>
@@ -162,6 +153,6 @@ ${stops.length > 2 && html`<details class="disclosure"><summary>${texts.stopsBet
 </dl>
 ${priced.reduced.length > 0 && html`<button class="link without-script" name="edit" value="total" formaction="${draftLink(view, draft)}#summary" formnovalidate>${texts.updateTotal}</button>`}
 <button class="button primary">${texts.reserve}</button>
-<p class="hint">${texts.reserveHint}<br><a class="link" href="${trainsLink(view, offer)}">${texts.otherTrains}</a></p>
+<p class="hint">${offer.room === undefined ? texts.reserveHint : texts.reserveInRoomHint}<br><a class="link" href="${trainsLink(view, offer)}">${texts.otherTrains}</a></p>
 </section>`;
 }

@@ -9,7 +9,7 @@ import { icon } from '../parts/icons.js';
 import { remarks, timeline, timezoneOf } from '../parts/journey.js';
 import { badge, CURRENT, notice, render, steps } from '../parts/layout.js';
 import { type SearchErrors, STATION_LENGTH_MAX, searchForm, unknownStation } from '../parts/search-form.js';
-import type { Html, View } from '../view.js';
+import { type Html, optional, type View } from '../view.js';
 import { type Starters, searchPage } from './search.js';
 
 /** Above this number of seats, a class is simply shown as available. */
@@ -57,8 +57,8 @@ async function search(view: View, query: OfferQuery, errors: SearchErrors): Prom
 /** Replaces a station's code or foreign name with its name in the page's language. Any other text, such as a city, is kept. */
 async function labelOf({ shop, language }: View, text: string): Promise<string> {
   if (text === '') return text;
-  const { exact, stations: [best] = [] } = await shop.sales.stations(text);
-  return exact && best !== undefined ? stationName(best, language) : text;
+  const found = await optional(shop.sales.stations(text));
+  return found?.exact && found.stations[0] ? stationName(found.stations[0], language) : text;
 }
 
 function trainsPage(
@@ -115,9 +115,10 @@ function trainRow(view: View, offer: PricedOffer): Html {
     sale === 'not-yet-open' &&
     opensMs !== undefined &&
     badge('plain', texts.opensAt(format.moment(timezoneOf(offer), opensMs)));
+  const room = offer.room && badge('plain', texts.hasWaitingRoom);
   const classes = offer.classes.toSorted((a, b) => (a.price ?? Infinity) - (b.price ?? Infinity));
   return html`<li class="card train"><h2 class="unseen">${offer.run.train}</h2>
-<div class="stack">${timeline(view, offer)}${remarks(view, offer)}${opening && html`<p class="row">${opening}</p>`}</div>
+<div class="stack">${timeline(view, offer)}${remarks(view, offer)}${(opening || room) && html`<p class="row">${opening} ${room}</p>`}</div>
 <ul class="fares">${classes.map((each) => html`<li>${fare(view, offer, each)}</li>`)}</ul></li>`;
 }
 
@@ -129,7 +130,7 @@ export function obstacleOf(
 ): string | undefined {
   if (offer.sale === 'departed') return texts.departed;
   if (offer.sale === 'closed') return texts.saleClosed;
-  if (offer.sale === 'not-yet-open') return texts.notYetOnSale;
+  if (offer.sale === 'not-yet-open' && offer.room === undefined) return texts.notYetOnSale;
   if (seatsLeft === 0) return texts.soldOut;
   return price === undefined ? texts.noFare : undefined;
 }

@@ -106,7 +106,7 @@ const TEXTS = {
     (when: string) => `On sale from ${when}`,
     (when) => `${when} 起售`,
   ),
-  hasWaitingRoom: both('Sold through the waiting room', '需排队购票'),
+  hasWaitingRoom: both('Sold through a queue', '需排队购票'),
   trainCancelled: both('Cancelled', '停运'),
   delayed: both(
     (duration: string) => `${duration} late`,
@@ -220,7 +220,12 @@ const TEXTS = {
   roomInOrder: both('Your place is kept if you reload this page.', '刷新页面不会影响您的排队位置。'),
   roomPaused: both('The queue is paused. Your place is kept.', '排队已暂停，您的位置将保留。'),
   roomYourTurn: both('It is your turn.', '轮到您了。'),
-  peopleAhead: both('Ahead of you', '前方人数'),
+  yourPlace: both('Your place', '当前排位'),
+  waitlistPlace: both('Your place on the waitlist', '候补排位'),
+  waitlistDetail: both(
+    'All seats are taken, but unpaid and refunded ones come back. They go to the waitlist, on which you stay by checking at least every 30 seconds.',
+    '车票暂时售完，未支付或退回的车票将按顺序分配给候补旅客。至少每 30 秒查询一次即可保留候补位置。',
+  ),
   estimatedWait: both('Estimated wait', '预计等待'),
   underAMinute: both('Under 1 min', '不到1分钟'),
   seatsRemaining: both('Seats left', '剩余车票'),

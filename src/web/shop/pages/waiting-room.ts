@@ -1,0 +1,162 @@
+/**
+ * Orders for trains that are sold through a waiting room. The buyer's pass is kept in a cookie, and the prepared order in the waiting
+ * page, whose script submits it at the buyer's turn. A person therefore loses no time against a program.
+ */
+import { getCookie, setCookie } from 'hono/cookie';
+import { html } from 'hono/html';
+import { passStanding, RailkvError, type Room } from '../../../client/index.js';
+import type { Buyer } from '../../gateway.js';
+import type { OfferDetail, PassState } from '../../sales/sales.js';
+import { departureDate, timeline, timezoneOf, trainsLink } from '../parts/journey.js';
+import { render, steps } from '../parts/layout.js';
+import { type Html, optional, type View } from '../view.js';
+import { type Draft, draftFields, draftLink, orderRequestOf, readDraft } from './draft.js';
+import { redirectToOrder } from './order.js';
+
+/** A pass outlives its room's planned end by this time, so that a clock that is a little ahead does not lose it. */
+const COOKIE_GRACE_MS = 3_600_000;
+const COOKIE_MS_MAX = 365 * 86_400_000;
+/** The pause before an order that was refused as too early is submitted again, although the gateway's copy of the room admits it. */
+const RESUBMIT_MS = 1_000;
+
+/** Each room has its own cookie, because a buyer may queue for an outward and a return journey. */
+const cookieName = ({ shop }: View, room: string): string =>
+  `${shop.gateway.publicUrl.startsWith('https:') ? '__Host-' : ''}railkv-pass-${room}`;
+
+const keptPass = (view: View, room: string): string | undefined =>
+  getCookie(view.context, cookieName(view, room));
+
+async function join(view: View, buyer: Buyer, id: string): Promise<string> {
+  const { room, pass } = await view.shop.sales.joinRoom(buyer, id);
+  const name = cookieName(view, id);
+  const maxAge = Math.ceil(
+    Math.min(Math.max(0, room.endsMs - view.nowMs) + COOKIE_GRACE_MS, COOKIE_MS_MAX) / 1_000,
+  );
+  setCookie(view.context, name, pass, {
+    path: '/',
+    httpOnly: true,
+    sameSite: 'Lax',
+    secure: name.startsWith('__Host-'),
+    maxAge,
+  });
+  return pass;
+}
+
+/** Takes a place when the form opens, so that typing slowly costs nothing. If that fails, the order takes the place. */
+export async function joinEarly(view: View, buyer: Buyer, room: Room): Promise<void> {
+  if (passStanding(room, keptPass(view, room.id) ?? '', view.nowMs).state === 'invalid')
+    await optional(join(view, buyer, room.id));
+}
+
+/**
+ * Places the order, or shows the waiting page if it must wait. A train without a waiting room takes the same path.
+ * @throws RailkvError with any other reason of `Sales.place`.
+ */
+export async function placeOrWait(view: View, buyer: Buyer, draft: Draft): Promise<Response> {
+  const { sales, gateway } = view.shop;
+  // A repeated order must reach the service even if its offer cannot be read.
+  const offer = await optional(sales.offer(draft.offer));
+  let pass = offer?.room && keptPass(view, offer.room.id);
+  const place = () => sales.place(buyer, { ...orderRequestOf(draft), pass });
+  try {
+    const placed = await place().catch(async (error: unknown) => {
+      if (!(error instanceof RailkvError) || error.reason !== 'PASS_REQUIRED') throw error;
+      const room = error.metadata['room'] ?? '';
+      // If the room was not known above, its cookie has not been tried. Joining again could give a worse place.
+      pass = (pass === undefined && keptPass(view, room)) || (await join(view, buyer, room));
+      return await place();
+    });
+    return redirectToOrder(view, placed);
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    const { room = '', waitlist } = error.metadata;
+    if (error.reason === 'NOT_YOUR_TURN') {
+      const state = await sales.standing(room, pass ?? '');
+      return await waitingPage(view, draft, room, offer, standing(view, state, offer, RESUBMIT_MS));
+    }
+    if (error.reason !== 'SOLD_OUT' || waitlist === undefined) throw error;
+    const renewed = { ...draft, key: gateway.newKey(), uncertain: false };
+    return await waitingPage(view, renewed, room, offer, onWaitlist(view, waitlist, error.retryAfterMs));
+  }
+}
+
+/** Responds to the script's poll with the changing part of the waiting page. It reads only caches, and no session. */
+export async function showStanding(view: View): Promise<Response> {
+  const { sales } = view.shop;
+  const room = view.context.req.query('room') ?? '';
+  const offer = await optional(sales.offer(readDraft(view).offer));
+  try {
+    return await view.context.html(
+      standing(view, await sales.standing(room, keptPass(view, room) ?? ''), offer, 0),
+    );
+  } catch (error) {
+    // The room has ended, or the pass is lost. Submitting the order handles both.
+    if (!(error instanceof RailkvError) || !['ROOM_NOT_FOUND', 'PASS_REQUIRED'].includes(error.reason))
+      throw error;
+    return await view.context.html(html`<div data-poll-ms="0" data-submit></div>`);
+  }
+}
+
+async function waitingPage(
+  view: View,
+  draft: Draft,
+  room: string,
+  offer: OfferDetail | undefined,
+  status: Html,
+): Promise<Response> {
+  const { texts, format } = view;
+  if (offer !== undefined) await view.translate([offer.from, offer.to]);
+  const poll = view.link(`/book/${encodeURIComponent(draft.offer)}/queue`, { class: draft.class, room });
+  const content = html`<div class="wrap narrow page stack">
+${steps(view, 'stepPassengers')}
+<h1>${texts.waitingRoom}</h1>
+<form class="card stack" method="post" action="${draftLink(view, draft)}" data-queue="${poll}">${draftFields(draft)}
+<div role="status">${status}</div>
+<p class="with-script"><b>${texts.roomAutomatic}</b></p><p class="without-script"><b>${texts.roomManual}</b></p>
+<div class="row actions"><button class="button primary">${texts.checkAgain}</button>${offer && html`<a class="button" href="${trainsLink(view, offer)}">${texts.otherTrains}</a>`}</div>
+</form>
+${
+  offer &&
+  html`<section class="card stack"><h2>${format.date(departureDate(offer))}</h2>${timeline(view, offer)}
+<p class="hint">${format.seatClass(draft.class)} · ${texts.passengerCount(draft.travellers.length)}</p></section>`
+}
+</div>`;
+  return await render(view, { title: texts.waitingRoom, content });
+}
+
+const figure = (name: string, value: string | number): Html =>
+  html`<div><dt>${name}</dt><dd>${typeof value === 'number' ? value.toLocaleString('en') : value}</dd></div>`;
+
+/**
+ * The script waits `data-poll-ms`. Then it submits the order if `data-submit` is present, and otherwise fetches this part again.
+ * @param submitMs The pause before an admitted buyer's order is submitted.
+ */
+function standing(
+  view: View,
+  { room, standing }: PassState,
+  offer: OfferDetail | undefined,
+  submitMs: number,
+): Html {
+  const { texts, format } = view;
+  if (standing.state === 'admitted')
+    return html`<div data-poll-ms="${submitMs}" data-submit><h2>${texts.roomYourTurn}</h2></div>`;
+  const seatsLeft = offer?.classes.find((each) => each.class === view.context.req.query('class'))?.seatsLeft;
+  const seats = seatsLeft !== undefined && figure(texts.seatsRemaining, seatsLeft);
+  if (standing.state === 'early') {
+    const opens = format.moment(offer ? timezoneOf(offer) : 'UTC', room.opensMs);
+    return html`<div class="stack" data-poll-ms="${standing.pollMs}"><dl class="figures">${figure(texts.roomOpensAt, offer ? opens : `${opens} UTC`)}${seats}</dl>
+<p class="lead">${texts.roomDraw}</p></div>`;
+  }
+  const { place, waitMs, pollMs } = standing;
+  const wait =
+    waitMs !== undefined &&
+    figure(texts.estimatedWait, waitMs < 60_000 ? texts.underAMinute : format.duration(waitMs));
+  return html`<div class="stack" data-poll-ms="${pollMs}"><dl class="figures">${figure(texts.yourPlace, standing.ahead + 1)}${wait}${seats}</dl>
+<progress class="progress" max="${place}" value="${room.serving}" aria-hidden="true"></progress>
+<p class="lead">${room.paused ? texts.roomPaused : texts.roomInOrder}</p></div>`;
+}
+
+/** The buyer stays on the waitlist by ordering again, each time with a new key. */
+const onWaitlist = ({ texts }: View, position: string, renewMs: number): Html =>
+  html`<div class="stack" data-poll-ms="${Math.max(renewMs, RESUBMIT_MS)}" data-submit><dl class="figures">${figure(texts.waitlistPlace, position)}</dl>
+<p class="lead">${texts.waitlistDetail}</p></div>`;
