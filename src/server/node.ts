@@ -29,7 +29,7 @@ import type { NodeConfig, Vitals } from './host/node-config.js';
 import type { Services } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
 import { MeteredTickets } from './traffic/metered-tickets.js';
-import { Traffic } from './traffic/traffic.js';
+import { type Latencies, Traffic } from './traffic/traffic.js';
 
 export interface RailNodeOptions {
   readonly config: NodeConfig;
@@ -51,10 +51,12 @@ export class RailNode implements NodeRef {
   readonly #options: RailNodeOptions;
   #core: NodeCore | undefined;
   readonly services: Services;
+  readonly commandLatency: Latencies;
 
   constructor(options: RailNodeOptions) {
     this.#options = options;
     const traffic = new Traffic(options.env.clock);
+    this.commandLatency = traffic.commandMs;
     const answers = new ResponseCache(options.config.limits.answerBytesMax);
     this.services = {
       tickets: new MeteredTickets(new NodeTicketsService(this, answers), traffic, options.env.clock),

@@ -1,5 +1,6 @@
 import perfHooks from 'node:perf_hooks';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { Latencies } from '../traffic/traffic.js';
 import { NodeMetrics } from './metrics.js';
 
 afterEach(() => vi.restoreAllMocks());
@@ -18,6 +19,22 @@ describe('metrics', () => {
     expect(found.get('railkv_proposed_entries')).toEqual({ type: 'counter', value: 7 });
     expect(found.get('railkv_peer_frames_dropped')).toEqual({ type: 'counter', value: 1 });
     expect(found.get('railkv_groups_led')).toEqual({ type: 'gauge', value: 2 });
+  });
+
+  it('report the latency of commands as a cumulative histogram', async () => {
+    const latencies = new Latencies();
+    latencies.add(2, 3);
+    latencies.add(600_000);
+    const text = await new NodeMetrics().text({}, latencies);
+    const ends = [
+      'bucket{le="0.00171"} 0',
+      'bucket{le="0.00256"} 3',
+      'bucket{le="97.1"} 3',
+      'bucket{le="+Inf"} 4',
+      'sum 600.006',
+      'count 4',
+    ];
+    for (const end of ends) expect(text).toContain(`\nrailkv_command_seconds_${end}\n`);
   });
 
   it('report the event loop delay without the sampling interval', async () => {

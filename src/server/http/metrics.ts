@@ -5,6 +5,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { pb } from '../../proto/index.js';
 import type { NodeStats } from '../host/node/node-stats.js';
+import { LATENCY_BOUNDS_MS, type Latencies } from '../traffic/traffic.js';
 
 /** The values that are read during a scrape. An absent field is not exported. */
 export interface ScrapedFigures extends Partial<NodeStats> {
@@ -198,8 +199,8 @@ export class NodeMetrics {
     return this.#registry.contentType;
   }
 
-  async text(figures: ScrapedFigures): Promise<string> {
-    return `${await this.#registry.metrics()}\n${figuresText(figures)}`;
+  async text(figures: ScrapedFigures, commandLatency?: Latencies): Promise<string> {
+    return `${await this.#registry.metrics()}\n${figuresText(figures)}${commandLatency ? latencyText(commandLatency) : ''}`;
   }
 
   #exportCounts(name: string, help: string, label: string, counts: ReadonlyMap<string, number>): void {
@@ -227,6 +228,22 @@ function figuresText(figures: ScrapedFigures): string {
       lines.push(`# HELP ${metric} ${help}`, `# TYPE ${metric} ${type}`, `${metric} ${value}`);
   }
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Exports the histogram that the node keeps for `railkv top`, so that a command is not measured twice. */
+function latencyText({ counts, sumMs }: Latencies): string {
+  const name = 'railkv_command_seconds';
+  const lines = [
+    `# HELP ${name} Time from the arrival of a command at this node to its outcome`,
+    `# TYPE ${name} histogram`,
+  ];
+  let total = 0;
+  for (const [at, boundMs] of LATENCY_BOUNDS_MS.entries()) {
+    total += counts[at] ?? 0;
+    const bound = at === counts.length - 1 ? '+Inf' : Number((boundMs / 1_000).toPrecision(3));
+    lines.push(`${name}_bucket{le="${bound}"} ${total}`);
+  }
+  return `${lines.join('\n')}\n${name}_sum ${sumMs / 1_000}\n${name}_count ${total}\n`;
 }
 
 function add(counts: Map<string, number>, key: string, times = 1): void {

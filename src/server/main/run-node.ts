@@ -17,6 +17,7 @@ import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
 import type { Services } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
 import { methodsOf } from '../relay/methods.js';
+import type { Latencies } from '../traffic/traffic.js';
 import { GrpcPeerTransport } from '../transport/grpc-peer-transport.js';
 import { AuditLog } from './audit-log.js';
 import { CredentialFiles, credentialsOfNode } from './credential-files.js';
@@ -50,6 +51,7 @@ export interface RunOptions {
 /** The part of RailNode that this file uses. */
 export interface ServedNode {
   readonly services: Services;
+  readonly commandLatency?: Latencies;
   /** Opens the store and starts the transport. */
   start(): Promise<void>;
   /** Stops accepting commands, and transfers the leadership of its groups to other nodes. */
@@ -256,7 +258,7 @@ class NodeRun {
   async #scrape(): Promise<string> {
     const { figures, calls, refusedCommands } = await this.#clients.report();
     this.#metrics.refused(refusedCommands);
-    return `${await this.#metrics.text({ ...figures, ...(await this.#figures()) })}${calls}`;
+    return `${await this.#metrics.text({ ...figures, ...(await this.#figures()) }, this.#node.commandLatency)}${calls}`;
   }
 
   async #figures(): Promise<ScrapedFigures> {

@@ -1,6 +1,6 @@
 /**
  * A node's traffic statistics: counters since the process started, and the recently busiest lines, trains and callers. They are
- * only reported by `Admin.NodeTraffic`, and no decision depends on them.
+ * only reported, by `Admin.NodeTraffic` and as metrics, and no decision depends on them.
  */
 import type { Clock } from '../../env/env.js';
 import { pb } from '../../proto/index.js';
@@ -30,17 +30,19 @@ export const LATENCY_BOUNDS_MS: readonly number[] = Array.from(
  */
 export class Latencies {
   readonly counts = new Array<number>(BUCKETS).fill(0);
+  sumMs = 0;
 
   add(ms: number, times = 1): void {
     const at = ms <= FIRST_MS ? 0 : Math.ceil(Math.log(ms / FIRST_MS) / Math.log(GROWTH));
     const bucket = Math.min(BUCKETS - 1, Math.max(0, at));
     this.counts[bucket] = (this.counts[bucket] ?? 0) + times;
+    this.sumMs += ms * times;
   }
 }
 
 export class Traffic {
+  readonly commandMs = new Latencies();
   readonly #outcomes = new Map<string, number>();
-  readonly #commandMs = new Latencies();
   readonly #queryMs = new Latencies();
   readonly #lines = new HeavyHitters(NAMES_KEPT);
   readonly #trains = new HeavyHitters(NAMES_KEPT);
@@ -67,7 +69,7 @@ export class Traffic {
 
   /** @param elapsedMs The time since the batch of these commands arrived. */
   outcomes(outcomes: readonly pb.Outcome.$Properties[], elapsedMs: number): void {
-    this.#commandMs.add(elapsedMs, outcomes.length);
+    this.commandMs.add(elapsedMs, outcomes.length);
     for (const { answer, failure } of outcomes) {
       const reason = failure?.reason ?? answer?.refusal?.reason ?? DONE;
       this.#outcomes.set(reason, (this.#outcomes.get(reason) ?? 0) + 1);
@@ -98,7 +100,7 @@ export class Traffic {
       tickets: this.#tickets,
       queries: this.#queries,
       queriesFailed: this.#queriesFailed,
-      commandLatency: this.#commandMs.counts.slice(),
+      commandLatency: this.commandMs.counts.slice(),
       queryLatency: this.#queryMs.counts.slice(),
       lines: hot(this.#lines),
       trains: hot(this.#trains),
