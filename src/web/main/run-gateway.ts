@@ -146,7 +146,7 @@ class GatewayRun {
     this.#poller = new ClusterPoller(gateway);
     this.#poller.start();
     registerProblemMetrics(this.#poller, this.#metrics.registry);
-    const app = consoleApp(gateway, this.#poller);
+    const app = consoleApp(gateway, this.#poller, verifyToken && `${gateway.basePath}/auth/sign-out`);
     if (verifyToken === undefined) return [{ name: 'console', prefix: '', app }];
     const { auth, pages } = guardConsole(app, gateway, verifyToken, sessionKeys);
     return [
