@@ -1,0 +1,218 @@
+# Tests of alerts.yaml. Each test checks that exactly one alert fires, or none. Run: promtool test rules deploy/alerts.test.yaml
+rule_files: [alerts.yaml]
+evaluation_interval: 30s
+tests:
+  - name: an election, a sold-out train and a paused room raise no alert
+    interval: 30s
+    input_series:
+      - &polled { series: 'railkv_status_age_seconds{instance="w1"}', values: 5x130 }
+      - { series: 'up{job="railkv-node", instance="n1"}', values: 1x9 0 1x9 }
+      - { series: 'railkv_problems{instance="w1", kind="group-without-leader"}', values: 0x9 3 0x9 }
+      - { series: 'railkv_notes{instance="w1", kind="versions-differ"}', values: 1x20 }
+      - { series: 'railkv_status_age_seconds{instance="w2"}', values: 0+30x20 }
+      - { series: 'railkv_digest_differences{instance="n1"}', values: 0x20 }
+      - { series: 'railkv_commands_total{instance="n1", outcome="SOLD_OUT"}', values: 0+9000x20 }
+      - { series: 'railkv_commands_total{instance="n1", outcome="SERVER_BUSY"}', values: 0+9x20 }
+      - { series: 'railkv_web_refusals_total{instance="w1", cause="rate"}', values: 0+900x20 }
+      - { series: 'railkv_command_seconds_bucket{instance="n1", le="0.0438"}', values: 0+1000x20 }
+      - { series: 'railkv_command_seconds_bucket{instance="n1", le="+Inf"}', values: 0+1001x20 }
+      - { series: 'railkv_web_request_seconds_count{instance="w1", app="api", route="/v1/orders", status="409"}', values: 0+900x20 }
+      - { series: 'railkv_owed_money_oldest_ms{instance="n1"}', values: 4000x20 }
+      - { series: 'railkv_room_open{instance="s1", room="moving"}', values: 1x20 }
+      - { series: 'railkv_room_waiting{instance="s1", room="moving"}', values: 5000x20 }
+      - { series: 'railkv_room_serving{instance="s1", room="moving"}', values: 0+100x20 }
+      - { series: 'railkv_room_open{instance="s1", room="paused"}', values: 0x20 }
+      - { series: 'railkv_room_waiting{instance="s1", room="paused"}', values: 5000x20 }
+      - { series: 'railkv_room_serving{instance="s1", room="paused"}', values: 700x20 }
+      - { series: 'railkv_room_open{instance="s1", room="empty"}', values: 1x20 }
+      - { series: 'railkv_room_waiting{instance="s1", room="empty"}', values: 0x20 }
+      - { series: 'railkv_room_serving{instance="s1", room="empty"}', values: 700x20 }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[10m])
+        eval_time: 10m
+        exp_samples: []
+
+  - name: a problem pages once, although two gateways report it
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_problems{job="railkv-web", instance="w1", kind="node-silent"}', values: 1x20 }
+      - { series: 'railkv_problems{job="railkv-web", instance="w2", kind="node-silent"}', values: 1x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvProblem", job="railkv-web", kind="node-silent", severity="critical"}', value: 1 }
+
+  - name: a certificate that expires soon only warns
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_problems{job="railkv-web", instance="w1", kind="certificate"}', values: 1x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvMinorProblem", job="railkv-web", kind="certificate", severity="warning"}', value: 1 }
+
+  - name: the timetable has been short for an hour
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_notes{instance="w1", kind="window-short"}', values: 1x130 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 65m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvTimetableRunsOut", kind="window-short", severity="warning"}', value: 1 }
+
+  - name: no console can read the cluster
+    interval: 30s
+    input_series:
+      - { series: 'railkv_status_age_seconds{instance="w1"}', values: 0+30x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvStatusUnknown", severity="critical"}', value: 1 }
+
+  - name: no console runs
+    interval: 30s
+    input_series:
+      - { series: 'up{job="railkv-node", instance="n1"}', values: 1x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvStatusUnknown", severity="critical"}', value: 1 }
+
+  - name: a node cannot be scraped
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'up{job="railkv-node", instance="n2"}', values: 1 1 0x18 }
+      - { series: 'up{job="other", instance="x"}', values: 0x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvTargetDown", instance="n2", job="railkv-node", severity="critical"}', value: 1 }
+
+  - name: replicas differed
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_digest_differences{instance="n1"}', values: 0x5 1x14 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvReplicasDiffered", instance="n1", severity="critical"}', value: 1 }
+
+  - name: a node refuses 5% of its commands
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_commands_total{instance="n1", outcome="DONE"}', values: 0+950x20 }
+      - { series: 'railkv_commands_total{instance="n1", outcome="SERVER_BUSY"}', values: 0+50x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvNodeBusy", instance="n1", severity="warning"}', value: 1 }
+
+  - name: a service process refuses 5% of its calls
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_services_call_seconds_count{instance="s1", method="Orders/Get", reason="OK"}', values: 0+950x20 }
+      - { series: 'railkv_services_call_seconds_count{instance="s1", method="Orders/Place", reason="SERVER_BUSY"}', values: 0+50x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvServicesBusy", instance="s1", severity="warning"}', value: 1 }
+
+  - name: a gateway has too many requests in progress
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_refusals_total{instance="w1", cause="busy"}', values: 0+30x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvGatewayBusy", cause="busy", instance="w1", severity="warning"}', value: 1 }
+
+  - name: 5% of the commands take over 0.75 s
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_command_seconds_bucket{instance="n1", le="0.748"}', values: 0+95x20 }
+      - { series: 'railkv_command_seconds_bucket{instance="n1", le="1.12"}', values: 0+100x20 }
+      - { series: 'railkv_command_seconds_bucket{instance="n1", le="+Inf"}', values: 0+100x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvSlowCommands", instance="n1", severity="warning"}', value: 1 }
+
+  - name: 5% of the orders take over 2 s
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_services_call_seconds_bucket{instance="s1", method="Orders/Place", reason="OK", le="2"}', values: 0+95x20 }
+      - { series: 'railkv_services_call_seconds_bucket{instance="s1", method="Orders/Place", reason="OK", le="5"}', values: 0+100x20 }
+      - { series: 'railkv_services_call_seconds_bucket{instance="s1", method="Orders/Place", reason="OK", le="+Inf"}', values: 0+100x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvSlowOrders", method="Orders/Place", severity="warning"}', value: 1 }
+
+  - name: 5% of the API requests fail
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_request_seconds_count{instance="w1", app="api", route="/v1/offers", status="200"}', values: 0+950x20 }
+      - { series: 'railkv_web_request_seconds_count{instance="w1", app="api", route="/v1/orders", status="503"}', values: 0+50x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvWebErrors", app="api", instance="w1", severity="critical"}', value: 1 }
+
+  - name: a refund is not sent
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_owed_money_oldest_ms{instance="n1"}', values: 0+30000x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvMoneyPending", severity="warning"}', value: 1 }
+
+  - name: a refund failed
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_owed_money_failed{instance="n1"}', values: 0 1x19 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvRefundFailed", severity="critical"}', value: 1 }
+
+  - name: an open room stops admitting
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_room_open{instance="s1", room="spring"}', values: 1x20 }
+      - { series: 'railkv_room_waiting{instance="s1", room="spring"}', values: 5000x20 }
+      - { series: 'railkv_room_serving{instance="s1", room="spring"}', values: 0+100x5 500x14 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvRoomStandsStill", room="spring", severity="critical"}', value: 1 }

@@ -1,0 +1,137 @@
+# Prometheus alert rules for railkv. Add this file to rule_files, and give every scrape job a name that begins with "railkv".
+# docs/metrics.md has a scrape configuration. After a change, run: promtool test rules deploy/alerts.test.yaml
+groups:
+  - name: railkv
+    rules:
+      - alert: RailkvProblem
+        expr: >-
+          max without (instance) (railkv_problems{kind!~"cache-too-small|certificate|clock|messages-late|messages-given-up"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The cluster has {{ $value }} problems of the kind {{ $labels.kind }}.'
+          remedy: 'Open the console, or list each problem with its next step: railkv status'
+
+      # Sales continue with these kinds of problems.
+      - alert: RailkvMinorProblem
+        expr: >-
+          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|messages-late|messages-given-up"}) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The cluster has {{ $value }} problems of the kind {{ $labels.kind }}.'
+          remedy: 'Open the console, or list each problem with its next step: railkv status'
+
+      - alert: RailkvTimetableRunsOut
+        expr: max without (instance) (railkv_notes{kind="window-short"}) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: Trains are on sale only for the next few days.
+          remedy: 'Publish further dates, or read the output of the process that should: railkv timetable follow FEED --days N'
+
+      # The three alerts above depend on the poll of a gateway that serves the console.
+      - alert: RailkvStatusUnknown
+        expr: min without (instance) (railkv_status_age_seconds) > 120 or absent(railkv_status_age_seconds)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: No console has read the cluster for two minutes, so its problems are unknown.
+          remedy: 'Check that the nodes respond: railkv status; if they do, start or check the console: railkv web --only console'
+
+      - alert: RailkvTargetDown
+        expr: up{job=~"railkv.*"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus cannot scrape {{ $labels.instance }} of the job {{ $labels.job }}.'
+          remedy: 'Read the end of the log of that process, and start it again; to see the effect on sales: railkv status'
+
+      # A replica that differs is replaced automatically, so the problem may be gone before the next poll.
+      - alert: RailkvReplicasDiffered
+        expr: increase(railkv_digest_differences[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} found replicas of one group with different data.'
+          remedy: 'Keep all data directories, follow docs/operations.md#diverged-replicas, and check the groups: railkv doctor'
+
+      - alert: RailkvNodeBusy
+        expr: >-
+          sum without (outcome) (rate(railkv_commands_total{outcome="SERVER_BUSY"}[2m]))
+          / sum without (outcome) (rate(railkv_commands_total[2m])) > 0.01
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} refuses {{ $value | humanizePercentage }} of its commands as busy.'
+          remedy: 'Find the hot lines: railkv top; then split their groups, add nodes, or queue the buyers: railkv room create --help'
+
+      - alert: RailkvServicesBusy
+        expr: >-
+          sum without (method, reason) (rate(railkv_services_call_seconds_count{reason="SERVER_BUSY"}[2m]))
+          / sum without (method, reason) (rate(railkv_services_call_seconds_count[2m])) > 0.01
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} refuses {{ $value | humanizePercentage }} of its calls as busy.'
+          remedy: 'If the nodes are not busy too, start another service process: railkv services'
+
+      - alert: RailkvGatewayBusy
+        expr: rate(railkv_web_refusals_total{cause="busy"}[2m]) > 0.1
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} refuses requests, because too many are in progress.'
+          remedy: 'If the nodes and the services are not slow, start another gateway: railkv web --only shop'
+
+      - alert: RailkvSlowCommands
+        expr: histogram_quantile(0.99, rate(railkv_command_seconds_bucket[5m])) > 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The p99 latency of commands on {{ $labels.instance }} is {{ $value | humanizeDuration }}.'
+          remedy: 'Look for a slow disk in railkv_synced_write_seconds, and for a busy node or a hot line: railkv top'
+
+      - alert: RailkvSlowOrders
+        expr: >-
+          histogram_quantile(0.99, sum without (instance, reason) (rate(railkv_services_call_seconds_bucket{method="Orders/Place"}[5m]))) > 2
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The p99 latency of placing an order is {{ $value | humanizeDuration }}.'
+          remedy: 'Check whether the nodes are slow: railkv top; if they are not, start another service process: railkv services'
+
+      - alert: RailkvWebErrors
+        expr: >-
+          sum without (route, status) (rate(railkv_web_request_seconds_count{app=~"api|shop", status=~"5.."}[2m]))
+          / sum without (route, status) (rate(railkv_web_request_seconds_count{app=~"api|shop"}[2m])) > 0.01
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} answers {{ $value | humanizePercentage }} of the {{ $labels.app }} requests with a 5xx status.'
+          remedy: 'For 503 and 504, check the nodes and the services: railkv status; for 500, read the log of that gateway'
+
+      - alert: RailkvMoneyPending
+        expr: max without (instance) (railkv_owed_money_oldest_ms) / 1000 > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A payment or refund has been pending for {{ $value | humanizeDuration }}.'
+          remedy: 'Check that a payment service runs and reaches its provider: railkv status; list the orders: railkv payments'
+
+      - alert: RailkvRefundFailed
+        expr: sum without (instance) (railkv_owed_money_failed) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The refunds of {{ $value }} orders failed, and are not retried without an operator.'
+          remedy: 'Find the cause, then retry: railkv payments --failed'
+
+      - alert: RailkvRoomStandsStill
+        expr: >-
+          max without (instance) (railkv_room_waiting and railkv_room_open == 1) > 0
+          and max without (instance) (changes(railkv_room_serving[1m])) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The waiting room {{ $labels.room }} admits no buyer, although {{ $value }} are waiting.'
+          remedy: 'Resolve the problems of the cluster, and the queue continues where it stopped: railkv status'
