@@ -4,8 +4,9 @@ import { flatFares } from '../../../test/sim/order-services.js';
 import { runOf } from '../../../test/sim/split-world.js';
 import { checkedBody } from '../../../test/web/openapi-check.js';
 import { FARE, headerIdentity, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
-import { RailkvError } from '../../client/index.js';
+import { formatOrderReference, RailkvError } from '../../client/index.js';
 import { pb } from '../../proto/index.js';
+import { offerIdOf, orderIdOf, tripOfOfferId } from '../sales/ids.js';
 import { Sales } from '../sales/sales.js';
 import { apiApp } from './app.js';
 import type { Json } from './resources.js';
@@ -347,6 +348,46 @@ describe('a problem', () => {
       [() => post('a=1', { 'content-type': 'text/plain' }), '415 The body must be'],
     ] as const)
       expect(await detailOf(sent())).toContain(detail);
+  });
+
+  it('is a documented refusal for any id, name or date that is well-formed but names nothing', async () => {
+    const trip = tripOfOfferId(offer);
+    const runs = [
+      { line: 'none' },
+      { train: 'G9' },
+      { date: '2026-13-45' },
+      { date: '0000-01-01' },
+      { train: '车'.repeat(64) },
+    ].map((other) => ({ ...trip.run, ...other }));
+    const trips = [
+      ...runs.map((run) => ({ ...trip, run })),
+      { ...trip, from: trip.to, to: trip.from },
+      { ...trip, to: trip.from },
+      { ...trip, to: { stop: 999, station: 'AOH' } },
+    ];
+    const statuses = new Set<number>();
+    for (const id of trips.map(offerIdOf)) {
+      statuses.add((await send('GET', `/offers/${id}/seats`)).status);
+      statuses.add((await place({ offer: id })).status);
+    }
+    const addresses = [
+      ...runs.map((run) => ({ ...run, orderId: 'a' })),
+      { ...trip.run, orderId: '\0'.repeat(99) },
+    ];
+    for (const id of addresses.map(formatOrderReference).map(orderIdOf)) {
+      statuses.add((await send('GET', `/orders/${id}`)).status);
+      for (const action of ['payment', 'cancel'])
+        statuses.add((await send('POST', `/orders/${id}/${action}`)).status);
+    }
+    statuses.add((await place({ passengers: [{ id: '\ud800' }] })).status);
+    expect([...statuses].sort()).toEqual([400, 404, 409]);
+    for (const query of [
+      'from=VNP&to=VNP&date=2026-12-02',
+      'from=VNP&to=AOH&date=0000-01-01',
+      'from=VNP&to=AOH&date=9999-12-31',
+      'from=+&to=%FF&date=2026-12-02',
+    ])
+      expect((await send('GET', `/offers?${query}`)).status, query).toBeLessThan(500);
   });
 
   it('answers an unknown path and a wrong method', async () => {

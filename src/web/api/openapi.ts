@@ -20,7 +20,7 @@ export interface Parameter {
 const SCHEMAS = '#/components/schemas/';
 
 export const INTRODUCTION =
-  "Search for trains, and order, pay for and refund tickets. Requests and responses are JSON. Amounts are integers in the currency's smallest unit, so 55300 CNY is ¥553.00. Times are ISO 8601 with the station's UTC offset. Ids are opaque. Ignore response fields that you do not know, because later versions may add some.";
+  "Search for trains, and order, pay for and refund tickets. Requests and responses are JSON. Amounts are integers in the currency's smallest unit, so 55300 in CNY means ¥553.00. Times are ISO 8601 with the station's UTC offset. Ids are opaque. Ignore response fields that you do not know, because later versions may add some.";
 
 /** The examples of `{id}`, by the first segment of the path. */
 const EXAMPLE_IDS: Readonly<Record<string, string>> = {

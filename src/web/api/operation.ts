@@ -141,7 +141,7 @@ export function buyerCall<
         try {
           const buyer = await identity.buyerOfHeaders(context).catch(rethrowAsPublic);
           const key = call.creates ? readIdempotencyKey(context.req) : '';
-          const body = (call.body && (await readBody(call.body, context.req))) as z.output<Body>;
+          const body = (call.body && (await readBody(call.body, context))) as z.output<Body>;
           const result: object = await run(sales, { buyer, key, body, ...targetOf(call.query, context) });
           const headers = { 'content-type': 'application/json', 'cache-control': 'no-store' };
           if (!call.creates || !('id' in result)) return new Response(JSON.stringify(result), { headers });

@@ -32,13 +32,19 @@ const GATEWAY_FAULTS: ReadonlySet<Reason> = new Set([
   'VERSION_TOO_OLD',
 ]);
 
+/** A cached failure is returned to many requests, and is logged only for the first. */
+const logged = new WeakSet<object>();
+
 export function problemResponse(
   { publicUrl, log }: Pick<Gateway, 'publicUrl' | 'log'>,
   thrown: unknown,
   headers: Readonly<Record<string, string>> = {},
 ): Response {
   const error = errorForCaller(thrown);
-  if (error !== thrown) log.error({ error: describe(thrown) }, 'API request failed');
+  if (error !== thrown && !logged.has(Object(thrown))) {
+    logged.add(Object(thrown));
+    log.error({ error: describe(thrown) }, 'API request failed');
+  }
   const { reason } = error;
   const { status = statusOf(reason), errors } = error instanceof RequestError ? error.http : {};
   const explained = status === 503 && !isListed(reason) ? 'UNREACHABLE' : reason;

@@ -152,13 +152,27 @@ function typeOf(schema: JsonSchema): Html {
   return html`${choices.join(' | ')}`;
 }
 
-/** Builds an example from the examples of the fields. It omits the optional fields, unless the object has no others. */
+/** The optional fields that a typical response has. */
+const TYPICAL_FIELDS = [
+  'price',
+  'currency',
+  'payBy',
+  'next',
+  'feePercent',
+  'place',
+  'waitSeconds',
+  'pollSeconds',
+];
+
+/** Builds an example from the examples of the fields. It omits the rarer optional fields, unless the object has no required one. */
 function exampleOf(schema: JsonSchema, schemas: Schemas): unknown {
   const [name, items] = [nameOf(schema), itemsOf(schema)];
   if (schema.examples !== undefined) return schema.examples[0];
   if (name !== undefined) return exampleOf(schemas[name] ?? {}, schemas);
   if (items !== undefined) return [exampleOf(items, schemas)];
-  const shown = propertiesOf(schema).filter(([key]) => schema.required?.includes(key) ?? true);
+  const shown = propertiesOf(schema).filter(
+    ([key]) => TYPICAL_FIELDS.includes(key) || (schema.required?.includes(key) ?? true),
+  );
   return Object.fromEntries(shown.map(([key, property]) => [key, exampleOf(property, schemas)]));
 }
 

@@ -1,5 +1,5 @@
 /** Reads and validates the query, the JSON body and the idempotency key of an API request. */
-import type { HonoRequest } from 'hono';
+import type { Context, HonoRequest } from 'hono';
 import { z } from 'zod';
 import { KEY_SHAPE } from '../sales/sales.js';
 import { RequestError } from './problem.js';
@@ -33,9 +33,11 @@ const isList = (schema: unknown): boolean =>
  */
 export async function readBody<Schema extends z.ZodType>(
   schema: Schema,
-  request: HonoRequest,
+  { req: request, env }: Context,
 ): Promise<z.output<Schema>> {
-  const bytes = await request.arrayBuffer();
+  // The listener has read the body already. Taking it from there saves building a web stream, which costs more than the rest of a request.
+  const rawBody: unknown = env?.incoming?.rawBody;
+  const bytes = rawBody instanceof Uint8Array ? rawBody : await request.arrayBuffer();
   if (bytes.byteLength === 0) return validate(schema, {});
   if (!JSON_TYPE.test(request.header('content-type') ?? '') || request.header('content-encoding'))
     throw new RequestError(

@@ -76,7 +76,9 @@ export const journeyEnd = named(
 const journey = {
   ...run,
   from: journeyEnd,
-  to: journeyEnd,
+  to: journeyEnd.meta({
+    examples: [{ station: 'AOH', name: '上海虹桥', time: '2026-12-02T13:28:00+08:00' }],
+  }),
   delayReason: text('Why the train is late, if the railway has given a reason.', 'snow').optional(),
 };
 
@@ -132,8 +134,10 @@ export const offerList = named(
         reason: text('The reason that the railway has given.', 'snow'),
       }),
       'The cancelled trains that would have served the journey.',
-    ),
-    unanswered: list(run.line, 'The lines that did not respond in time, whose trains are missing.'),
+    ).meta({ examples: [[]] }),
+    unanswered: list(run.line, 'The lines that did not respond in time, whose trains are missing.').meta({
+      examples: [[]],
+    }),
     pricesMissing: flag('True if prices are missing because the order service did not respond.', false),
     ageMs: count('How old the seat counts were when the gateway read them, in milliseconds.', 40),
   }),
