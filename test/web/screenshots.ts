@@ -1,0 +1,138 @@
+/**
+ * Makes the README's pictures of the shop and the console in docs/images, from a real cluster with the sample timetable. Run it with
+ * `npm run screenshots`. Chromium encodes the pictures as WebP, which is a fraction of the size of PNG.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Browser, Page } from 'playwright-core';
+import type { Offer, RailkvClient } from '../../src/client/index.js';
+import { projectRoot } from '../cluster/project-root.js';
+import { launchBrowser, visit } from './browser.js';
+import { startWebCluster } from './web-cluster.js';
+
+const FOLDER = join(projectRoot, 'docs/images');
+const SCALE = 1.5;
+const QUALITY = 80;
+const PHONE = { width: 375, height: 780, scale: SCALE };
+/** How long orders are placed before the console is photographed, so that its charts have something to show. */
+const TRAFFIC_MS = 45_000;
+
+/** Returns the visible part of the page, in base64. */
+async function capture(page: Page, format: 'png' | 'webp'): Promise<string> {
+  await page.waitForLoadState();
+  await page.mouse.move(0, 0);
+  const devtools = await page.context().newCDPSession(page);
+  const [x = 0, y = 0, width = 0, height = 0] = await page.evaluate<number[]>(
+    '[scrollX, scrollY, innerWidth, innerHeight]',
+  );
+  const clip = { x, y, width, height, scale: SCALE };
+  return (await devtools.send('Page.captureScreenshot', { format, quality: QUALITY, clip })).data;
+}
+
+async function save(name: string, page: Page): Promise<void> {
+  const bytes = Buffer.from(await capture(page, 'webp'), 'base64');
+  writeFileSync(join(FOLDER, `${name}.webp`), bytes);
+  process.stdout.write(`docs/images/${name}.webp  ${Math.round(bytes.length / 1_024)} KiB\n`);
+}
+
+/** Takes scattered seats of the first second-class coach, and nearly all business seats, so that the train does not look empty. */
+async function fill(railkv: RailkvClient, offer: Offer): Promise<void> {
+  const { coaches } = await railkv.tickets.seats(offer);
+  const freeIn = (name: string): readonly string[] =>
+    coaches.find((coach) => coach.class === name)?.free ?? [];
+  const taken = [
+    ...freeIn('second').flatMap((seat, at) => ((at * at) % 13 < 4 ? [{ seat, class: 'second' }] : [])),
+    ...freeIn('business')
+      .slice(3)
+      .map((seat) => ({ seat, class: 'business' })),
+  ];
+  for (const { seat, class: seatClass } of taken)
+    await railkv.tickets.buy({ offer, class: seatClass, passengers: [{ id: seat, seat }] });
+}
+
+/** Goes from the first page to a ticket, and calls `stop` on each page that is worth a picture. */
+async function buy(page: Page, url: string, stop: (name: string) => Promise<unknown>): Promise<void> {
+  await page.goto(url);
+  await stop('search');
+  await page.locator('.route').first().click();
+  await stop('trains');
+  await page.locator('a.fare').first().click();
+  await page.locator('#document-0').fill(url.endsWith('/zh/') ? 'G23456789' : 'E12345678');
+  await page.locator('[name=seat]').nth(12).check();
+  await stop('seats');
+  await page.locator('.summary .primary').click();
+  await page.locator('a[href$="/pay"]').click();
+  await page.locator('button[value=good]').click();
+  await page.locator('.ticket').waitFor();
+  await stop('ticket');
+}
+
+async function desktop(browser: Browser, shop: string): Promise<void> {
+  const { page, close } = await visit(browser, { scale: SCALE });
+  await buy(page, `${shop}/en/`, async (name) => name === 'search' && save('shop', page));
+  await close();
+}
+
+/** Four phone screens side by side. */
+async function phones(browser: Browser, shop: string): Promise<void> {
+  const phone = await visit(browser, { ...PHONE, locale: 'zh-CN' });
+  const screens: string[] = [];
+  const tops: Record<string, string> = { seats: '#seats', ticket: 'h1' };
+  await buy(phone.page, `${shop}/zh/`, async (name) => {
+    await phone.page.waitForLoadState();
+    if (name in tops)
+      await phone.page.evaluate(`document.querySelector('${tops[name]}').scrollIntoView(); scrollBy(0, -16)`);
+    screens.push(await capture(phone.page, 'png'));
+  });
+  await phone.close();
+  const { page, close } = await visit(browser, { width: 1_280, height: 650, scale: SCALE });
+  await page.setContent(`<style>
+    body { display: flex; justify-content: space-evenly; align-items: center; height: 100vh; margin: 0; background: #dde8f6 }
+    img { width: 276px; border: 7px solid #14202e; border-radius: 28px }
+  </style>${screens.map((screen) => `<img src="data:image/png;base64,${screen}">`).join('')}`);
+  await save('shop-phone', page);
+  await close();
+}
+
+async function operatorConsole(
+  browser: Browser,
+  url: string,
+  railkv: RailkvClient,
+  offers: readonly Offer[],
+): Promise<void> {
+  const { page, close } = await visit(browser, { scale: SCALE });
+  await page.goto(url);
+  for (let count = 0, endMs = Date.now() + TRAFFIC_MS; Date.now() < endMs; count++) {
+    await railkv.tickets.buy({
+      offer: offers[count % offers.length]!,
+      class: 'second',
+      passengers: [`P${count}`],
+    });
+    await sleep(40 + 25 * Math.sin(count / 40));
+  }
+  await save('console', page);
+  await close();
+}
+
+mkdirSync(FOLDER, { recursive: true });
+const browser = await launchBrowser();
+try {
+  process.stderr.write('starting a cluster of three nodes\n');
+  const cluster = await startWebCluster({ nodes: 3 });
+  try {
+    const railkv = await cluster.connect();
+    const first = await (await fetch(`${cluster.shop}/en/`)).text();
+    const [, from = '', to = '', date = ''] =
+      /trains\?from=(\w+)&amp;to=(\w+)&amp;date=([\d-]+)/.exec(first) ?? [];
+    const { offers } = await railkv.tickets.search({ from, to, date });
+    await fill(railkv, offers[0]!);
+    await desktop(browser, cluster.shop);
+    await phones(browser, cluster.shop);
+    await operatorConsole(browser, `${cluster.console}/`, railkv, offers);
+  } finally {
+    await cluster.stop();
+  }
+} finally {
+  await browser.close();
+}
