@@ -52,7 +52,8 @@ export class NodeTicketsService implements TicketsService {
           commands,
           deadlineMs: deadline,
           reply,
-          spoiled: (item, refusal) => void this.#refuseUnlessStored(submission, item, refusal, deadlineMs),
+          unlessStored: (item, refusal) =>
+            void this.#refuseUnlessStored(submission, item, refusal, deadlineMs),
         };
         proposals.submit(submission);
       } catch (error) {
@@ -64,12 +65,12 @@ export class NodeTicketsService implements TicketsService {
   }
 
   /**
-   * Refuses a purchase whose passenger id has pasting artefacts, such as invisible characters, unless it is the retry of an order that an
-   * earlier version accepted. Such a retry must get the stored answer, because its caller would otherwise conclude that the order does not
-   * exist.
+   * Refuses a purchase that bypasses a waiting room, or whose passenger id has pasting artefacts such as invisible characters, unless it
+   * is the retry of an order that was accepted before that rule applied. Such a retry must get the stored answer, because its caller
+   * would otherwise conclude that the order does not exist.
    */
   async #refuseUnlessStored(
-    { spoiled: _, ...unchecked }: Submission,
+    { unlessStored: _, ...unchecked }: Submission,
     item: pb.SequencedCommand.$Properties,
     refusal: RailkvError,
     deadlineMs: number,

@@ -95,7 +95,7 @@ export function planRestore(
   const { clusterId, defaultReplicas, defaultAckQuorum } = config;
   const placementRows = new Map<string, Uint8Array>();
   for (const [key, value] of rows)
-    if (['line', 'station', 'settings'].includes(parseRow(key).kind)) placementRows.set(key, value);
+    if (['line', 'station', 'settings', 'rooms'].includes(parseRow(key).kind)) placementRows.set(key, value);
   placementRows.set(
     HEAD_ROW,
     encodeHead({

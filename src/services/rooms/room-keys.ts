@@ -11,7 +11,7 @@ import { SERVICE_KEYS } from '../../proto/keys.js';
 const PREFIX = `${SERVICE_KEYS.from}rooms/`;
 const DELETIONS_AT_ONCE = 64;
 
-/** The creation time is included because a cluster that was restored from a snapshot has the old keys, but counts serials anew. */
+/** The creation time is included because a snapshot can have the keys of a room that its copy of group 0 lacks, whose serial is then reused. */
 export const prefixOf = ({ serial, createdMs }: RoomSettings): string => `${PREFIX}${serial}-${createdMs}/`;
 
 /** The first key after all keys with this prefix. '0' is the character after '/'. */

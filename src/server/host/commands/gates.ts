@@ -6,6 +6,7 @@ import { mayAdmitToRoom } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
+import { spoiledPassenger } from '../../../proto/passenger-id.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { roomOfRun } from '../../../proto/rooms.js';
 import { SHORT_RUN } from '../../../proto/run-limits.js';
@@ -185,21 +186,33 @@ export class Gates {
   }
 
   /**
+   * Returns the reason why a purchase may not create a new order, if any. It does not apply to the retry of a stored order.
+   * @param notes as in `paymentBlocker`. Only a group whose orders record their changes can have a waiting room.
+   * @throws RailkvError NO_LEADER if the node does not know the waiting rooms yet
+   */
+  purchaseBlocker(
+    notes: boolean,
+    role: CallerRole,
+    routed: pb.Routed.$Properties | null | undefined,
+    purchase: pb.Purchase.$Properties,
+  ): RailkvError | undefined {
+    if (notes && this.node.view.revision === 0)
+      throw this.#placementUnknown('determine whether the run has a waiting room');
+    return spoiledPassenger(purchase.passengers) ?? this.#roomBlocker(role, routed?.room ?? 0, purchase);
+  }
+
+  /**
    * Rejects a purchase on a run of a waiting room, unless an order service states that this room has admitted the buyer. A service
    * that is too old, or has not noticed the room yet, therefore cannot sell around it. Both error reasons are older than waiting
    * rooms, so that every released client can decode them.
-   * @param notes as in `paymentBlocker`. Only a group whose orders record their changes can have a room.
    * @param admittedBy the serial of the room that the sender names, or 0
-   * @throws RailkvError NO_LEADER if the node does not know the rooms yet
    */
-  roomBlocker(
-    notes: boolean,
+  #roomBlocker(
     role: CallerRole,
     admittedBy: number,
     { run, fares }: pb.Purchase.$Properties,
   ): RailkvError | undefined {
-    const { revision, rooms } = this.node.view;
-    if (revision === 0 && notes) throw this.#placementUnknown('determine whether the run has a waiting room');
+    const { rooms } = this.node.view;
     if (rooms.length === 0) return undefined;
     const room = roomOfRun(rooms, run ?? {}, this.node.env.clock.wallMs());
     if (room === undefined || (admittedBy === room.serial && mayAdmitToRoom(role))) return undefined;
