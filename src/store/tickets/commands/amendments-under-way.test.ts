@@ -57,6 +57,13 @@ describe('an amendment during the journey', () => {
     expect(train.summary('short')).toBe('sold, 2-1A, retimed: storm');
   });
 
+  it('does not lose the refunds of a backdated amendment whose pass a cancellation replaces', () => {
+    const train = trainAt(DEPARTURE_MS);
+    train.send(amend({ stops: STOPS.filter((_, at) => at !== 1), sinceMs: T0 }));
+    train.amend(CANCEL);
+    expect(train.summary('short')).toBe(WITHDRAWN);
+  });
+
   it('still leaves the journey alone in later amendments', () => {
     const train = trainAt(DEPARTURE_MS);
     for (const change of [SWAP, { stops: STOPS.slice(2) }, CANCEL]) train.amend(change);

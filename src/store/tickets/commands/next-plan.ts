@@ -28,7 +28,9 @@ export function nextPlan(
     );
   const amended = (change: pb.AmendmentRow.$Properties): RunPlan => {
     const sinceMs = Math.min(amend.sinceMs || nowMs, nowMs);
-    const progress = progressAt(sinceMs, plan, run.delays, plan.amended(change));
+    const own = progressAt(sinceMs, plan, run.delays, plan.amended(change));
+    // A cancellation that replaces a pass must not spare the orders that this pass has yet to refund.
+    const progress = run.isAdjusting && plan.progress.stopsReached < own.stopsReached ? plan.progress : own;
     return plan.amended({ ...change, ...progress, reason: amend.reason ?? '', atMs: nowMs });
   };
   // A cancellation is always possible. It ends every journey that is not over, so it can replace a pass that is in progress.

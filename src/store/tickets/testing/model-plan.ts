@@ -131,8 +131,11 @@ export class ModelPlan {
     return sorted([...kept, ...(addCoaches ?? [])]);
   }
 
-  /** @returns whether the plan changed */
-  amend(amend: pb.Amend.$Properties, now: number): boolean {
+  /**
+   * @param isAdjusting whether the pass of the previous amendment is pending
+   * @returns whether the plan changed
+   */
+  amend(amend: pb.Amend.$Properties, now: number, isAdjusting = false): boolean {
     const before = JSON.stringify([this.#served, this.#coaches]);
     this.cancelled = amend.cancel ?? false;
     if (this.cancelled || amend.stops?.length) this.#served = this.#stopsOf(amend.stops ?? []);
@@ -141,7 +144,9 @@ export class ModelPlan {
     this.version += 1;
     const earlier = this.#all;
     this.#all = earlier.map((stop, index) => this.#stop(index) ?? this.#betweenServed(stop, index));
+    const pending = isAdjusting ? this.#reached : undefined;
     this.#noteProgress(earlier, Math.min(now, amend.sinceMs || now));
+    if (pending) this.#reached = this.#reached.map((isReached, stop) => isReached && pending[stop] === true);
     const isRetimed = earlier.some(
       (stop, index) => JSON.stringify(stop) !== JSON.stringify(this.#stop(index) ?? stop),
     );

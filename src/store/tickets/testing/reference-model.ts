@@ -307,7 +307,7 @@ export class ReferenceModel {
     answer: pb.Answer.$Properties,
   ): ModelOrder | undefined {
     if (command.publish) this.published = true;
-    if (command.amend && this.plan.amend(command.amend, this.now)) {
+    if (command.amend && this.plan.amend(command.amend, this.now, this.isAdjusting)) {
       this.isAdjusting = this.orders.length > 0;
       this.blocks.amended();
     }
