@@ -1,9 +1,9 @@
 /** Tests archiving on a whole node with its order service: interruptions, a full disk, lookups in the files, and 400 days of operation. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 // The CLI loads these on demand, and simulated time would run on meanwhile.
 import '../../src/cli/commands/archive/archive.js';
 import '../../src/cli/commands/archive/archived-order.js';
@@ -14,15 +14,17 @@ import '../../src/cli/commands/staff/passengers.js';
 import '../../src/cli/commands/staff/report.js';
 import { ArchiveFolder, type ArchiveWriter } from '../../src/cli/commands/archive/archive-files.js';
 import { type ArchiveClient, archiveRuns, departedRuns } from '../../src/cli/commands/archive/archiver.js';
+import { followOptions } from '../../src/cli/commands/timetable/follow.js';
 import { each, FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { ManyRuns } from '../../src/client/staff/many-runs.js';
 import { silentLogger } from '../../src/env/env.js';
 import { addDays, DAY_MS } from '../../src/proto/dates.js';
-import { pruneBuyerLists } from '../../src/services/orders/list-pruning.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
+import { TimetableFollower } from '../../src/timetable/follow/follower.js';
+import { stopTimes, writeFeed } from '../../src/timetable/testing/feeds.js';
 import { SimClientTransport } from '../sim/client-transport.js';
 import { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
@@ -30,6 +32,7 @@ import { LINE, lineEntry } from '../sim/sample-commands.js';
 import { EPOCH_MS, NodeClock } from '../sim/virtual-clock.js';
 
 const KEEP_DAYS = 35;
+const STATIONS = ['VNP', 'JNK', 'NKH', 'AOH'];
 const dateOf = (day: number): string => addDays('2026-12-01', day);
 const runOf = (day: number, train = 'G1'): RunKey => ({ line: LINE, train, date: dateOf(day) });
 
@@ -40,8 +43,7 @@ let railkv: RailkvClient;
 let shop: OrderServices;
 let folder: string;
 
-beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'railkv-archive-'));
+async function start(): Promise<void> {
   cluster = await Cluster.start({ seed: 1, nodes: 1, ackQuorum: 1 });
   [group = 0] = await cluster.registerLines([lineEntry()]);
   clock = new NodeClock(cluster.time);
@@ -49,6 +51,11 @@ beforeEach(async () => {
   const options = { seeds: [cluster.node('n1').address], caller: 'orders' };
   railkv = await cluster.finish(connectOver(new SimClientTransport(cluster), env, options));
   shop = await OrderServices.start(cluster, undefined, () => railkv);
+}
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'railkv-archive-'));
+  await start();
 });
 afterEach(() => {
   cluster.shutDown();
@@ -69,9 +76,8 @@ async function finish<T>(work: Promise<T>): Promise<T> {
 }
 
 function publish(day: number, train = 'G1'): Promise<void> {
-  // The times change every ten days, so that old stop patterns fall out of use.
-  const stops = ['VNP', 'JNK', 'NKH', 'AOH'].map((station, at) => {
-    const timeS = 36_000 + 3_600 * at + Math.floor(day / 10);
+  const stops = STATIONS.map((station, at) => {
+    const timeS = 36_000 + 3_600 * at;
     return { station, name: station, arrivalS: timeS, departureS: timeS };
   });
   const coaches = [{ number: 1, class: 'second', rows: 2, letters: 'AB', windows: 'A', aisles: 'B' }];
@@ -223,6 +229,22 @@ describe('railkv archive', () => {
     expect(stderr).toContain('may contain the order');
   });
 
+  it('overwrites no file if a cluster that was restored to an earlier state archives the same run again', async () => {
+    const [lost = ''] = await twoDeparted();
+    await command('archive', folder);
+    const [file = ''] = files();
+    const written = readFileSync(file);
+    cluster.shutDown();
+    await start(); // has the same name and id, but not the orders
+    await finish(publish(1));
+    const soldAfterwards = await finish(sell('c', runOf(1)));
+    goToDay(KEEP_DAYS + 2);
+    await command('archive', folder);
+    expect(files().map(dirname)).toEqual([dirname(file), dirname(file)]);
+    expect(readFileSync(file)).toEqual(written);
+    expect([await inArchive(lost), await inArchive(soldAfterwards)]).toEqual([true, true]);
+  });
+
   it('keeps a run that owes a refund, and says why', async () => {
     const [owing = '', other = ''] = await twoDeparted();
     await finish(railkv.ledger.refund(owing, { owed: 100 }, { buyer: ALICE.id }));
@@ -285,58 +307,108 @@ describe('railkv archive', () => {
 });
 
 describe('400 days with a rolling window and archiving', () => {
+  const DAYS = 400;
   const WINDOW_DAYS = 15;
+  /** The train's number and times change this often, so that old trains and stop patterns have to leave the index. */
+  const TRAIN_DAYS = 25;
+  const TIMES_DAYS = 5;
+  const trainOf = (day: number): string => `G${100 + Math.floor(day / TRAIN_DAYS)}`;
 
-  /** Restarts the node, which writes a checkpoint. @returns the size of its state in memory and on disk */
+  /** Writes a feed with one daily train, as one trip for each period with the same times. */
+  function writeYear(): string {
+    const firstDays = Array.from({ length: (DAYS + TRAIN_DAYS) / TIMES_DAYS }, (_, at) => at * TIMES_DAYS);
+    const table = (header: string, row: (day: number) => string) =>
+      [header, ...firstDays.map(row)].join('\n');
+    const gtfsDate = (day: number): string => dateOf(day).replaceAll('-', '');
+    const callsOf = (day: number): string[] =>
+      STATIONS.map((station, at) => {
+        const time = `${10 + at}:${10 + ((day / TIMES_DAYS) % 50)}:00`;
+        return `t${day},${time},${time},${station},${at}`;
+      });
+    return writeFeed({
+      'agency.txt': 'agency_name,agency_url,agency_timezone\nRailway,https://railway.example,UTC',
+      'stops.txt': ['stop_id,stop_name', ...STATIONS.map((station) => `${station},${station}`)].join('\n'),
+      'routes.txt': `route_id\n${LINE}`,
+      'calendar.txt': table(
+        'service_id,monday,tuesday,wednesday,thursday,friday,saturday,sunday,start_date,end_date',
+        (day) => `s${day},1,1,1,1,1,1,1,${gtfsDate(day)},${gtfsDate(day + TIMES_DAYS - 1)}`,
+      ),
+      'calendar_dates.txt': undefined,
+      'trips.txt': table(
+        'route_id,service_id,trip_id,trip_short_name',
+        (day) => `${LINE},s${day},t${day},${trainOf(day)}`,
+      ),
+      'stop_times.txt': stopTimes(...firstDays.flatMap(callsOf)),
+    });
+  }
+
+  /** The size of the node's state in memory and on disk. The node is never restarted, because that would hide a leak of memory. */
   async function measure(today: number) {
     const node = cluster.node('n1');
-    await cluster.run(1_000);
+    await cluster.run(2 * node.running.core.config.limits.checkpointAgeMs);
     const { state } = node.replica(group)!.machine as TicketMachine;
     const { trains, due } = state.line(LINE);
     const days = Array.from({ length: today + WINDOW_DAYS + 1 }, (_, day) => day);
-    const counts = {
-      openRuns: days.filter((day) => state.runs.peek(runBucket(LINE, trainOf(day), dateOf(day)))).length,
-      trains: trains.size,
-      patterns: [...trains.values()].reduce((sum, { patterns }) => sum + patterns.length, 0),
-      due: due.size,
-    };
-    await cluster.finish(node.stop());
     const keys = node.disk.keys('state');
-    const bytes = keys.reduce((sum, key) => sum + key.length + node.disk.bitsOf('state', key) / 8, 0);
-    await cluster.finish(node.start());
-    return { ...counts, rows: keys.length, bytes };
-  }
-
-  /** Train numbers change too, so that old ones have to leave the index. */
-  const trainOf = (day: number): string => `G${100 + Math.floor(day / 25)}`;
-
-  it('always has tomorrow on sale, while rows, indexes, lists and memory stop growing', async () => {
-    let archived = 0;
-    const writer: ArchiveWriter = {
-      prepare: () => Promise.resolve(),
-      async write(_, records) {
-        for await (const record of records) if ('order' in record) archived += 1;
-        return 0;
+    const lists: number[] = [];
+    await cluster.finish(
+      (async () => {
+        for await (const { value } of railkv.kv.scan({ from: 'railkv/orders/', to: 'railkv/orders0' }))
+          lists.push(value.length);
+      })(),
+    );
+    return {
+      counts: {
+        rows: keys.length,
+        trains: trains.size,
+        patterns: [...trains.values()].reduce((sum, { patterns }) => sum + patterns.length, 0),
+        due: due.size,
+        listPages: lists.length,
+        openRuns: days.filter((day) => state.runs.peek(runBucket(LINE, trainOf(day), dateOf(day)))).length,
+      },
+      bytes: {
+        rows: keys.reduce((sum, key) => sum + key.length + node.disk.bitsOf('state', key) / 8, 0),
+        lists: lists.reduce((sum, length) => sum + length, 0),
+        cache: node.running.core.cache.bytes,
       },
     };
-    const operate = async (day: number): Promise<void> => {
-      await publish(day + WINDOW_DAYS, trainOf(day + WINDOW_DAYS));
-      await sell(`o${1000 + day}`, runOf(day + 1, trainOf(day + 1)));
-      await archive(writer);
-      await pruneBuyerLists(railkv, { before: dateOf(day - KEEP_DAYS), nowMs: clock.wallMs() });
-    };
-    for (let day = 1; day <= WINDOW_DAYS; day += 1) await cluster.finish(publish(day, trainOf(day)));
+  }
+
+  it('always has tomorrow on sale, while rows, indexes, lists and memory stop growing after day 50', async () => {
+    const feed = writeYear();
+    onTestFinished(() => rmSync(feed, { recursive: true }));
+    const follower = new TimetableFollower({
+      ...followOptions(feed, {
+        days: String(WINDOW_DAYS),
+        every: '1h',
+        layout: 'examples/layouts/one-class.yaml',
+      }),
+      client: () => Promise.resolve(railkv),
+      clock: { nowMs: () => clock.wallMs(), wait: () => Promise.resolve() },
+    });
+    const references: string[] = [];
     const sizes = [];
-    for (let day = 1; day <= 400; day += 1) {
+    let archived = 0;
+    for (let day = 1; day <= DAYS; day += 1) {
       goToDay(day);
-      await cluster.finish(operate(day));
-      if (day % 100 === 0) sizes.push(await measure(day));
+      await finish(follower.round());
+      const tomorrow = runOf(day + 1, trainOf(day + 1));
+      const { offers } = await finish(railkv.tickets.search({ from: 'VNP', to: 'AOH', date: tomorrow.date }));
+      expect(offers).toMatchObject([{ run: tomorrow, open: true }]);
+      references.push(await finish(sell(`o${1000 + day}`, tomorrow)));
+      const { code, stdout } = await command('archive', folder, '--keep', `${KEEP_DAYS}d`, '-o', 'json');
+      expect(code).toBe(0);
+      archived += (JSON.parse(stdout) as { orders: number }).orders;
+      if (day % 50 === 0) sizes.push(await measure(day));
     }
-    expect(archived).toBe(400 - KEEP_DAYS - 2);
-    const { bytes, ...counts } = sizes[0]!;
-    for (const size of sizes) {
-      expect(size).toMatchObject(counts);
-      expect(size.bytes).toBeLessThan(1.03 * bytes);
+    expect(archived).toBe(DAYS - KEEP_DAYS - 2);
+    expect([await inStore(references[0]!), await inArchive(references[0]!)]).toEqual(['RUN_RETIRED', true]);
+    const [first, ...later] = sizes;
+    for (const size of Object.values(first!.bytes)) expect(size).toBeGreaterThan(0);
+    for (const { counts, bytes } of later) {
+      expect(counts).toEqual(first!.counts);
+      for (const kind of ['rows', 'lists', 'cache'] as const)
+        expect(bytes[kind], kind).toBeLessThan(1.03 * first!.bytes[kind]);
     }
-  }, 240_000);
+  }, 480_000);
 });
