@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { makeToken } from '../../src/cli/commands/cert/authority.js';
 import type { Offer, RailkvClient } from '../../src/client/index.js';
+import { PARENT_PIPE_ENV } from '../../src/local-cluster/parent-pipe.js';
 import { freePort } from '../../src/local-cluster/ports.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { railkv } from '../cluster/faults/command-line.js';
@@ -112,6 +113,20 @@ it('refuses to run a shop with a certificate that has more rights', async () => 
   await expect(started).rejects.toThrow('the shop needs a certificate with the role shop');
 });
 
+it('exits if the process that started it is gone while it still waits for the cluster', async () => {
+  const args = [
+    '--config',
+    'secure.yaml',
+    '--cluster',
+    `127.0.0.1:${await freePort()}`,
+    '--http',
+    '127.0.0.1:0',
+  ];
+  // Standard input is closed from the start, as it is once the parent has died.
+  const orphan = railkv(['web', ...args], { cwd: cluster.directory, env: { [PARENT_PIPE_ENV]: '1' } });
+  expect(await orphan.ended).toMatchObject({ code: 0, err: '' });
+});
+
 it('shows the console only to a role that may view nodes', async () => {
   expect((await fetch(cluster.console)).status).toBe(401);
   expect((await fetch(cluster.console, { headers: as('bob') })).status).toBe(401);
@@ -157,8 +172,8 @@ it.skipIf(lacksPromtool)('exports metrics that promtool accepts and that docs/me
 
 it("loads none of the gateway's libraries for the help, which loads every command", async () => {
   const { err } = await railkv(['--help'], { cwd: cluster.directory, env: { NODE_DEBUG: 'esm' } }).ended;
-  const packages = new Set(err.match(/(?<=node_modules\/)[\w-]+/g));
-  expect(['commander', 'hono', 'openid-client'].filter((name) => packages.has(name))).toEqual(['commander']);
+  const libraries = ['commander/', 'hono/dist/hono.js', '@hono/', 'openid-client/'];
+  expect(libraries.filter((path) => err.includes(`node_modules/${path}`))).toEqual(['commander/']);
 });
 
 it('makes one order of 50 identical posts to two gateways, while a gateway and the leader are killed', async () => {

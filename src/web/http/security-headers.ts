@@ -13,6 +13,9 @@ export const CONTENT_SECURITY_POLICY = [
 ].join('; ');
 
 export function securityHeaders(publicUrl: string): readonly (readonly [name: string, value: string])[] {
+  const { protocol, hostname } = new URL(publicUrl);
+  // The header covers every port of a host, so on localhost it would lock a developer out of other programs.
+  const pinsHttps = protocol === 'https:' && hostname !== 'localhost';
   return [
     ['content-security-policy', CONTENT_SECURITY_POLICY],
     ['x-content-type-options', 'nosniff'],
@@ -20,6 +23,6 @@ export function securityHeaders(publicUrl: string): readonly (readonly [name: st
     ['referrer-policy', 'same-origin'],
     ['cross-origin-opener-policy', 'same-origin'],
     ['cache-control', 'no-store'],
-    ...(publicUrl.startsWith('https:') ? [['strict-transport-security', 'max-age=31536000'] as const] : []),
+    ...(pinsHttps ? [['strict-transport-security', 'max-age=31536000'] as const] : []),
   ];
 }

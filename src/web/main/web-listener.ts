@@ -238,7 +238,8 @@ export class WebListener {
     this.events.refused(cause);
     if (error.retryAfterMs > 0) response.setHeader('retry-after', Math.ceil(error.retryAfterMs / 1_000));
     // Closing the connection saves reading a body that is too large or of unknown length.
-    if (cause === 'body' || request.headers['transfer-encoding']) response.setHeader('connection', 'close');
+    const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
+    if (Number(length) > BODY_BYTES_MAX || encoding !== undefined) response.setHeader('connection', 'close');
     const render = mount?.refusal;
     if (render !== undefined) void getRequestListener(() => render(refusal), ADAPTER)(request, response);
     else response.writeHead(status, { 'content-type': TEXT }).end(`${error.message}\n`);

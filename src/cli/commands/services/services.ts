@@ -13,7 +13,12 @@ import { RailkvError } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { DEFAULT_LIMITS } from '../../../server/config/limits.js';
 import { realEnv } from '../../../server/main/real-env.js';
-import { exitOnSignalDuring, SERVICES, serveUntilStopped } from '../../../server/main/serve-node.js';
+import {
+  exitOnSignalDuring,
+  SERVICES,
+  type Serving,
+  serveUntilStopped,
+} from '../../../server/main/serve-node.js';
 import { ServicesStartError } from '../../../services/main/connect-cluster.js';
 import { makeProviders } from '../../../services/main/make-providers.js';
 import { factoriesOf } from '../../../services/main/make-services.js';
@@ -153,6 +158,11 @@ async function serveWith(
   const tariff = set.tariff && (await TariffFiles.open({ ...set.tariff, isSample }, env));
   const providers = await makeProviders(set.providers, env.clock);
   const signals = listenForStop();
+  let serving: Serving | undefined;
+  // Without their parent the nodes are gone too, so services that are still starting would wait for them forever.
+  onParentGone(() =>
+    serving ? serving.stop('the process that started these services is gone') : process.exit(),
+  );
   const started = runServices(
     {
       ...set,
@@ -176,8 +186,7 @@ async function serveWith(
   tariff?.start();
   try {
     const running = await exitOnSignalDuring(started, signals);
-    const serving = serveUntilStopped(running, signals, SERVICES);
-    onParentGone(() => serving.stop('the process that started these services is gone'));
+    serving = serveUntilStopped(running, signals, SERVICES);
     await serving.stopped;
   } finally {
     credentials.stop();

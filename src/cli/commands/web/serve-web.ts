@@ -6,7 +6,7 @@ import { readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { onParentGone } from '../../../local-cluster/parent-pipe.js';
 import type { CredentialFiles } from '../../../server/main/credential-files.js';
 import { realEnv } from '../../../server/main/real-env.js';
-import { exitOnSignalDuring, serveUntilStopped } from '../../../server/main/serve-node.js';
+import { exitOnSignalDuring, type Serving, serveUntilStopped } from '../../../server/main/serve-node.js';
 import { readCertificate } from '../../../services/http/webhook-listener.js';
 import { waitForCluster } from '../../../services/main/connect-cluster.js';
 import { TextFileError } from '../../../text/text-file.js';
@@ -55,7 +55,18 @@ export async function serveWeb(values: WebValues, { terminal, caller }: Invocati
     });
   const certificate = certificateReader(settings);
 
+  if (files !== undefined && file.config.security?.tokens === undefined)
+    env.log.warn(
+      {},
+      'no token is accepted, by the API or the console: set security.tokens in the cluster file',
+    );
+
   const signals = listenForStop();
+  let serving: Serving | undefined;
+  // Without its parent the nodes are gone too, so a gateway that is still starting would wait for them forever.
+  onParentGone(() =>
+    serving ? serving.stop('the process that started this gateway is gone') : process.exit(),
+  );
   for (const each of credentials) each.start();
   try {
     const verifyToken = tokens && ((token: string) => tokens.claimsOf(token));
@@ -64,8 +75,7 @@ export async function serveWeb(values: WebValues, { terminal, caller }: Invocati
       env,
     );
     const gateway = await exitOnSignalDuring(started, signals);
-    const serving = serveUntilStopped(gateway, signals, SHUTDOWN);
-    onParentGone(() => serving.stop('the process that started this gateway is gone'));
+    serving = serveUntilStopped(gateway, signals, SHUTDOWN);
     terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`);
     await serving.stopped;
   } finally {
