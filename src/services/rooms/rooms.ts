@@ -28,8 +28,11 @@ import type { WantedSeats } from './waitlist.js';
 const TICK_MS = 1_000;
 /** A room that should admit buyers and has not advanced for this long is reported as a fault. */
 const STALLED_MS = 15_000;
-/** The keys of an ended room are deleted after this delay, so that no other process still uses them. */
-const CLEAN_UP_AFTER_MS = 60_000;
+/**
+ * The keys of an ended room are deleted after this delay, so that a process whose clock is fast cannot delete a queue that is still
+ * in use. Nodes reject the commands of a process whose clock is more than 15 minutes ahead.
+ */
+export const CLEAN_UP_AFTER_MS = 20 * 60_000;
 
 const OVERLOAD_TEXTS: Readonly<Record<Overload, string>> = {
   store: 'orders are slow or refused as busy',
@@ -74,7 +77,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
       this.#inBackground(`room ${queue.settings.id}`, queue.sync());
     }
     if (this.env.clock.monotonicMs() < this.#cleanUpMs || this.#known.revision === 0) return;
-    this.#cleanUpMs = Number.POSITIVE_INFINITY;
+    this.#cleanUpMs = this.env.clock.monotonicMs() + CLEAN_UP_AFTER_MS;
     this.#inBackground('clean-up', deleteEndedRooms(this.store.kv, this.#known));
   }
 

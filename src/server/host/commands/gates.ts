@@ -194,8 +194,9 @@ export class Gates {
     notes: boolean,
     role: CallerRole,
     routed: pb.Routed.$Properties | null | undefined,
-    purchase: pb.Purchase.$Properties,
+    { purchase }: pb.Command.$Properties,
   ): RailkvError | undefined {
+    if (!purchase) return undefined;
     if (notes && this.node.view.revision === 0)
       throw this.#placementUnknown('determine whether the run has a waiting room');
     return spoiledPassenger(purchase.passengers) ?? this.#roomBlocker(role, routed?.room ?? 0, purchase);

@@ -1,0 +1,132 @@
+/** Tests the settings of waiting rooms, through the state machine of group 0. */
+import { expect, it } from 'vitest';
+import type { pb } from '../proto/index.js';
+import { salesToWire } from '../proto/placement-names.js';
+import { LEVEL_OF } from '../proto/versions.js';
+import { planRestore } from '../server/recovery/restore.js';
+import { refusedAt } from './cluster-level.js';
+import { PLACEMENT_BUCKET } from './descriptor.js';
+import { encodePlacementEntry } from './placement-entry.js';
+import type { PlacementMachine } from './placement-machine.js';
+import { PlacementState } from './placement-state.js';
+import { PlacementView } from './placement-view.js';
+import { ROOMS_MAX } from './room-commands.js';
+import { apply, bootstrapped, MemoryBucket, machineOn } from './testing/machine.js';
+
+const ENDS_MS = 9_000_000;
+const ROOM = { id: 'spring', date: '2027-02-01', opensMs: 1_000, endsMs: ENDS_MS };
+
+function applyAt(machine: PlacementMachine, command: pb.PlacementCommand.$Properties, timeMs = 5_000) {
+  const entry = encodePlacementEntry(command, { timeMs, caller: 'operator' });
+  return machine.apply({ index: 1, term: 1 } as Parameters<PlacementMachine['apply']>[0], entry)[0];
+}
+
+const sales = (mode: 'paid' | 'open') => ({ setSettings: { settings: { sales: salesToWire(mode) } } });
+const create = (machine: PlacementMachine, over: pb.RoomSettings.$Properties = {}) =>
+  applyAt(machine, { changeRoom: { create: { ...ROOM, ...over } } });
+
+function paid(store?: MemoryBucket): PlacementMachine {
+  const machine = bootstrapped(store);
+  apply(machine, sales('paid'));
+  return machine;
+}
+
+it('creates a room once, and gives a later room with the same id another serial', () => {
+  const machine = paid();
+  const first = create(machine, { paused: true, serial: 1 });
+  expect(first).toMatchObject({ room: { rateMax: 400, paused: false, serial: machine.revision } });
+  expect(create(machine)).toEqual(first);
+  expect(create(machine, { rateMax: 5 })).toMatchObject({ reason: 'ROOM_EXISTS' });
+  applyAt(machine, { changeRoom: { end: 'spring' } });
+  expect(applyAt(machine, { changeRoom: { end: 'spring' } })).toMatchObject({
+    kind: 'room',
+    room: undefined,
+  });
+  expect(applyAt(machine, { changeRoom: { pause: 'spring' } })).toMatchObject({ reason: 'ROOM_NOT_FOUND' });
+  expect(create(machine)).toMatchObject({ room: { serial: machine.revision } });
+});
+
+it('refuses rooms that overlap, and more than the limit', () => {
+  const machine = paid();
+  for (let at = 0; at < ROOMS_MAX; at += 1)
+    expect(create(machine, { id: `r${at}`, line: `line${at}` })).toMatchObject({ kind: 'room' });
+  expect(create(machine)).toMatchObject({ reason: 'ROOM_EXISTS' });
+  expect(create(machine, { line: 'line3' })).toMatchObject({ reason: 'ROOM_EXISTS' });
+  expect(create(machine, { line: 'other' })).toMatchObject({ reason: 'INVALID_REQUEST' });
+});
+
+it.each<pb.RoomSettings.$Properties>([
+  { id: 'a.b' },
+  { id: '' },
+  { date: '2027-02-30' },
+  { date: '2027-13-01' },
+  { opensMs: 0 },
+  { opensMs: ENDS_MS },
+  { endsMs: 2_000 },
+  { endsMs: 10 ** 12 },
+  { rateMax: 100_001 },
+  { sellers: ['two words'] },
+])('refuses a room with %j', (over) => {
+  expect(create(paid(), over)).toMatchObject({ reason: 'INVALID_REQUEST' });
+});
+
+it('needs the sales mode paid, and keeps it until the room has ended', () => {
+  expect(create(bootstrapped())).toMatchObject({ reason: 'INVALID_REQUEST' });
+  const machine = paid();
+  create(machine);
+  expect(applyAt(machine, sales('open'))).toMatchObject({ reason: 'INVALID_REQUEST' });
+  expect(machine.settings.sales).toBe('paid');
+  expect(applyAt(machine, sales('open'), ENDS_MS)).toMatchObject({ settings: { sales: 'open' } });
+});
+
+it('opens rows without rooms, as older versions wrote them, and restores a room from its row', () => {
+  const store = new MemoryBucket();
+  const machine = paid(store);
+  const reopened = (): PlacementMachine => {
+    machine.flush();
+    const other = machineOn(new MemoryBucket());
+    other.adopt(PLACEMENT_BUCKET, new Map(store.rows));
+    return other;
+  };
+  expect(reopened().view.rooms).toEqual([]);
+  const before = [...store.rows.keys()];
+  create(machine, { line: 'jinghu', sellers: ['kiosk'] });
+  applyAt(machine, { changeRoom: { pause: 'spring' } });
+  expect(reopened().view.rooms).toMatchObject([
+    { ...ROOM, line: 'jinghu', sellers: ['kiosk'], paused: true },
+  ]);
+  applyAt(machine, { changeRoom: { end: 'spring' } });
+  machine.flush();
+  expect([...store.rows.keys()]).toEqual(before);
+});
+
+it('survives the restore of a snapshot, so that its runs are not sold to all at once', () => {
+  const store = new MemoryBucket();
+  const machine = paid(store);
+  create(machine);
+  machine.flush();
+  const nodes = [
+    { nodeId: 'new', peerAddress: 'new:1', clientAddress: 'new:2', labels: {}, placement: true },
+  ];
+  const config = { clusterId: 'restored', nodes, defaultReplicas: 1, defaultAckQuorum: 1 };
+  const metas = machine.view.groups().map((group) => ({ ...group, recoveryEpoch: 0 }));
+  const { placementRows } = planRestore(config, metas as never, store.rows);
+  expect(PlacementState.fromRows(placementRows).view.rooms).toEqual(machine.view.rooms);
+});
+
+it('reaches the nodes that have no replica of group 0', () => {
+  const machine = paid();
+  const view = new PlacementView();
+  for (const changeRoom of [{ create: ROOM }, { end: 'spring' }]) {
+    applyAt(machine, { changeRoom });
+    view.applyDelta(machine.view.delta(view.revision));
+    expect(view.rooms).toEqual(machine.view.rooms);
+    expect(view.rooms).toHaveLength('create' in changeRoom ? 1 : 0);
+  }
+});
+
+it('is not proposed until every node supports it', () => {
+  const command = { changeRoom: { create: ROOM } };
+  expect(refusedAt(LEVEL_OF.rooms - 1, command, [], 0)).toMatchObject({ reason: 'VERSION_TOO_OLD' });
+  expect(refusedAt(LEVEL_OF.rooms, command, [], 0)).toBeUndefined();
+});
