@@ -5,8 +5,8 @@
 import type { Env } from './env.js';
 
 /**
- * Calls `env.fatal` and never throws. A real process exits inside that call. A simulated process throws instead, and the
- * exception is swallowed here because the caller has nothing left to do in either case.
+ * Calls `env.fatal` and never throws. In a real process, `env.fatal` exits. In the simulator it throws instead, and this function
+ * swallows that exception, so that the caller needs no error handling in either case.
  */
 export function endProcess(env: Pick<Env, 'fatal'>, reason: string, cause?: unknown): void {
   try {

@@ -1,9 +1,10 @@
 /**
  * A slab: a set, stored in array slots, for items that are added and removed thousands of times a second.
  *
- * A Set or Map would hold on to garbage. V8 links each of their hash tables to the table that replaces it. Once one table has
- * reached the old generation, all later tables, and every item that they ever held, survive and are copied until the next full
- * garbage collection. An array slot keeps no reference to an item that was removed.
+ * A Set or Map would keep removed items in memory. When V8 replaces the hash table of a Set or Map, it links the old table to the
+ * new one. Once one table has reached the old generation, that chain keeps all later tables alive, with every item that they ever
+ * held. Minor garbage collections then copy those items until the next full collection. An array slot keeps no reference to a
+ * removed item.
  */
 export class Slab<T extends object> {
   readonly #items: (T | undefined)[] = [];

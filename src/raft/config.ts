@@ -54,9 +54,9 @@ export interface RaftConfig {
   /** Encodes the data of a `confChange` entry. The host owns the encoding. */
   readonly encodeConfChange: (change: ConfChange) => Uint8Array;
   /**
-   * Reads that this replica forwards to its leader get sequence numbers ("read positions") upwards from this value. It must exceed
-   * every position used before a restart (for example, incarnation * 2^32), so that a delayed response cannot confirm a new read.
-   * The default is random.
+   * The starting value for "read positions", which are the sequence numbers of the reads that this replica forwards to its
+   * leader. It must exceed every position that was used before a restart, so that a delayed response to an old read cannot
+   * confirm a new one. For example, use the number of restarts * 2^32. The default is random.
    */
   readonly firstReadPosition?: number;
   /**

@@ -59,8 +59,9 @@ function campaignRefusal(raft: Raft): CampaignRefusal | undefined {
 
 function becomePreCandidate(raft: Raft): void {
   if (raft.role === 'leader') fail('a leader became a pre-candidate');
-  // A pre-candidate keeps its term, its vote and its election timeout. The exception is a timeout that was extended to let a
-  // replica with a more up-to-date log campaign first. It is drawn again, because the extension applies only once.
+  // A pre-candidate keeps its term and its vote, and normally its election timeout too. But if the timeout was extended to let a
+  // replica with a more up-to-date log campaign first (`yielding`), a new timeout is drawn here, because the extension applies
+  // only once.
   if (raft.yielding) {
     raft.yielding = false;
     raft.drawElectionTimeout();
@@ -142,8 +143,9 @@ export function handleVoteRequest(raft: Raft, message: Message): void {
     raft.vote = message.from;
   }
   // If two pre-candidates grant each other's pre-votes, both become candidates and split the vote, which costs another election
-  // timeout. The one with the higher id therefore withdraws. It does so only once per term, because the other replica may be
-  // unable to receive messages, and its repeated requests could then keep the rest from ever finishing an election.
+  // timeout. The pre-candidate with the higher id therefore becomes a follower again. It does so only once per term, because the
+  // other pre-candidate may be able to send messages but not receive them. That replica could never win, and giving way to each
+  // of its requests would prevent every election.
   if (pre && raft.role === 'preCandidate' && message.from < raft.id && raft.withdrewIn !== raft.term) {
     raft.withdrewIn = raft.term;
     raft.becomeFollower(raft.term, NO_REPLICA);
@@ -182,8 +184,9 @@ function committedEntry(raft: Raft): readonly Entry[] {
  * safe because a committed entry stays committed, and by the Log Matching Property a log that has it also has all earlier
  * entries.
  *
- * Without this a group could get stuck. Suppose that a leader commits its own removal and steps down before the remaining voter
- * learns of the commit. That voter still needs the old leader's vote, and never gets it if its own log is shorter.
+ * Without this a group could get stuck. Suppose that the leader of a group of two commits its own removal, and steps down before
+ * the other voter learns of the commit. That voter still uses the old configuration, so it needs the old leader's vote. The old
+ * leader never grants that vote if its own log is longer.
  */
 export function learnCommitted(raft: Raft, message: Message): void {
   const known = message.entries[0];
@@ -247,7 +250,8 @@ export function handleVoteResponse(raft: Raft, message: Message): void {
 
 /**
  * Lets a replica with a more up-to-date log campaign first, by extending this replica's election timeout once by `electionTick`.
- * This applies only if an election needs more than a majority, because then a single rejection may be enough to lose it.
+ * This applies only if an election needs more votes than a majority, which happens with a low ack quorum. The rejection by that
+ * one replica may then be enough to make this replica lose every election.
  */
 export function yieldToLongerLog(raft: Raft, refusal: Message): void {
   if (raft.yielding || raft.role === 'leader' || raft.role === 'candidate') return;

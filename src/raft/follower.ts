@@ -18,8 +18,9 @@ export function handleAppend(raft: Raft, message: Message): void {
     raft.sendWhenDurable(outgoing.appResp(message.from, raft.id, raft.term, last));
     return;
   }
-  // Reject the append, with a hint at where the logs may match. Terms never decrease along a log, so the leader's entries up to
-  // `message.index` have terms of at most `message.logTerm`. Our entries with a higher term cannot match and are skipped.
+  // Reject the append, with a hint at the last index where the two logs may match. Terms never decrease along a log, so the
+  // leader's entries up to `message.index` have terms of at most `message.logTerm`. The hint therefore skips our entries with a
+  // higher term, because they cannot match.
   const hint = log.findConflictByTerm(Math.min(message.index, log.lastIndex), message.logTerm);
   raft.sendWhenDurable(outgoing.appReject(message.from, raft.id, raft.term, message.index, hint));
 }
@@ -27,8 +28,8 @@ export function handleAppend(raft: Raft, message: Message): void {
 export function handleHeartbeat(raft: Raft, message: Message): void {
   raft.log.commitTo(message.commit);
   raft.forwardedReads.onHeartbeat();
-  // This response need not wait for a write. It only confirms that we have seen no higher term so far, which a restart cannot
-  // undo.
+  // This response need not wait for a disk write. It only states that this replica had seen no higher term when the heartbeat
+  // arrived, and that stays true even if the replica restarts.
   raft.send(outgoing.heartbeatResp(message.from, raft.id, raft.term, message.readPosition));
 }
 

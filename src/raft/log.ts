@@ -34,8 +34,9 @@ export class RaftLog {
   committed: LogIndex;
   applied: LogIndex;
   /**
-   * The highest index that is durable on this replica, or the index of the pending snapshot. The tail starts at the next index,
-   * and takes precedence over any entries that storage still has from there on.
+   * The highest index that is durable on this replica. While a received snapshot waits to be installed, it is the snapshot's
+   * index instead. All later entries are read from the in-memory tail, even if storage still has outdated entries at those
+   * indexes.
    */
   durable: LogIndex;
   /** A received snapshot that replaces the log but is not yet installed and durable. */
@@ -130,7 +131,8 @@ export class RaftLog {
       fail(`storage holds no entry ${low} although it should have all entries up to ${cut - 1}`);
     if (stored.length < cut - low || cut === high) return stored;
     const bytesLeft = bytesMax - entriesBytes(stored);
-    // Storage has already supplied the one entry that may exceed the limit, so the tail's first entry has to fit.
+    // Only the first entry of the result may exceed the size limit, and that entry came from storage. Entries of the in-memory
+    // tail are therefore added only if they fit.
     if (bytesLeft < entryBytes(this.#tail[0] as Entry)) return stored;
     return stored.concat(prefix(this.#tail.slice(0, high - tailStart), bytesLeft));
   }
@@ -175,9 +177,9 @@ export class RaftLog {
   }
 
   /**
-   * Finds the last position at which this log may match another log that has `term` at `index`. That is the highest index, up to
-   * `index`, whose term is at most `term`. If the search reaches an entry that is compacted or missing, it returns that index
-   * with term 0.
+   * Finds the last position at which this log may match another log whose entry at `index` has `term`. It searches backwards from
+   * `index` for the first entry whose term is at most `term`. If the search reaches an entry that is compacted or missing, it
+   * returns that entry's index with term 0.
    */
   findConflictByTerm(index: LogIndex, term: Term): EntryId {
     for (let i = index; i > 0; i--) {
@@ -245,7 +247,7 @@ export class RaftLog {
     this.#tail = this.#tail.slice(index - this.durable);
     this.durable = index;
     this.#written = Math.max(this.#written, index);
-    // Verify that storage really holds the entry. The host checks the entries before it writes them, and this checks the result.
+    // Verify that storage really holds the entry. The host validates entries before a write, and this validates the result.
     if (this.#storage.lastIndex() < index || this.#storage.term(index) !== term) {
       fail(`entry ${index} of term ${term} was reported durable, but storage does not hold it`);
     }
@@ -292,7 +294,8 @@ export class RaftLog {
     if (last === undefined) fail('the batch of entries to apply is empty');
     this.#applying = last.index;
     this.#applyingBytes.add(last.index, entriesBytes(entries));
-    // If the slice ended early, the next entry would have exceeded the limit.
+    // Pause applying if the byte limit is reached. That includes a slice that ends before `high`, because its next entry did not
+    // fit.
     this.#applyPaused = this.#applyingBytes.total >= this.#maxApplyBytes || last.index < high;
     return entries;
   }

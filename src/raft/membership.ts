@@ -1,10 +1,11 @@
 /**
- * Proposes and applies changes to the voters, the learners and the ack quorum, using joint consensus (thesis 4.3).
+ * Proposes and applies changes to the voters, the learners and the ack quorum, using joint consensus (thesis 4.3). The ack quorum
+ * is the number of voters that must have an entry on disk before a client gets its response.
  *
  * As in etcd-io/raft, a change takes effect when it is applied, and only one change may be pending at a time. Unlike in
  * etcd-io/raft, a leader leaves a joint configuration only when the log entry that started it is durable on an ack quorum of the
- * incoming voters. All earlier entries are then as durable as the new configuration promises. `leaveJointWithout` is the one
- * exception.
+ * incoming voters. This ensures that all earlier entries are also on as many disks as the new ack quorum promises. Only
+ * `leaveJointWithout` skips this wait.
  */
 
 import { fail } from '../env/invariant.js';
@@ -134,8 +135,9 @@ function leaveJoint(raft: Raft): void {
 }
 
 /**
- * Whether an ack quorum of the incoming voters has the log entry that started the joint configuration. That entry is at or below
- * `pendingConfIndex`, both on the leader that proposed it and on every later leader.
+ * Whether an ack quorum of the incoming voters has the log entry that started the joint configuration. It compares with
+ * `pendingConfIndex`, because that index is never below the entry's index, either on the leader that proposed the entry or on a
+ * later leader.
  */
 function enteringIsDurable(raft: Raft): boolean {
   return isJoint(raft.tracker.configuration) && raft.tracker.quorum.answerable() >= raft.pendingConfIndex;

@@ -15,8 +15,8 @@ export interface Entry {
 }
 
 /**
- * The persistent state of a replica. It must be durable, with the entries of its append, before that append's `responses` are
- * sent.
+ * The persistent state of a replica. The host writes it together with the entries of an `AppendRequest`, and sends that request's
+ * `responses` only after both are durable.
  */
 export interface HardState {
   readonly term: Term;
@@ -50,10 +50,11 @@ export type ConfChangeType = 'addVoter' | 'remove' | 'addLearner';
 
 export interface ConfChange {
   /**
+   * How the group gets from its current configuration to the new one.
    * - `auto`: use a joint configuration if the voters or the ack quorum change, and leave it automatically.
    * - `explicit`: always use a joint configuration. The host proposes to leave it.
-   * - `recover`: replace the configuration with the voters that `changes` adds. This is never proposed. Only the recovery of a
-   *   group that has permanently lost its quorum writes it, at the end of the surviving log.
+   * - `recover`: replace the configuration with the voters that `changes` adds. No leader proposes such a change. When a group
+   *   has permanently lost its quorum, the recovery procedure writes it directly to the end of the surviving replica's log.
    */
   readonly transition: 'auto' | 'explicit' | 'recover';
   readonly changes: readonly { readonly type: ConfChangeType; readonly replica: ReplicaId }[];
@@ -96,8 +97,8 @@ export interface Message {
   readonly reject: boolean;
   readonly rejectHint: LogIndex;
   /**
-   * Identifies the reads that this message asks to confirm, or confirms. Where etcd-io/raft sends the caller's context, this is a
-   * counter that only increases within a term: see read-queue.ts.
+   * The sequence number of the newest ReadIndex request that this message asks to confirm, or confirms. It covers all earlier
+   * requests too. etcd-io/raft sends the caller's context instead. Within a term the number only increases: see read-queue.ts.
    */
   readonly readPosition: number;
   /** True in a vote request of a leadership transfer. Voters consider such a request even while they have a current leader. */

@@ -90,7 +90,8 @@ export class Progress {
   becomeSnapshot(index: LogIndex): void {
     this.#enter('snapshot');
     this.pendingSnapshot = index;
-    // A snapshot may be offered again to a replica that has meanwhile moved past it.
+    // Keep `next` above `match`. A repeated offer may name a snapshot that is older than the entries that the replica has
+    // acknowledged since.
     this.next = Math.max(index, this.match) + 1;
     this.sentCommit = index;
   }

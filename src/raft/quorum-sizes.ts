@@ -1,8 +1,9 @@
 /**
- * Computes how many of n voters must store an entry, grant a vote or confirm a read, given an ack quorum of d.
+ * Computes how many of n voters must store an entry, grant a vote or confirm a read. The ack quorum d is the number of voters
+ * that must have an entry on disk before the client gets a response.
  *
- * An election needs max(majority, n - d + 1) votes. The second term makes every election quorum overlap every commit quorum
- * (FlexiRaft, CIDR 2023, section 4). The first is needed too, because otherwise two leaders could win the same term.
+ * An election needs max(majority, n - d + 1) votes. Requiring n - d + 1 votes makes every election quorum overlap every commit
+ * quorum (FlexiRaft, CIDR 2023, section 4). A majority is required too, because otherwise two leaders could win the same term.
  */
 import { fail } from '../env/invariant.js';
 

@@ -12,7 +12,10 @@ import type { LogIndex, ReplicaId } from './ids.js';
 /** A read request on the leader, either from its own host or forwarded by a follower. */
 export interface WaitingRead {
   readonly from: ReplicaId;
-  /** The host's request id for a local read, or the follower's read position for a forwarded one. */
+  /**
+   * Identifies the read to its requester: the host's request id for a local read, or the follower's sequence number for a
+   * forwarded read.
+   */
   readonly token: number;
 }
 
@@ -45,7 +48,10 @@ export class ReadQueue {
     return this.#held.length === 0 && this.#waiting.length === 0;
   }
 
-  /** The position that the next heartbeat round must carry to confirm all waiting reads, or 0 if there are none. */
+  /**
+   * The sequence number of the newest waiting read, or 0 if none is waiting. A heartbeat round that carries it confirms all
+   * waiting reads.
+   */
   get position(): number {
     return this.#waiting.length === 0 ? 0 : this.#confirmed + this.#waiting.length;
   }

@@ -73,9 +73,9 @@ function stepHigherTerm(raft: Raft, message: Message): boolean {
 function stepLowerTerm(raft: Raft, message: Message): void {
   const { type } = message;
   if ((raft.config.checkQuorum || raft.config.preVote) && fromLeader(message)) {
-    // Tell the leader of an older term about our term, so that it steps down. It has no other way to find out, because with
-    // CheckQuorum or PreVote our vote requests do not raise its term. Without this response, a replica that rejoins with a higher
-    // term would be stuck.
+    // Send our term to the leader of an older term, so that it steps down. With CheckQuorum or PreVote, it has no other way to
+    // learn our term, because our vote requests do not raise its term. Without this response, a replica that returns with a
+    // higher term would ignore the leader's messages forever, and could not win an election either.
     raft.sendWhenDurable(outgoing.appResp(message.from, raft.id, raft.term, 0));
   } else if (type === 'preVote') {
     refuseStalePreVote(raft, message);

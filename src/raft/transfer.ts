@@ -25,8 +25,8 @@ export function transferLeader(raft: Raft, to: ReplicaId): 'ok' | TransferRefusa
   const progress = raft.tracker.byId.get(to) as Progress;
   if (raft.leadTransferee !== NO_REPLICA) abortTransfer(raft);
   raft.trace({ kind: 'transferStarted', to });
-  // If the leader has just left quiescence, its heartbeat is overdue. Send it now to wake the followers. A follower that stayed
-  // quiesced and that the next leader cannot reach would keep treating this replica as its leader.
+  // If the leader was quiesced until now, its heartbeat is overdue. Send it before the transfer, to wake the followers. Otherwise
+  // a follower that the next leader cannot reach would stay quiesced, and would keep treating this replica as its leader.
   if (raft.heartbeatElapsed >= raft.config.heartbeatTick) {
     raft.heartbeatElapsed = 0;
     broadcastHeartbeat(raft);

@@ -15,7 +15,10 @@ import type { PLACEMENT, Served, ServedAll, TICKETS } from '../proto/services.js
 export type Reply = (outcomes: pb.Outcome.$Properties[]) => void;
 
 export interface TicketsService {
-  /** Resolves with a result (which may be a recorded rejection) or a failure. It rejects only if an invariant is broken. */
+  /**
+   * Executes one command. It resolves with the state machine's result, which may be a refusal such as "sold out", or with a
+   * failure. The promise rejects only if an invariant is broken.
+   */
   readonly execute: Served<typeof TICKETS.execute>;
   /** Executes a batch with one log entry per group. It uses a callback, because a promise per command would be too costly. */
   executeBatch(caller: Caller, batch: pb.CommandBatch.$Properties, deadlineMs: number, reply: Reply): void;
@@ -27,7 +30,10 @@ export interface TicketsService {
     request: pb.ListRunsRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ListRunsResponse.$Properties>;
-  /** A caller sees only its own orders. A seller also sees the orders of the buyer that it names. */
+  /**
+   * A caller sees only its own orders. A seller (a caller that acts for buyers) also sees the orders of the buyer named in the
+   * request.
+   */
   readonly getOrder: Served<typeof TICKETS.getOrder>;
   listOrders(
     request: pb.ListOrdersRequest.$Properties,

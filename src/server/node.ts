@@ -69,8 +69,8 @@ export class RailNode implements NodeRef {
   }
 
   /**
-   * Creates a node's data directory. It is called once per node. A placement node also gets its replica of group 0, whose initial
-   * state is the same on every placement node.
+   * Creates a node's data directory. It is called once per node. If the node is configured to host group 0 (the placement
+   * driver), this also creates its replica of that group, whose initial state is the same on all such nodes.
    * @throws StoreError ALREADY_EXISTS
    */
   static async init(

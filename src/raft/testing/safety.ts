@@ -64,8 +64,9 @@ export class Safety {
     const { unstableTerm } = logOf(replica);
     for (const [index, term] of this.#committed) {
       if (index < replica.storage.firstIndex()) continue;
-      // Leader Completeness covers only later terms. A replica that wins an earlier term late may lack the entry, but it cannot
-      // commit anything.
+      // Leader Completeness requires the entry only of leaders whose term is later than the term in which it was committed.
+      // Delayed votes can still elect a replica in an earlier term. That leader may lack the entry, but it cannot commit
+      // anything.
       if ((this.#committedIn.get(index) ?? 0) >= replica.node.term) continue;
       const own = unstableTerm(index);
       if (own !== term)
@@ -125,7 +126,10 @@ export class Safety {
     }
   }
 
-  /** Records a vote once it is durable and announced. If a crash loses a vote before that, the replica may vote again in that term. */
+  /**
+   * Records a vote, and checks that it is the replica's only vote in that term. A vote counts only once it is durable and has
+   * been sent, because a replica that loses an unsent vote in a crash may vote again.
+   */
   voted(replica: ReplicaId, term: Term, candidate: ReplicaId): void {
     const key = `${replica}/${term}`;
     const known = this.#votes.get(key);

@@ -201,8 +201,8 @@ function groupStatus(core: NodeCore, replica: HostedReplica): pb.GroupStatus.$Pr
       core.view.level >= LEVEL_OF.keyRanges &&
       core.registry.tickets(replica.group)?.replica.machine.canSplitKeys === false,
     checkpointIndex: checkpoint,
-    // The digest is reported only if the checkpoint is current. Otherwise one status request would have to encode every row that
-    // changed since the checkpoint, in hundreds of groups.
+    // The digest (a checksum of all rows) is reported only if the checkpoint covers every applied entry. Otherwise computing it
+    // would mean encoding every row that changed since the checkpoint, and one status request covers hundreds of groups.
     digest: checkpoint === replica.applied.index ? formatDigest(replica.state.digest()) : '',
   };
 }

@@ -70,7 +70,10 @@ function askerOf({ askingId }: pb.ChangeGroupRequest.$Properties): string {
   return asker;
 }
 
-/** Returns the route of the group that starts at `key`. A local replica is preferred, because the placement view may lag. */
+/**
+ * Returns the route of the group that a split at `key` created. It uses a local replica of that group if there is one, because
+ * this node's copy of the routing table may not show the split yet.
+ */
 function childRoute(core: NodeCore, key: Uint8Array): pb.Route.$Properties | null {
   const child = beginningAt(core.host.replicas(), key);
   if (child !== undefined) return routeOf(child);

@@ -1,8 +1,9 @@
 /**
- * The operator API of the placement driver: nodes, placement operators, maintenance mode and settings.
+ * The administrative API of the placement driver: nodes, maintenance mode, settings and placement operators. As in PD, a
+ * placement operator is a multi-step plan, such as moving a replica.
  *
- * Only the leader of group 0 serves it, because only the leader keeps the nodes' reports in memory. Every change is an idempotent
- * entry in the log of group 0, so every call is safe to retry.
+ * Only the leader of group 0 serves this API, because it runs the placement driver, which works from the nodes' reports in its
+ * memory. Every change is an idempotent entry in the log of group 0, so every call is safe to retry.
  */
 
 import { RailkvError } from '../../proto/errors.js';
@@ -178,7 +179,7 @@ export class NodeOperationsService implements OperationsService {
   }
 
   /**
-   * Rejects an operator's claim that a node's disk is lost if the node was reachable recently.
+   * Rejects a request that declares a node's disk lost (`--lost`) if that node was reachable recently.
    * @throws RailkvError INVALID_REQUEST, NODE_STATE_CONFLICT
    */
   #checkSilent(nodeId: string, state: NodeState): void {

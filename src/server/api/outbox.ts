@@ -1,6 +1,6 @@
 /**
- * The outbox service (`Owed` in gRPC) for the groups that this node leads. It streams pending payment and notification tasks to
- * the services, and lists them for operators.
+ * The outbox service (`Owed` in gRPC) for the groups that this node leads. It streams pending tasks to the payment and
+ * notification services, and lists those tasks for administrators.
  */
 import type { pb } from '../../proto/index.js';
 import type { BucketId } from '../../store/state/bucket.js';
@@ -12,7 +12,10 @@ import type { NodeRef } from '../host/node/node-core.js';
 import { haltIfUnreadable } from '../host/replica/unreadable.js';
 import type { OutboxService, OutboxStream } from '../node-api.js';
 
-/** Maps each task kind of the API (`wire`) to two stored kinds: tasks that still wait for a service, and tasks that were given up. */
+/**
+ * Maps each task kind of the API (`wire`) to two stored kinds: pending tasks (`waits`), and dead letters that are not retried
+ * (`givenUp`).
+ */
 const KINDS: readonly { readonly wire: number; readonly waits: OwedKind; readonly givenUp: OwedKind }[] = [
   { wire: 1, waits: 'money', givenUp: 'failedMoney' },
   { wire: 2, waits: 'messages', givenUp: 'untold' },
@@ -21,7 +24,7 @@ const LISTED = 100;
 /** The search stops this long before the deadline, so that the orders found so far still reach the caller. */
 const MARGIN_MS = 500;
 
-/** The orders of one run that have pending tasks of the same kind. */
+/** The orders of one train run that have tasks of one kind. */
 interface Part {
   readonly replica: TicketReplica;
   readonly run: BucketId;
@@ -66,7 +69,10 @@ export class NodeOutboxService implements OutboxService {
     };
   }
 
-  /** Returns the `max` oldest tasks. Runs that are not cached are loaded one at a time, so that other loads are not delayed. */
+  /**
+   * Returns the `max` oldest tasks. Train runs that are not cached are read from disk one at a time, so that other reads are not
+   * delayed.
+   */
   async #oldest(
     parts: Part[],
     max: number,
@@ -88,7 +94,10 @@ export class NodeOutboxService implements OutboxService {
   }
 }
 
-/** Returns no tasks if the replica has meanwhile lost the run or the leadership, or has halted. */
+/**
+ * Returns the outbox tasks of one train run. The result is empty if the replica has halted or lost the leadership, or if a split
+ * has moved the run to another group.
+ */
 async function tasksOf(
   replica: TicketReplica,
   bucket: BucketId,

@@ -1,6 +1,7 @@
 /**
- * The client-facing part of the Placement service. Every node serves routes and the node list from its placement view. Lines and
- * stations are served by nodes that have a replica of group 0, and changes only by the leader of group 0.
+ * The client-facing part of the Placement service. Every node serves the routing table and the node list from its own copy of the
+ * state of group 0. Only nodes with a replica of group 0 serve railway lines and stations, and only the leader of group 0 accepts
+ * changes.
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';

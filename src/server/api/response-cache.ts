@@ -14,7 +14,7 @@ import { type PreparedRead, type RoutedRead, readTickets } from './reads.js';
 
 interface Kept {
   readonly answer: EncodedAnswer;
-  /** For a query about a line: the prepared query, and the timetable from which it was prepared. */
+  /** Only for a query about a railway line: the query's plan, which is reused until the line's `timetable` changes. */
   readonly prepared?: PreparedAnswer;
   readonly timetable?: object;
 }
@@ -84,7 +84,10 @@ export class ResponseCache {
     };
   }
 
-  /** Caches a response of a state machine that keeps all of its data in memory, so that no buckets need loading. */
+  /**
+   * Returns a cached response, or encodes and caches a new one. It is for a state machine that keeps all of its data in memory,
+   * so that nothing has to be loaded from disk first.
+   */
   whole(machine: object, index: LogIndex, name: string, encode: () => Buffer): Buffer {
     const kept = this.#find(machine, name);
     if (kept?.answer.index === index) return kept.answer.encoded;
@@ -133,7 +136,10 @@ interface DatedResponse {
 
 /** A response at one log index. It is fully encoded except for the `asOf` field, whose age changes between requests. */
 export class EncodedAnswer {
-  /** The last complete response. Requests that see the same age, in the same millisecond, share its bytes. */
+  /**
+   * The last response that was built with its `asOf` field. A request whose `asOf` has the same age in milliseconds reuses these
+   * bytes.
+   */
   #told: { readonly ageMs: number; readonly bytes: Buffer } | undefined;
 
   constructor(

@@ -4,8 +4,9 @@ import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { NodeCore } from '../host/node/node-core.js';
 
 /**
- * An omitted `routed.group` decodes as 0, which is the placement driver and holds no tickets or plain keys. The reason is GROUP_NOT_FOUND in
- * that case too, because clients react to it by fetching the route.
+ * Builds the error for a request whose group has no replica here. If the request omits `routed.group`, the field decodes as 0,
+ * and group 0 holds no tickets or key-value data. That case gets its own message, but also the reason GROUP_NOT_FOUND, because
+ * clients react to that reason by fetching the correct route.
  */
 export function unservedGroup({ gates }: Pick<NodeCore, 'gates'>, group: number): RailkvError {
   if (group !== PLACEMENT_GROUP) return gates.absent(group);

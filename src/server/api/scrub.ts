@@ -1,6 +1,7 @@
 /**
- * Admin.Scrub: reads the stored rows of this node's replicas and verifies each row's checksum, each bucket's digest and the sum
- * of the digests. Like the background scrubber, it halts a corrupt replica before a request needs the corrupt data.
+ * Admin.Scrub: reads the stored rows of this node's replicas to detect corruption. It verifies the checksum of each row, the
+ * digest of each bucket (a set of rows that are stored together), and the sum of those digests. Like the background scrubber, it
+ * halts a corrupt replica before a request needs the corrupt data.
  */
 
 import { describe } from '../../env/describe.js';

@@ -65,9 +65,10 @@ export class NodeTicketsService implements TicketsService {
   }
 
   /**
-   * Refuses a purchase that bypasses a waiting room, or whose passenger id has pasting artefacts such as invisible characters, unless it
-   * is the retry of an order that was accepted before that rule applied. Such a retry must get the stored answer, because its caller
-   * would otherwise conclude that the order does not exist.
+   * Refuses a purchase that bypasses a waiting room, or whose passenger id contains leftovers from pasting, such as invisible
+   * characters. It first checks whether the order is already stored, because the purchase may be the retry of an order that was
+   * accepted before the rule applied. Such a retry must get the stored result, because its caller would otherwise conclude that
+   * the order does not exist.
    */
   async #refuseUnlessStored(
     { unlessStored: _, ...unchecked }: Submission,

@@ -1,8 +1,9 @@
 /**
  * Chooses the size of a node's cache from `limits.cache` and from the memory that the node may use. It has no side effects.
  *
- * A cache of size C costs up to 1.5 C of live heap, because changed rows also stay in memory until the next checkpoint. That takes up
- * to 3 C of process memory, because V8 lets the heap grow to twice its live size between collections (`main/garbage-collector.ts`).
+ * A cache of size C needs up to 1.5 C of live heap, because changed rows also stay in memory until the next checkpoint. The
+ * process needs twice as much, up to 3 C, because V8 lets the heap grow to twice its live size between collections
+ * (`main/garbage-collector.ts`).
  */
 import { isLoopback, parseAddress } from '../../edge/address.js';
 import { formatSize } from '../../text/quantities.js';
@@ -45,15 +46,15 @@ export function cacheSizeOf(
   memory: Memory,
 ): CacheSize {
   const share = shareOf(memory, nodesOnMachine(config.nodes, nodeId));
-  // The largest cache that fits the heap: its rows (1.5 times the cache size) fill three quarters of the unreserved heap. With a
-  // larger cache, V8 spends most of its time on garbage collection, and then aborts.
+  // The largest cache that fits is half of the heap that is not reserved. Its rows take up to 1.5 times the cache size, so they
+  // fill three quarters of that heap. With a larger cache, V8 spends most of its time on garbage collection, and then aborts.
   const heapFitsBytes = Math.max(AUTO_BYTES_MIN, wholeMib((memory.heapBytes - HEAP_RESERVE_BYTES) / 2));
   const heap = `V8's heap limit of ${shown(memory.heapBytes)}`;
   const setting = config.limits.cache;
   if (setting === AUTO) {
     const byHeap = wholeMib(heapFitsBytes / 2);
-    // Dividing by 8 keeps the process below about half of the memory available to this node. The rest is left for the operating
-    // system's page cache, from which orders and evicted rows are read.
+    // A cache takes up to 3 times its size in process memory, so dividing by 8 keeps the process below about half of this node's
+    // memory. The rest is left for the operating system's page cache, from which orders and evicted rows are read.
     const byShare = wholeMib((share.bytes - PROCESS_RESERVE_BYTES) / 8);
     const reason = `sized from ${byHeap < byShare ? heap : share.text}`;
     const bytes = Math.min(byHeap, byShare);

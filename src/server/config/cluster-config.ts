@@ -136,8 +136,9 @@ function freeze(raw: RawCluster, ackQuorum: number, limits: Limits, file: string
 }
 
 /**
- * Returns how many of the first listed nodes host group 0 if no node sets `placement`: the largest odd number up to five. With
- * two nodes, both host it, so that one lost disk does not lose the placement data.
+ * Returns how many nodes host group 0 if no node sets `placement`. They are taken from the start of the node list. The count is
+ * the largest possible odd number up to five, except that both nodes of a two-node cluster are used, so that the placement data
+ * survives one lost disk.
  */
 function defaultPlacementCount(nodes: number): number {
   if (nodes <= 2) return nodes;

@@ -107,7 +107,10 @@ function placementChecks({ nodes }: RawCluster): CrossComplaint[] {
   return [{ path: ['nodes'], message }];
 }
 
-/** Each row has two limits, of which the first must not exceed the second, and the reason for the error message. */
+/**
+ * Each row names two limits, of which the first must not exceed the second. Its third element is the explanation in the error
+ * message.
+ */
 const ORDERED: readonly (readonly [keyof Limits, keyof Limits, string])[] = [
   ['inFlightMin', 'inFlightMax', 'the minimum number of requests in progress cannot exceed the maximum'],
   ['deadlineDefault', 'deadlineMax', 'a call without a deadline gets the default, which must be allowed'],

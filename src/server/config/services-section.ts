@@ -48,8 +48,9 @@ export const senderProblem = (text: string): string | undefined =>
 const CONNECTIONS = 'must be a number of connections from 1 to 100';
 
 /**
- * Detects an unquoted address that YAML has split at a comma, as it does between braces. The rest of the address becomes an unknown YAML
- * key, and the usual error about that key would print part of the password.
+ * Detects a mail server address that YAML has split at a comma, which happens to an unquoted value inside `{ ... }`. YAML reads
+ * the rest of the address as another key. The usual error for an unknown key would print that key, and with it a part of the
+ * password.
  */
 const withoutSplitAddress = (value: unknown, context: z.RefinementCtx): unknown => {
   if (Object.keys(value ?? {}).some((key) => key.includes('@')))

@@ -98,7 +98,10 @@ export class ClientServer {
   }
 }
 
-/** Classifies a method for load shedding. Operator calls are never shed, because an overloaded cluster must stay manageable. */
+/**
+ * Classifies a method for load shedding. Administrative calls get the class `settle`, which is never shed, because an overloaded
+ * cluster must stay manageable.
+ */
 function workOfMethod(path: string): Work {
   if (QUERIES.has(path) || path === KV.scan.path || path === PLACEMENT.getCluster.path) return 'query';
   return path === PLACEMENT.registerLines.path ? 'sale' : 'settle';

@@ -14,8 +14,9 @@ import { countCommands, refusalsOf, refuseBeyond } from './refused-commands.js';
 const { path, requestDeserialize, responseDeserialize } = TICKETS.executeStream;
 
 /**
- * With this many bytes in progress, the stream is read only as fast as the node processes it. Admission control counts commands
- * and not bytes, so other callers could otherwise wait behind thousands of large commands.
+ * Once a stream has this many bytes of commands in progress, it is read only as fast as the node processes them. The limit is
+ * needed because admission control counts commands and not bytes. Without it, other callers could wait behind thousands of large
+ * commands.
  */
 const READ_AHEAD_BYTES = 2 ** 20;
 
@@ -75,7 +76,8 @@ class CommandsOfStream {
 
   /**
    * Returns the commands that belong in the audit log, by sequence number. Usually there are none, and no map is allocated.
-   * @throws RailkvError INVALID_REQUEST if the sequence numbers could not match each outcome to its command.
+   * @throws RailkvError INVALID_REQUEST if a sequence number is repeated or too large, because an outcome could then not be
+   *   matched to its command.
    */
   #auditedAmong(commands: readonly pb.SequencedCommand.$Properties[]): Map<number, AuditedAct> | undefined {
     const { caller, from } = this.stream;

@@ -22,14 +22,15 @@ export interface Refusing {
   readonly taken: Buffer;
   /** The sequence numbers of the rejected commands. */
   readonly refused: readonly number[];
-  /** The rejected commands other than a caller's own purchases. They may need a line in the audit log. */
+  /** The rejected commands that may have to be written to the audit log: all except the purchases that a caller makes for itself. */
   readonly unusual: readonly { readonly buyer: string; readonly command: Uint8Array }[];
 }
 
 /**
  * Splits a batch into accepted and rejected commands. A malformed message is accepted whole, so that the decoder reports the
  * error.
- * @param room How many sales to accept. Commands that settle an existing order (see `settles`) do not count and are never rejected.
+ * @param room The most sales to accept. Commands that complete or release an existing order, such as a confirmation or a refund,
+ *   do not count as sales and are never rejected (see `settles`).
  */
 export function refuseBeyond(room: number, message: Buffer): Refusing {
   const taken: { readonly from: number; to: number }[] = [];
@@ -59,9 +60,9 @@ export function refuseBeyond(room: number, message: Buffer): Refusing {
 }
 
 /**
- * Encodes an OutcomeBatch with the same failure for each sequence number. One outcome is encoded and copied, and only the
- * sequence number is overwritten in each copy. This works because protobuf allows a small varint to be padded to the length of
- * the largest.
+ * Encodes an OutcomeBatch with the same failure for each sequence number. It encodes one outcome with the largest sequence
+ * number, copies it, and overwrites only the sequence number in each copy. All copies can have the same length, because protobuf
+ * allows the varint of a smaller number to be padded.
  */
 export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Properties): Buffer {
   const largest = sequences.reduce((most, sequence) => Math.max(most, sequence), 1);
@@ -74,7 +75,7 @@ export function refusalsOf(sequences: readonly number[], failure: pb.Failure.$Pr
   const message = Buffer.allocUnsafe(one.length * sequences.length).fill(one);
   let start = 0;
   for (const sequence of sequences) {
-    let left = sequence < 2 ** 64 ? sequence : 0; // the largest uint64 values round to 2^64, and wrap to 0 as they do in the codec
+    let left = sequence < 2 ** 64 ? sequence : 0; // a uint64 near 2^64 rounds up to 2^64, which the codec also writes as 0
     const last = start + field.to - 1;
     for (let at = start + field.from; at < last; at += 1, left = Math.floor(left / 128))
       message[at] = left | 0x80;

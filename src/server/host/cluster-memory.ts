@@ -1,6 +1,6 @@
 /**
- * Facts about the cluster that a node keeps across restarts, outside its store. The production adapter writes them to disk. A
- * simulated node does not keep them.
+ * Facts about the cluster that a node keeps across restarts, outside its store. A real node writes them to a file
+ * (main/known-cluster.ts). A simulated node does not keep them.
  */
 import type { NodeAddress } from './node-config.js';
 

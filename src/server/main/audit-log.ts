@@ -1,6 +1,8 @@
-/** The audit log of a node. Administrative acts go to `audit/audit.log`, and order commands for named buyers to `audit/orders.log`.
- *  The two files rotate separately, because a paid order writes four lines, so a day of sales would otherwise rotate every
- *  administrative record out of the log. */
+/**
+ * The audit log of a node. Administrative actions go to `audit/audit.log`. Routine order commands that are sent on a buyer's
+ * behalf go to `audit/orders.log`. The two files rotate separately, because each paid order writes four records. In a single
+ * file, a day of sales would rotate every administrative record out of the log.
+ */
 import { join } from 'node:path';
 import { type AuditLine, isOrderLine } from '../../edge/identity/audit.js';
 import type { Env } from '../../env/env.js';
@@ -8,8 +10,8 @@ import { RotatingFile } from './rotating-file.js';
 
 const BYTES_MAX = 16 * 2 ** 20;
 /**
- * Order lines are synced at most five times a second, so that they do not compete with the Raft log for the disk. The Raft log records
- * the caller and seller of every command too.
+ * `orders.log` is synced at most five times a second, so that it does not compete with the Raft log for the disk. A crash can
+ * lose the last records, but the Raft log also stores the caller and seller of every command.
  */
 const ORDERS_GATHER_MS = 200;
 

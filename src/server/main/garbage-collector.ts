@@ -3,15 +3,17 @@ import { setFlagsFromString } from 'node:v8';
 
 /** Affects the whole process. Call it before any worker thread is started. */
 export function tuneGarbageCollector(): void {
-  // With few cores, the listener thread waits far longer for V8's helper threads than a scavenge takes on one thread.
+  // Run minor collections (scavenges) on one thread. With few cores, the listener thread waits far longer for V8's helper threads
+  // than it needs to do the work alone.
   setFlagsFromString('--no-parallel-scavenge');
-  // Purchases that wait for their commit survive a collection. V8 would conclude that all purchases are long-lived and allocate
-  // them in the old generation, which doubles the heap.
+  // Turn off pretenuring. Purchases that wait for their commit survive a collection, so V8 would conclude that all purchases are
+  // long-lived and allocate them in the old generation. That doubles the heap.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  // V8 treats concurrent marking as free, and would mark the whole heap each time that it grows by a tenth.
+  // Let the heap double between full collections. V8 treats concurrent marking as free, and would otherwise mark the whole heap
+  // each time that it grows by a tenth.
   setFlagsFromString('--heap-growing-percent=100');
-  // This applies to heaps created from now on, which means the listener's. Under a flood of requests, the buffers allocated in 200 ms
-  // are as large as the rest of that heap. Without this flag, V8 would run a full collection that often, which delays the rejection of
-  // excess requests.
+  // Raise the size at which a new heap gets its first full collection. This affects only the listener thread, whose heap is
+  // created later. Under a flood of requests, that thread allocates as many bytes of buffers in 200 ms as the rest of its heap
+  // holds. Without this flag, V8 would run a full collection every 200 ms, which delays the rejection of excess requests.
   setFlagsFromString('--initial-old-space-size=72');
 }

@@ -20,8 +20,8 @@ export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' |
 }
 
 /**
- * The size of the thread's young generation, half of V8's default. Each scavenge copies the calls in progress. At a quarter of
- * the default, scavenges took a fifth of the thread's time.
+ * The size of the thread's young generation, half of V8's default. A smaller one is collected more often, and each collection
+ * copies all calls in progress. At a quarter of the default, these collections took a fifth of the thread's time.
  */
 const YOUNG_MB = 24;
 

@@ -9,8 +9,8 @@ import type { ConfiguredNode } from '../config/cluster-config.js';
 import type { NodeAddress } from '../host/node-config.js';
 
 /**
- * The cluster's labels take precedence, because labels decide where replicas are placed and an outdated file must not revert
- * them.
+ * Checks that the node's labels in the cluster file match those that the cluster has recorded. The recorded labels stay in
+ * effect, because labels decide where replicas are placed, and an outdated file must not change that.
  * @returns A warning, or undefined if the labels agree.
  */
 export function labelProblem(
@@ -29,8 +29,9 @@ export function labelProblem(
 }
 
 /**
- * Clients check the certificate against the address that they dial, so they reject it after the node has moved.
- * @returns A warning, or undefined if the certificate is valid for the node's client address.
+ * Checks that the client listener's certificate names the node's client address. Clients verify the certificate against the
+ * address that they dial, so they reject an old certificate after the node has moved to a new address.
+ * @returns A warning, or undefined if the certificate is valid for that address.
  */
 export function certificateProblem({ id, client }: ConfiguredNode, certificate: string): string | undefined {
   const host = parseAddress(client)?.host ?? '';

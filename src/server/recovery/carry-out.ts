@@ -73,7 +73,7 @@ export interface Verified {
   }[];
 }
 
-/** Checks against a new survey that a plan has taken full effect. */
+/** Checks that a recovery plan has taken full effect. `survey` is the status of the nodes, collected after the plan was applied. */
 export function verifyRecovery(plan: RecoveryPlan, survey: Survey): Verified {
   const problems: string[] = [];
   const nodes = new Map(survey.nodes.map((node) => [node.nodeId, node]));

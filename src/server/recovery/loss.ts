@@ -49,15 +49,17 @@ export interface Loss {
   /** True if an acknowledged sale may have been stored only on lost replicas. */
   readonly mayLose: boolean;
   /**
-   * True if the survivors' configuration rules out a loss, but the lost replicas were numerous enough to have lowered the ack quorum
-   * without the survivors knowing. Plan files written by older versions lack this field.
+   * True if no acknowledged sale is lost under the ack quorum that the survivors know, but that ack quorum may be out of date.
+   * The lost replicas were enough to commit entries alone, so they could have lowered it unnoticed. Plan files written by older
+   * versions lack this field.
    */
   readonly unlessLowered?: boolean;
 }
 
 /**
- * An acknowledged sale is stored on at least d voters, where d is the ack quorum. If fewer than d voters are lost, a survivor has
- * the sale, and so does the survivor with the most up-to-date log. In a joint configuration, this must hold for both halves.
+ * Determines whether an acknowledged sale may have been lost. Such a sale is stored on at least d voters, where d is the ack
+ * quorum. If fewer than d voters are lost, some survivor has the sale, and then the survivor with the most up-to-date log has it
+ * too. In a joint configuration, this must hold for both the incoming and the outgoing voters.
  *
  * The d used here is the one that the survivors know. If enough voters are lost to form a commit quorum, they could have changed
  * d while the survivors were unavailable (`unlessLowered`).

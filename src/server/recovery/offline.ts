@@ -11,7 +11,7 @@ import { encodeConfChange } from '../host/replica/raft-codec.js';
 import type { RecoveryPlan } from './plan.js';
 import type { Survey, SurveyedNode, SurveyedReplica } from './survey.js';
 
-/** Builds a survey of one group from the given stores. */
+/** Reads the status of one group's replicas from the given stores, as the input for a recovery plan. */
 export function surveyStores(stores: readonly NodeStore[], group: GroupId): Survey {
   return { nodes: stores.map((store) => surveyStore(store, group)), placed: [] };
 }

@@ -1,8 +1,9 @@
 /**
- * Plans a recovery from lost quorum. For each group that cannot elect a leader without the lost nodes, the plan keeps the surviving
- * replica with the most up-to-date log, keeps all entries of that log, and states which data may be missing.
+ * Plans a recovery from lost quorum. For each group that cannot elect a leader without the lost nodes, the plan keeps the
+ * surviving replica with the most up-to-date log, keeps all entries of that log, and states which data may be missing.
  *
- * Planning is a pure function of a survey. The choice depends only on the logs, so that an operator can check a plan by hand.
+ * Planning is a pure function of a survey, which is the status of all nodes that respond. The choice of the replica depends only
+ * on the logs, so that an administrator can check a plan by hand.
  */
 
 import type { Random } from '../../env/env.js';

@@ -103,7 +103,8 @@ function check(
   if (newer !== undefined && newer.epoch >= epoch)
     throw stale(`${where} took part in recovery epoch ${newer.epoch} already`);
   if (store.leastReplica(group) > successor) throw stale(`${where} has seen newer replicas than the plan's`);
-  // A replica that is waiting for a snapshot may need data that only the lost nodes had. It counts as absent, and is removed.
+  // A replica that is between two attempts to get its first snapshot does not block the recovery, because only the lost nodes may
+  // have had its data. It counts as absent, and is removed. Any other snapshot install makes the plan stale.
   if (core.installs.isInstalling(group) && (replica > 0 || !core.installs.isWaiting(group)))
     throw stale(`${where} is receiving a snapshot`);
   if (core.agent.isCreating(group)) throw stale(`${where} is being created`);

@@ -30,7 +30,7 @@ import type { NodeConfig } from '../host/node-config.js';
 export interface RestorePlan {
   readonly recoveryEpoch: number;
   readonly groups: readonly PlacedGroup[];
-  /** The same groups by id. A cluster may have 131,072 groups, which is too many to search for each replica. */
+  /** The same groups by id. A cluster may have 131,072 groups, so a linear search for each restored replica would be too slow. */
   readonly groupsById: ReadonlyMap<number, PlacedGroup>;
   readonly placementRows: Rows;
 }

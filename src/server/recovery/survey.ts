@@ -1,6 +1,6 @@
 /**
- * The input of a recovery plan: the status of each node that responds, and placement's last record of each group. The types match
- * the response of Admin.NodeStatus.
+ * A survey is the input of a recovery plan: the status of each node that responds, and the placement driver's last record of each
+ * group. The types match the response of Admin.NodeStatus.
  */
 import type { KeyRange } from '../../proto/range-map.js';
 import type { GroupId, ReplicaId } from '../../raft/ids.js';
@@ -39,7 +39,7 @@ export interface SurveyedNode {
   readonly groups: readonly SurveyedReplica[];
 }
 
-/** A group as placement last knew it. */
+/** The placement driver's last record of a group. */
 export interface PlacedGroupRecord {
   readonly group: GroupId;
   readonly epoch: { readonly confVersion: number };

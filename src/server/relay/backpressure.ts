@@ -1,18 +1,25 @@
 /**
- * Backpressure between the listener's thread and the node's thread. The listener blocks while the node does not consume its
- * message batches. This bounds the queue between them. It also makes a hung node unresponsive to callers and health checks, so
- * that they fail over. If the listener kept sending rejections, they would keep retrying this node.
+ * Backpressure between the listener's thread and the node's thread. The listener's thread blocks while the node's thread does not
+ * consume its message batches, which bounds the queue between them. If the node's thread hangs, the listener therefore stops
+ * answering calls and health checks, so that callers fail over to another node. If it sent rejections instead, they would keep
+ * retrying this node.
  */
 import type { MessageBatch, Port } from './mailbox.js';
 
 /** The total weight (approximate size in bytes) of all consumed batches, modulo 2^32, in memory that both threads share. */
 export type Taken = Int32Array;
 
-/** The maximum weight of unconsumed batches. A batch's weight approximates its size in bytes. */
+/** The listener's thread blocks while the unconsumed batches exceed this total weight (approximate size in bytes). */
 const UNTAKEN_MAX = 32 * 2 ** 20;
-/** The listener blocks once a batch has stayed unconsumed for between one and two times this long. */
+/**
+ * The interval at which the listener's thread checks for unconsumed batches. It blocks if a batch from before the previous check
+ * is still unconsumed, so that batch is between one and two intervals old.
+ */
 const UNTAKEN_MS_MAX = 1_000;
-/** The weight consumed in one turn of the event loop: about 2,000 purchases or 1,000 queries. */
+/**
+ * The most that the node's thread consumes in one turn of the event loop, in approximate bytes: about 2,000 purchases or 1,000
+ * queries.
+ */
 const TURN_WEIGHT = 256 * 1_024;
 const EMPTY: MessageBatch = { letters: [], bytes: new ArrayBuffer(0) };
 

@@ -24,7 +24,10 @@ type Handlers<T> = { readonly [Name in keyof T]: (...args: never[]) => void };
 
 const BYTES = null;
 
-/** A batch of this size is sent immediately. The other thread can then start on it, and a retained Buffer pins only a small batch. */
+/**
+ * A batch that reaches either size is sent without waiting for the end of the event loop turn, so that the other thread can start
+ * on it. Small batches also save memory, because a Buffer that the receiver keeps retains its whole batch.
+ */
 const FULL = { items: 512, bytes: 64 * 1_024 } as const;
 
 export class Mailbox {

@@ -1,7 +1,7 @@
 /**
  * Finds the most frequent names in bounded memory, with the Space-Saving algorithm (Metwally, Agrawal, El Abbadi 2005). Counts
- * decay exponentially, so the result shows recent traffic. A count may be too high by at most the count of the name that it
- * replaced.
+ * decay exponentially, so the result shows recent traffic. When the table is full, a new name replaces the least frequent one and
+ * inherits its count, so a count may be too high by at most that inherited amount.
  */
 
 export interface Hitter {
@@ -16,7 +16,10 @@ interface Count {
 
 /** Counts halve this often. */
 const HALF_LIFE_MS = 10_000;
-/** Counting with a half-life of H seconds, a steady rate r settles at r * H / ln 2. */
+/**
+ * Dividing a count by this gives a rate per second, because with a half-life of H seconds, the count of a steady rate r settles
+ * at r * H / ln 2.
+ */
 const SECONDS_COUNTED = HALF_LIFE_MS / 1_000 / Math.LN2;
 
 export class HeavyHitters {

@@ -25,8 +25,8 @@ export const LATENCY_BOUNDS_MS: readonly number[] = Array.from(
 );
 
 /**
- * A latency histogram whose buckets grow by a factor of 1.5, from 0.1 ms to about three minutes. The counts are never reset, so
- * the difference between two readings describes the interval between them.
+ * A latency histogram whose buckets grow by a factor of 1.5, from 0.1 ms to about 146 seconds. The counts are never reset, so the
+ * difference between two readings describes the interval between them.
  */
 export class Latencies {
   readonly counts = new Array<number>(BUCKETS).fill(0);

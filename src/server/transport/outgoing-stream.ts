@@ -22,7 +22,10 @@ export interface OutgoingLimits {
 const MERGE_BYTES = 256 * 1_024;
 const REDIAL_MS_MIN = 10;
 const REDIAL_MS_MAX = 1_000;
-/** The delay after a rejected handshake. It is long, because only an operator or a restart of the peer can change the result. */
+/**
+ * The delay before redialling after a rejected handshake. It is long, because the result usually changes only after an
+ * administrator has intervened or the peer has restarted.
+ */
 const REDIAL_REFUSED_MS = 3_000;
 /**
  * The handshake timeout, after which a new connection is opened. TCP retransmits with exponential backoff, so a connection opened
@@ -81,7 +84,8 @@ export class OutgoingStream {
 
   /**
    * Updates the peer's addresses.
-   * @returns False if the stream must be replaced: the addresses changed, and it is not connected to one of the new ones.
+   * @returns False if the caller must replace this stream, because the addresses have changed and the stream is not connected to
+   *   any of them.
    */
   follow(peer: PeerAddress): boolean {
     const addresses = [peer.address, ...(peer.alsoAt ?? [])];

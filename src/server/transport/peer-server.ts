@@ -22,8 +22,8 @@ const STREAMS_MAX = 256;
 const IDLE_MS = 24 * 3_600_000; // effectively unlimited, because the dialling side closes idle connections
 const SILENT_MS = 10_000;
 /**
- * The grace period of connections after a CA is removed from the trusted set: none. The peer redials with its current certificate,
- * which is then checked again.
+ * How long connections stay open after a CA is removed from the trusted set. They are closed immediately, so that each peer
+ * redials and its certificate is checked again.
  */
 const DISTRUSTED_MS = 0;
 

@@ -1,6 +1,7 @@
 /**
- * Holds queued commands without allocating an object for each one. A part is a batch of commands from one caller, with one reply
- * callback and one deadline. A share is a slice of a part. A part has several shares if it is divided between log entries.
+ * Holds queued commands without allocating an object for each one. A `CommandPart` ("part") is a batch of commands from one
+ * caller, with one reply callback and one deadline. A `Share` is a consecutive range of a part's commands. A part that does not
+ * fit into one log entry is divided into several shares.
  */
 import type { pb } from '../../../proto/index.js';
 import type { Sender } from '../../../store/tickets/commands/command-entry.js';
@@ -20,7 +21,7 @@ export class CommandPart {
   readonly purchases: (pb.Command.$Properties | undefined)[] = [];
   /** The caller's sequence numbers, which are echoed in the outcomes. */
   readonly sequences: number[] = [];
-  /** The caller and request id of a command on a run. Empty for a command on a plain key. */
+  /** For each command on a train run, its caller and request id. It is an empty string for a command of the key-value API. */
   readonly ids: string[] = [];
   /** True if the request id was sent before, so that the command may already have run. */
   readonly maybeDone: boolean[] = [];
@@ -74,10 +75,11 @@ export class Share {
   }
 
   /**
-   * Replies with the share's answers.
-   * @param at the position of the share's first answer in `answers`
-   * @param stale builds the failure for a command whose key had left the group's range when it was applied. That command did not
-   *   run.
+   * Sends the caller the results of this share's commands.
+   * @param answers the results of all commands in the log entry
+   * @param at the position of this share's first result in `answers`
+   * @param stale builds the failure for a command that did not run, because a split had moved its key to another group before the
+   *   entry was applied
    */
   answer(answers: readonly pb.Answer.$Properties[], at: number, stale: () => pb.Failure.$Properties): void {
     if (!this.#open) return;

@@ -79,9 +79,9 @@ export class Gates {
   }
 
   /**
-   * Returns the reason why GetOutcome cannot be served now, if any. After a restart, the cluster level is unknown until the node has
-   * received the state of group 0. Until then it writes log entries in the oldest format, with which an outcome could still change
-   * after GetOutcome has reported it.
+   * Returns the reason why GetOutcome (the query for the result of an earlier request) cannot be served now, if any. After a
+   * restart, the node does not know which entry formats all nodes support until it has received the state of group 0. Meanwhile
+   * it writes the oldest format, with which an outcome could still change after GetOutcome has reported it.
    */
   outcomeBlocker(): RailkvError | undefined {
     return this.node.view.revision > 0 ? undefined : this.#placementUnknown('report outcomes');
@@ -94,9 +94,9 @@ export class Gates {
   }
 
   /**
-   * Rejects a command that uses a feature above the cluster's level (the feature version that all nodes support), because replicas
-   * would apply it differently. For example, an older node would store a run without its stop rules and sell forbidden journeys, or
-   * reject a long run that the others publish.
+   * Rejects a command that uses a feature above the cluster's level (the feature version that all nodes support), because
+   * replicas would apply it differently. For example, an older node would ignore a train run's boarding and alighting rules and
+   * sell forbidden journeys. It would also reject a run with many stops that the other replicas publish.
    */
   levelBlocker(command: pb.Command.$Properties): RailkvError | undefined {
     const { level, revision } = this.node.view;
@@ -134,7 +134,10 @@ export class Gates {
     );
   }
 
-  /** Rejects an amendment while a connected notification service is too old to know amendment notifications, and would give them up. */
+  /**
+   * Rejects a change to a published train run while a connected notification service is too old to notify passengers of it. That
+   * service would mark those notifications as failed.
+   */
   amendBlocker(): RailkvError | undefined {
     const [old] = this.node.outbox.followers.notifiersBelow(LEVEL_OF.lifeCycle);
     if (old === undefined) return undefined;
@@ -150,11 +153,14 @@ export class Gates {
   }
 
   /**
-   * Rejects a buyer's direct purchase or confirmation if the sales mode is `paid`, because buyers must then use the order service.
-   * Without TLS every caller has the operator role, so an operator who gives no fares and acts for no other user counts as a buyer,
-   * unless the operator declares with `noPrice` that the sale is deliberate.
-   * @param notes whether the group's orders record their changes. After a restart, this is the only hint of the sales mode until
-   *   the node has received the state of group 0.
+   * Rejects a buyer's direct purchase or confirmation if the sales mode is `paid`, because buyers must then use the order
+   * service.
+   *
+   * Without TLS every caller has the role `operator` (administrator). A caller with that role therefore also counts as a buyer if
+   * it gives no fares and acts for no other user. It can avoid this by setting `noPrice`, which declares that the sale
+   * deliberately has no price.
+   * @param notes whether the group's orders record their changes for notifications, as they do in every sales mode except `open`.
+   *   After a restart, this is the only hint of the sales mode until the node has received the state of group 0.
    */
   paymentBlocker(
     notes: boolean,
@@ -203,10 +209,10 @@ export class Gates {
   }
 
   /**
-   * Rejects a purchase on a run of a waiting room, unless an order service states that this room has admitted the buyer. A service
-   * that is too old, or has not noticed the room yet, therefore cannot sell around it. Both error reasons are older than waiting
-   * rooms, so that every released client can decode them.
-   * @param admittedBy the serial of the room that the sender names, or 0
+   * Rejects a purchase on a train run that is sold through a waiting room, unless an order service states that this room has
+   * admitted the buyer. A service that is too old, or has not noticed the room yet, therefore cannot bypass the room. The errors
+   * reuse reason codes that existed before waiting rooms, so that every released client can decode them.
+   * @param admittedBy the serial number of the room that admitted the buyer according to the request, or 0 if it names none
    */
   #roomBlocker(
     role: CallerRole,

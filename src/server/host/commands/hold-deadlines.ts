@@ -10,8 +10,9 @@ import { DeadlineHeap } from './deadline-heap.js';
 import { NO_WAITER } from './proposals.js';
 
 /**
- * The delay before a retry if the wall clock was suspect (too far from the peers' clocks) or the group could not accept an entry. It
- * is measured on the monotonic clock, because a suspect wall clock may be an hour ahead at that moment.
+ * The delay before another attempt to propose an expiry entry. An attempt fails if the group cannot accept an entry, or if this
+ * node's wall clock is suspect (too far from the peers' clocks). The delay is measured on the monotonic clock, because a suspect
+ * wall clock could be an hour ahead.
  */
 const RETRY_MS = 1_000;
 
@@ -23,8 +24,9 @@ export class HoldDeadlines {
   constructor(private readonly node: Pick<NodeView, 'env' | 'host' | 'liveness'>) {}
 
   /**
-   * Requests an expiry entry at the next tick at which the clock is not suspect. Applying it loads the group's rows, after which
-   * its next deadline is known again.
+   * Requests an entry that expires the group's holds, even if none is known to be due. It is proposed at the next tick at which
+   * this node's clock agrees with its peers. Applying the entry loads the group's rows from disk, which show when the next hold
+   * expires.
    */
   order(group: GroupId): void {
     this.#ordered.set(group, this.node.env.clock.monotonicMs());

@@ -1,7 +1,7 @@
 /**
- * Migrates plain keys (those of the key-value API) from hash buckets, the old storage format, to the key tree, which can be split by
- * key. It starts once the cluster's level shows that every node supports the key tree. The leader of the group proposes one bounded
- * step in each tick, so commands on the keys go on between the steps.
+ * Migrates plain keys (those of the key-value API) from the old storage format, hash buckets, to the key tree. Only a group that
+ * uses the key tree can be split by key. The migration starts once every node runs a version that supports the key tree. The
+ * group's leader proposes one small step per tick, so that clients can keep using the keys between the steps.
  */
 import { LEVEL_OF } from '../../../proto/versions.js';
 import type { NodeView } from '../node-view.js';

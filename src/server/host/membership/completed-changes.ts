@@ -1,14 +1,15 @@
 /**
- * Remembers which requests for a group change have been completed, by the id that the requester sends with each poll.
+ * Remembers which requests for a group change have been completed. A request is identified by the id that its client sends with
+ * each poll.
  *
- * A client polls by repeating its request. Without this record, two clients with conflicting changes would undo each other's
- * change forever, because each poll would start the change again. With it, a poll reports success even if another change has
- * followed. The record is only in memory, so a new leader performs the change once more.
+ * A client polls by repeating its request. If completions were not remembered, each poll would start the change again, and two
+ * clients with conflicting changes would undo each other's change forever. Instead, a poll reports success even if another change
+ * has followed. Completions are kept only in memory, so a new leader performs the change once more.
  */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
 
-/** This is ample, because a waiting client polls several times a second. */
+/** How long a completed request is remembered. This is ample, because a waiting client polls several times a second. */
 const KEPT_MS = 10 * 60_000;
 const KEPT_MAX = 1_024;
 

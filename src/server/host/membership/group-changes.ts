@@ -64,8 +64,8 @@ interface ActiveChange {
 }
 
 /**
- * How long a leadership transfer waits for the placement driver to record the new preferred leader. If the transfer came first,
- * the leadership would be transferred back to the old preferred leader.
+ * The longest that a leadership transfer waits for the placement driver to record its target as the group's preferred leader. The
+ * wait is needed because nodes return each leadership to the recorded preferred leader, which would undo the transfer.
  */
 const PREFERRED_LEADER_WAIT_MS = 2_000;
 /** A change is abandoned after this time, because the nodes that it waits for may be permanently lost. */
@@ -118,8 +118,9 @@ export class GroupChanges {
   }
 
   /**
-   * Returns the voter count that an administrator's change set, or 0 if there is none to report.
-   * @param known the placement driver's current target. The count is forgotten once the two are equal.
+   * Returns the number of voters that resulted from an administrator's change, so that it can be reported to the placement driver
+   * as the group's new target. Returns 0 if there is nothing to report.
+   * @param known the placement driver's current target. Once it equals the number, the number is forgotten.
    */
   wanted({ group }: HostedReplica, known: number): number {
     const wanted = this.#wanted.get(group) ?? 0;
@@ -284,10 +285,14 @@ export class GroupChanges {
     }
   }
 
-  /** Proposes the split entry, one at a time. A duplicate would be harmless, because only one split of an epoch takes effect. */
+  /**
+   * Proposes the split entry, unless an earlier proposal is still pending. A duplicate would be harmless, because the entry names
+   * the version of the group's key range, and only one split of each version takes effect.
+   */
   #orderSplit(replica: HostedReplica, open: ActiveChange, step: Extract<Step, { kind: 'splitGroup' }>): void {
     const { env, liveness } = this.node;
-    // The entry carries a timestamp. If a wrong clock advanced the group's time, all later commands would be rejected as expired.
+    // Do not propose while this node's clock disagrees with its peers. The entry's timestamp advances the group's time, so a
+    // clock that is ahead would make the group reject all later commands as expired.
     if (open.ordered || liveness.clockSuspect()) return;
     const order = { key: step.key, child: step.child, leader: replica.id };
     const settled = (): void => {

@@ -1,6 +1,7 @@
 /**
- * Logs which groups this node started or stopped leading. The changes of one tick share a line, because the failure of one node
- * can move hundreds of leaderships. If the logs of two nodes claim the same group, the one with the later term is the leader.
+ * Logs which groups this node started or stopped leading. The changes of one tick are combined into one log message, because the
+ * failure of one node can move hundreds of leaderships. If two nodes both log that they lead a group, the node with the later
+ * term is the leader.
  */
 import type { Env } from '../../../env/env.js';
 import type { GroupId, Term } from '../../../raft/ids.js';

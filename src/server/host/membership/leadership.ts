@@ -13,17 +13,26 @@ import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 
 export interface LeadingNode extends Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view'> {
-  /** Whether the placement driver has operators in progress, which a new leader of group 0 would have to resume. */
+  /**
+   * Whether the placement driver is in the middle of an operation, such as a replica move. A new leader of group 0 would have to
+   * resume it.
+   */
   readonly driving: { readonly driver: { readonly isOperating: boolean } };
 }
 
 /** The most transfers started by one call, because each leaves its group briefly without a leader. */
 const TRANSFER_CONCURRENCY = 16;
-/** The initial backoff before a group is transferred back again. On a busy machine, elections move leaders repeatedly. */
+/**
+ * How long to wait before transferring a group to its preferred leader again, if the leadership has come back to this node once.
+ * The wait is needed because elections move leaders repeatedly on a busy machine.
+ */
 const BACKOFF_MS = 60_000;
 /** The delay before retrying a failed transfer. A transfer has failed if this node still leads the group in the same term. */
 const RETRY_MS = 5_000;
-/** How long a transfer waits for a moment without commands in flight. After that it proceeds, and the next leader answers them. */
+/**
+ * The longest that a transfer waits for a moment when the group has no commands in flight. After that the transfer starts anyway,
+ * and the next leader answers those commands.
+ */
 const IDLE_WAIT_MS = 10_000;
 /** The longest backoff, for a group whose leadership returns to this node after every transfer. */
 const BACKOFF_MS_MAX = 3_600_000;
@@ -34,14 +43,17 @@ interface LastTransfer {
   readonly target: string;
   readonly term: Term;
   readonly atMs: number;
-  /** How often the leadership has returned after a transfer. The preferred node may be shedding it for a reason unknown here. */
+  /**
+   * How often the leadership has come back to this node after a transfer. The target may be giving it up for a reason that this
+   * node cannot see.
+   */
   readonly returns: number;
 }
 
 export class Leadership {
   /**
-   * The last transfer of each group, with the target's node and incarnation. It determines the backoff that keeps two nodes from
-   * passing the leadership back and forth.
+   * The last transfer of each group. Its `target` identifies the target's process, by node id and incarnation (start count). It
+   * determines the backoff that keeps two nodes from passing the leadership back and forth.
    */
   readonly #lastTransfers = new Map<GroupId, LastTransfer>();
   /** The groups led here whose preferred leader is another node, with the time when that was first noticed. */
@@ -50,8 +62,8 @@ export class Leadership {
   constructor(private readonly node: LeadingNode) {}
 
   /**
-   * Starts transferring some of this node's leaderships. @returns the number of groups still led here that have a possible
-   * successor
+   * Starts transferring some of this node's leaderships to other nodes.
+   * @returns the number of groups that this node still leads and that another voter could take over
    */
   shed(): number {
     let asked = 0;
@@ -70,9 +82,9 @@ export class Leadership {
   }
 
   /**
-   * Transfers a few groups back to their preferred leaders. Group 0 is included, because the placement driver balances by
-   * preferred leaders and its counts would otherwise be wrong. Group 0 moves only while the driver is idle, because a new driver
-   * collects reports for a while before it makes decisions.
+   * Transfers a few groups back to their preferred leaders. This includes group 0, because the placement driver assumes that
+   * every group is led by its preferred leader when it balances the nodes. Group 0 is transferred only while the driver is idle,
+   * because the driver on the new leader first collects reports for a while, and makes no decisions meanwhile.
    */
   spread(): void {
     const { env, config, liveness, driving } = this.node;
@@ -145,7 +157,10 @@ function returnsOf(last: LastTransfer, term: Term, nowMs: number): number {
   return nowMs - last.atMs > 2 * BACKOFF_MS_MAX ? 0 : last.returns + 1;
 }
 
-/** The backoff doubles with each return, because every round trip costs the group two elections. */
+/**
+ * Returns the time to wait after a transfer before the next one. It doubles each time the leadership comes back to this node,
+ * because every such round trip costs the group two elections.
+ */
 function backoffMs({ term: then }: LastTransfer, term: Term, returns: number): number {
   return then === term ? RETRY_MS : Math.min(BACKOFF_MS * 2 ** (returns - 1), BACKOFF_MS_MAX);
 }

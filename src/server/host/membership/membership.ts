@@ -2,27 +2,29 @@
  * Creates and deletes this node's replicas when the membership of their groups changes.
  *
  * A new replica starts empty when a leader contacts it or a candidate asks for its vote, and then pulls a snapshot. A removed
- * replica learns of its removal from a member that knows it for certain. It then stops permanently and deletes its data, and a
- * tombstone rejects messages that are still in flight to it. A corrupt replica also keeps its data until it has been removed.
+ * replica is notified by a member that knows for certain that the removal is committed. It then stops permanently and deletes its
+ * data, and a tombstone rejects messages that are still in flight to it. A corrupt replica keeps its data until it has been
+ * removed too.
  *
- * Why may a candidate's request create a replica? If a node's replica of a parent group skips a split by installing a later
- * snapshot, the node never creates the child. If the child's election needs every voter, the child could never get a leader, so
- * no leader would ever contact that node.
+ * A candidate's request must be able to create a replica, because of splits. A node normally creates its replica of a new group
+ * (the child) when it applies the split entry of the parent group. If it skips that entry by installing a later snapshot, it
+ * never creates the child. If the child's election needs every voter, the child then never gets a leader that could contact the
+ * node.
  *
  * The election stays safe, because a replica that starts in this way has made no promises. Below, n is the number of voters, c
  * the commit quorum and e the election quorum.
- * - The replica never existed on this node. If it had, the node would have its log, its corruption marker or a tombstone above
- *   its id, all in the log database that is verified at start-up. A data directory from before the replica existed is an old disk
- *   image, which peers reject (peer-boot-ids.ts), and a node never restarts with an empty directory. So the replica has cast no vote
- *   in any term and acknowledged no entry.
+ * - The replica has cast no vote and acknowledged no entry, because it never existed on this node. If it had existed, the node's
+ *   log database, which is verified at start-up, would hold its log, its corruption marker or a tombstone above its id. The node
+ *   cannot have forgotten these: it never restarts with an empty directory, and its peers reject an old disk image
+ *   (peer-boot-ids.ts).
  * - It is equivalent to a voter that applied the split and has received nothing since. A committed or acknowledged entry is
- *   durable on at least c other voters. Because e > n - c, every election quorum includes one of them, and that voter rejects a
- *   candidate that lacks the entry. The new voter's vote is just one of the e, and does not replace that one.
+ *   durable on at least c other voters. Because e > n - c, every election quorum includes one of those voters, which rejects a
+ *   candidate that lacks the entry. That holds whether or not the new replica's vote is among the e votes.
  * - The snapshot that it pulls has been applied by the candidate and is therefore committed. So it starts like any voter that a
  *   leader brings up to date. It neither votes nor acknowledges before the snapshot is durable (snapshot-installs.ts).
- * - If the candidate has been removed without knowing it, the same argument holds for its older configuration. The newer
- *   configuration is durable on c of the older one's voters, and the new replica is not among them. Like every replica without a
- *   leader, it then asks whether it is still a member, and is deleted if it is not.
+ * - The candidate may have been removed without knowing it. The same argument then holds for the candidate's older configuration:
+ *   the entry with the newer configuration is durable on c voters of the older one, and the new replica is not one of those. Like
+ *   every replica without a leader, the new replica then asks whether it is still a member, and is deleted if it is not.
  */
 
 import { endProcess } from '../../../env/end-process.js';
@@ -43,7 +45,10 @@ export interface MembershipNode extends InstallingNode {
   readonly damaged: Map<GroupId, string>;
 }
 
-/** How long to wait for this node to create an initial replica by itself, before pulling a snapshot instead. */
+/**
+ * The first replicas of a new group are normally created locally, without a snapshot. After the first message for such a replica,
+ * the node waits this long for that to happen before it pulls a snapshot instead.
+ */
 const OWN_CREATION_MS = 1_000;
 /** After this long without contact with a leader, a replica asks whether it is still a member. */
 const LEADERLESS_MS = 3_000;
@@ -88,9 +93,9 @@ export class Membership {
     if (store.log.has(group) && store.log.group(group).replica >= to) return;
     const here = Math.max(host.get(group)?.id ?? 0, this.#damaged.get(group) ?? 0);
     if (here >= to) return;
-    // A node has at most one replica of a group, so a message for a newer id means that the older replica was removed. Only a
-    // leader's message triggers the deletion. A candidate's message can be ignored, because a replica without a leader asks other
-    // nodes whether it is still a member anyway.
+    // A node has at most one replica of a group, so a message for a newer replica id means that the local, older replica was
+    // removed. Delete it only if the message is from a leader. A candidate's message can be ignored, because a replica without a
+    // leader asks other nodes anyway whether it is still a member.
     if (here > 0) {
       if (leads) this.remove(group, to - 1);
       return;
@@ -129,8 +134,8 @@ export class Membership {
   // --- notifying removed replicas ---
 
   /**
-   * Notifies the replicas that a change removed. The leader first waits for an empty entry to reach the ack quorum of the new
-   * configuration, because the removed replicas delete their data when they are notified.
+   * Notifies the replicas that a membership change has removed, which makes them delete their data. To make that safe, the leader
+   * first proposes an empty entry, and waits until it is durable on the ack quorum of the new configuration.
    */
   changed(replica: HostedReplica, gone: readonly Member[]): void {
     if (gone.length === 0 || !replica.isLeader) return;
@@ -217,8 +222,9 @@ export class Membership {
   }
 
   /**
-   * Writes a tombstone for replicas that do not exist here, because an unapplied entry could still create one. For example, a
-   * lagging parent may apply a split whose child has since been moved to another node.
+   * Writes a tombstone for removed replicas that do not exist on this node, because an unapplied log entry could still create
+   * one. For example, a lagging local replica may later apply a split, although the new group's replica has since been moved to
+   * another node.
    */
   #writeTombstone(group: GroupId, last: ReplicaId): void {
     if (this.store.leastReplica(group) > last) return;
@@ -227,8 +233,8 @@ export class Membership {
   }
 
   /**
-   * Deletes a replica that has no state here, because it never got its first snapshot. Do not call it for a replica whose log is
-   * being kept by a recovery from lost quorum.
+   * Deletes a replica that has no rows on this node, because it never got its first snapshot. Do not call it for a replica that a
+   * recovery from lost quorum has closed, because the recovery still needs that replica's log.
    */
   #discard(group: GroupId, replica: ReplicaId): void {
     if (this.node.host.get(group) !== undefined || this.#removing.has(group) || this.#damaged.has(group))

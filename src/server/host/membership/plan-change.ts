@@ -29,7 +29,10 @@ export interface LeaderView {
     ReplicaId,
     { readonly match: LogIndex; readonly unapplied?: number; readonly ready: boolean }
   >;
-  /** The reachable nodes. This set and the next three cover only the members' nodes and the nodes that the change mentions. */
+  /**
+   * The reachable nodes. Like `damaged`, `unknown` and `removed`, it lists only nodes that host a member or that the change
+   * mentions.
+   */
   readonly heard: ReadonlySet<string>;
   /** The nodes that report their replica of this group as corrupt. */
   readonly damaged: ReadonlySet<string>;
@@ -174,7 +177,8 @@ function decide(picture: LeaderView, decision: Decision): Step {
       'NODE_AWAY',
       `after the change, ${needed} of ${voters.size} voters would have to respond, and ${away.join(', ')} ${away.length === 1 ? 'does' : 'do'} not: start ${away.length === 1 ? 'it' : 'them'} first, or choose other nodes`,
     );
-  // Only current voters count as corrupt. For a new voter, the node's report may refer to an earlier replica on that node.
+  // Ignore a corruption report from the node of a new voter, because it may refer to an earlier replica of this group on that
+  // node.
   const damaged = configuration.voters
     .filter((voter) => voters.has(voter))
     .map(nodeOf)
@@ -189,8 +193,8 @@ function decide(picture: LeaderView, decision: Decision): Step {
 
 /**
  * Delays the removal of an up-to-date voter until an ack quorum of the remaining voters has caught up, because sales would
- * otherwise wait for the lagging ones. A lagging voter is removed immediately. The group already sells without it, and the
- * removals of two voters that never catch up would wait for each other.
+ * otherwise wait for the lagging voters. The removal of a lagging voter is not delayed, for two reasons. The group already sells
+ * without that voter. And if two voters never caught up, the removal of each would wait forever for the other.
  * @returns a `wait` step, or undefined if the change may proceed
  */
 function enoughCaughtUp(

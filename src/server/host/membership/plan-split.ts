@@ -33,7 +33,10 @@ export interface SplitView {
   readonly splitting: number;
 }
 
-/** The most concurrent splits on one node, because each writes all of its group's changed rows and empties its cache. */
+/**
+ * The most concurrent splits on one node. They are limited because each split writes all changed rows of its group and empties
+ * the group's cache.
+ */
 export const SPLIT_CONCURRENCY = 4;
 
 const refuse = (message: string): Refused => ({ kind: 'refused', reason: 'SPLIT_KEY_INVALID', message });

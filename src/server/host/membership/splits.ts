@@ -25,7 +25,10 @@ export interface SplittingNode extends NodeView {
     tickets(group: GroupId): { readonly replica: TicketReplica } | undefined;
     open(group: GroupId): HostedReplica;
   };
-  /** Proposes an entry that expires the holds that are due, as soon as the clock is not suspect. */
+  /**
+   * Proposes an entry that expires a group's overdue holds (temporary seat reservations), as soon as this node's clock agrees
+   * with its peers.
+   */
   readonly deadlines: { order(group: GroupId): void };
   /** Reports the parent and the child to the placement driver. */
   readonly reports: { changed(group: GroupId): void };
@@ -48,7 +51,7 @@ export class Splits {
   ordered(replica: HostedReplica, order: pb.SplitOrder.$Properties, applied: GroupMeta['applied']): void {
     const { env, registry } = this.node;
     const parent = registry.tickets(replica.group)?.replica;
-    if (parent !== replica) return; // it was closed in this turn
+    if (parent !== replica) return; // the replica was closed earlier in this turn of the event loop
     this.checkpoints
       .instead(replica, async () => {
         await this.#carryOut(parent, order, applied);
@@ -102,7 +105,8 @@ export class Splits {
 
   #campaign(replica: HostedReplica, left: number): void {
     if (this.node.stopping || replica.closed || replica.leader !== 0 || left === 0) return;
-    // A candidate has won its pre-vote, so the other nodes have the child. A new campaign would discard the votes in flight.
+    // Do not restart a candidate's campaign, because that would discard the votes in flight. It has won its pre-vote, which shows
+    // that the other nodes have created their replicas of the new group.
     if (replica.role !== 'candidate') replica.campaign();
     this.node.env.clock.after(CAMPAIGN_AGAIN_MS, () => this.#campaign(replica, left - 1));
   }

@@ -1,8 +1,8 @@
 /**
  * Detects a cache that is too small, by measuring the fraction of the last minute spent loading rows while evicting other rows.
  *
- * Evictions alone do not show that, because a full LRU cache evicts whenever anything new is read. Load time alone does not either,
- * because a node that has just started loads everything once.
+ * Neither signal is enough alone. A full LRU cache of any size evicts whenever something new is read, and a node that has just
+ * started spends much time loading even if its cache is large enough.
  */
 import type { RowCache } from '../../../store/state/row-cache.js';
 

@@ -46,9 +46,9 @@ export function peerHandlers(core: NodeCore): PeerHandlers {
 }
 
 /**
- * Handles a peer's rejection of this node's Hello. The process exits if the peer has seen a later boot of this node, or if the
- * cluster was recovered without it. This disk may then lack votes and acknowledgements that the node has given, so continuing
- * would be unsafe.
+ * Handles a peer's rejection of this node's Hello (the handshake message). The process exits if the peer has seen a later start
+ * of this node, which means that this disk is an old image. It also exits if the cluster was recovered without this node. In both
+ * cases the disk may lack votes and acknowledgements that the node has given, so continuing would be unsafe.
  * @param isNews true if the rejection differs from the previous one. Only then is it logged, because the Hello is retried every
  *   few seconds.
  */
@@ -68,7 +68,7 @@ function wasRefused(
   if (reason === 'REMOVED') neighbours.wasRemoved(message);
 }
 
-/** @param incarnation the incarnation of the process that sent the frame */
+/** @param incarnation identifies the process that sent the frame. It increases each time the sender's node starts. */
 function takeFrame(
   core: NodeCore,
   fromNode: string,

@@ -83,7 +83,10 @@ export class ReplicaRegistry {
     return replica;
   }
 
-  /** The first replica in the descriptor is the preferred leader, so it gets a priority that makes it campaign before the others. */
+  /**
+   * Returns the election priority of the local replica. The first replica that group 0 lists for a group is its preferred leader,
+   * and gets a priority that makes it campaign before the others.
+   */
   #priority(meta: GroupMeta): number {
     const first = this.node.view.group(meta.group)?.replicas[0]?.replica ?? meta.members[0]?.replica;
     return first === meta.replica ? 3 : 0;
@@ -101,7 +104,7 @@ export class ReplicaRegistry {
     );
   }
 
-  /** Returns the command queue of a group, through which its replica is reachable too. Group 0 has none. */
+  /** Returns the command queue of a group, whose `replica` field is the local replica. Group 0 has no such queue. */
   tickets(group: GroupId): Proposals | undefined {
     return this.#proposals.get(group);
   }

@@ -92,9 +92,9 @@ export class Consumers {
   readonly all = new Set<Consumer>();
 
   /**
-   * @param lastDisconnectMs when a consumer last disconnected without notice, in milliseconds since the epoch. That consumer may have
-   *   processed any task that was pending then, whichever node dispatched it, so such tasks are marked as possible redeliveries.
-   *   The initial value is the node's start time, because earlier disconnections are unknown.
+   * @param lastDisconnectMs when a consumer last disconnected without notice, in milliseconds since the epoch. Every task that
+   *   was pending at that time is marked as a possible redelivery, because that consumer may have received it from this or
+   *   another node and processed it. The initial value is the node's start time, because earlier disconnections are unknown.
    */
   constructor(public lastDisconnectMs: number) {}
 
@@ -120,7 +120,10 @@ export class Consumers {
     return false;
   }
 
-  /** Whether consumers that support the cluster level are subscribed, but none of them has credit. */
+  /**
+   * True if at least one subscribed consumer supports `level` (a feature version), but none of those consumers has credit for
+   * another task.
+   */
   lacksCredit(kind: Kind, level: number): boolean {
     const able = this.#subscribers(kind, level);
     return able.length > 0 && !able.some((follower) => follower.canTake(kind));
@@ -151,7 +154,10 @@ export class Consumers {
   }
 }
 
-/** FNV-1a with a final mixing step. Without it, names that differ only in the last character would rank alike for every order. */
+/**
+ * FNV-1a with a final mixing step. Without that step, consumers whose names differ only in the last character would get similar
+ * ranks for every order.
+ */
 function hash(text: string): number {
   let bits = 0x811c9dc5;
   for (let at = 0; at < text.length; at += 1) bits = Math.imul(bits ^ text.charCodeAt(at), 0x01000193);

@@ -1,16 +1,18 @@
 /**
  * Dispatches one group's outbox tasks of one kind (payments or notifications) to consumers, at least once.
  *
- * A task is first dispatched when the order's last change is durable on the ack quorum. Any earlier, a buyer could be notified of
- * a sale that the loss of a disk would undo. The task is then dispatched again, every minute or two, until a service records its
- * result in the order. A consumer's acknowledgement therefore only ends a delivery, and never removes the task.
+ * A task is first dispatched when the order's last change is durable on the ack quorum. If it were dispatched earlier, a buyer
+ * could be notified of a sale that the loss of a disk then undoes. The task is dispatched again, every minute or two, until a
+ * service records its result in the order. A consumer's acknowledgement therefore only ends a delivery, and never removes the
+ * task.
  *
  * The pending tasks are part of the replicated state. This class keeps only cursors and the tasks in flight, in memory, so a new
- * leader simply starts from the beginning. It takes tasks from three sources, in this order: tasks that came back from a
- * consumer, new tasks, and a periodic retry pass over all older tasks.
+ * leader simply starts from the beginning. It takes tasks from three sources, by priority: tasks that must be redelivered after
+ * an earlier delivery, new tasks, and a periodic retry pass over all older tasks.
  *
- * A notification service gives up the kinds of message that it does not know, so such a task goes only to a service that is new enough. If
- * none is subscribed, the task is skipped and stays pending for a later retry pass.
+ * A notification service marks a message as failed if it does not know the message's kind. A task with a newer kind of message
+ * therefore goes only to a service whose version knows that kind. If no such service is subscribed, the task stays pending for a
+ * later retry pass.
  */
 import type { Clock } from '../../../env/env.js';
 import type { LogIndex } from '../../../raft/ids.js';
@@ -34,12 +36,15 @@ export const REDELIVERY_MS = 60_000;
 const LOST_MS = 1_000;
 /** The most tasks that a group dispatches before other groups get their turn. */
 const TASKS_PER_TURN = 64;
-/** The most runs whose older orders are loaded in one turn. The number is small so that loading does not delay sales. */
+/**
+ * The most train runs whose pending tasks are loaded from disk at a time. The number is small so that loading does not delay
+ * sales.
+ */
 const LISTED_RUNS_MAX = 2;
 
 const WIRE: Readonly<Record<Kind, number>> = { money: 1, messages: 2 };
 
-/** Why a turn ended. */
+/** Why a call of `advance` ended: no task is due, the consumers have no credit ('no room'), or other groups get their turn. */
 export type TurnResult = 'nothing to do' | 'no room' | 'turn over';
 
 interface Delivery {
@@ -61,7 +66,10 @@ interface Returned {
 
 export class GroupDispatcher {
   #machine: TicketMachine | undefined;
-  /** The cursor for new tasks: every pending task up to this change number has been dispatched at least once. */
+  /**
+   * The cursor for new tasks. Each new or changed task gets the next sequence number, and every pending task up to this number has
+   * been dispatched at least once.
+   */
   #cursor = 0;
   /** The value of `#cursor` when the last retry pass began. The next pass stops there, so it skips recently dispatched tasks. */
   #cursorAtLastPass = 0;
@@ -149,14 +157,16 @@ export class GroupDispatcher {
   }
 
   /**
-   * Handles one task that came back from a consumer. A task that must go to a different consumer is skipped while that consumer
-   * has no credit, so that it does not block the rest.
-   * @returns false if there was nothing that could be handled
+   * Redelivers one task whose delivery has timed out, was interrupted, or carried an outdated order. A task that timed out goes
+   * to a different consumer if there is one. It is skipped while that consumer has no credit, so that it does not block the other
+   * tasks.
+   * @returns false if no task could be handled
    */
   #dispatchReturned(answerable: LogIndex): boolean {
     for (const [at, returned] of this.#returned.entries()) {
       const owed = this.#machine && owedOrder(this.#machine, this.kind, returned);
-      // If it is not due, the task is complete, or it has changed and will be dispatched as a new task.
+      // A task that is not due is dropped from this list. Either it is complete, or its order has changed and it will be
+      // dispatched as a new task.
       const isDue = owed !== undefined && owed.index <= answerable;
       if (isDue && !this.#dispatch(owed, returned.tried)) continue;
       this.#returned.splice(at, 1);
@@ -211,7 +221,7 @@ export class GroupDispatcher {
     return this.kind === 'messages' ? levelToNotify(order) : 0;
   }
 
-  /** Whether the task has to wait for credit, because only consumers that are too old for it have any. */
+  /** True if the task needs a consumer of a recent version, and such consumers are subscribed but have no credit. */
   #mustWait(owed: OwedOrder): boolean {
     const level = this.#levelFor(owed);
     return level > 0 && this.followers.lacksCredit(this.kind, level);
@@ -258,9 +268,9 @@ export class GroupDispatcher {
   }
 
   /**
-   * Loads pending tasks that are only on disk, after a restart or because their queue was evicted from the cache. Every loaded task
-   * is dispatched as if it were new. To limit duplicate deliveries, loading restarts from a run's first task at most once in each
-   * retry interval.
+   * Loads pending tasks that are only on disk, after a restart or because they were evicted from the cache. Every loaded task is
+   * dispatched as if it were new, which may be a duplicate delivery. To limit duplicates, each train run's tasks are loaded from
+   * the beginning at most once per `REDELIVERY_MS`.
    */
   #list(): void {
     const machine = this.#machine;

@@ -14,7 +14,10 @@ const HALF_LIFE_MS = 10_000;
 const OUTAGE_TIMEOUTS = 10;
 
 export class AdaptiveTimeout {
-  /** At least 1. It changes only when a delay is recorded, so it stays the same while the peer is silent. */
+  /**
+   * The factor by which timeouts are stretched, at least 1. It changes only when a delay is recorded, so it does not decay while
+   * the peer is silent.
+   */
   factor = 1;
   #seenMs = 0;
 

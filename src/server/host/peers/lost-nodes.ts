@@ -2,8 +2,8 @@
  * Rejects peers that a recovery from lost quorum has excluded.
  *
  * A node that was declared lost is rejected permanently by its id, because its groups continued without it and its data is
- * obsolete. A node is also rejected if it took part in a different recovery with the same epoch, which happens when two halves of
- * a cluster are recovered separately.
+ * obsolete. A node is also rejected if it took part in a different recovery that has the same epoch (sequence number) as one of
+ * this node's recoveries. That happens when two halves of a cluster are recovered separately.
  */
 import {
   lostIn,

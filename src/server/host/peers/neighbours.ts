@@ -29,8 +29,8 @@ export interface NeighbouringNode extends NodeView {
 }
 
 /**
- * The most unknown nodes to remember in `#strangers`. It exceeds the number of nodes that join at one time, and a node that is
- * dropped from the list sends its Hello again anyway.
+ * The size limit of `#strangers`, the list of unknown nodes that have contacted this node. It is above the number of nodes that
+ * join at one time. Dropping a node from the list is harmless, because that node keeps retrying its handshake.
  */
 const STRANGERS_MAX = 8;
 
@@ -39,9 +39,9 @@ export class Neighbours {
   /** The same nodes as `#peers`, with the addresses that group 0 has recorded. */
   #placed: readonly PeerAddress[] = [];
   /**
-   * The addresses of unknown nodes that have sent a Hello. If the membership changed while this node was cut off, they may be its
-   * only source of the current state of group 0. They are therefore asked for that state, but it is accepted only if it lists
-   * them as members.
+   * The addresses of unknown nodes that have sent a Hello. If the cluster's membership changed while this node was cut off, these
+   * nodes may be its only source for the current state of group 0. This node therefore asks them for that state, but accepts it
+   * only if it lists both the sender and this node as members.
    */
   readonly #strangers = new Map<string, string>();
   readonly #addresses: PeerAddresses;

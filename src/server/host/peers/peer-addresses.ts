@@ -1,7 +1,8 @@
 /**
- * Chooses the addresses at which to dial each peer. The address in the peer's own Hello comes first, then the one in the cluster
- * file, then the one in group 0. All are tried, because either of the last two may be the newer one. An address proves nothing:
- * the node that answers is identified by its Hello and its certificate.
+ * Chooses the addresses at which to dial each peer. They are tried in this order: the address in the peer's own Hello
+ * (handshake), the one in the cluster file, and the one that group 0 has recorded. All are tried, because either the file or
+ * group 0 may be out of date. Dialling a wrong address is safe, because the node that answers is identified by its Hello and its
+ * certificate.
  */
 import type { pb } from '../../../proto/index.js';
 import type { HelloRefusal, PeerAddress } from '../../peer-transport.js';

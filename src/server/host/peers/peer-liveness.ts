@@ -1,9 +1,10 @@
 /**
- * The node's failure detector. For each peer it tracks reachability, the incarnation, the round-trip time and the clock offset.
+ * The node's failure detector. For each peer it tracks reachability, the round-trip time, the clock offset and the incarnation (a
+ * counter that increases at each start of the peer).
  *
- * Every pair of nodes exchanges heartbeats continuously, so quiesced groups need none of their own. They are woken when a peer
- * becomes unresponsive or restarts. The detector also rejects a peer that was restored from an old disk image, because that peer
- * has forgotten votes and acknowledged entries.
+ * Every pair of nodes exchanges heartbeats continuously, so quiesced groups need no heartbeats of their own. Those groups are
+ * woken when a peer becomes unresponsive or restarts. The detector also rejects a peer that was restored from an old disk image,
+ * because that peer has forgotten votes that it cast and entries that it acknowledged.
  */
 import type { Clock } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
@@ -17,7 +18,7 @@ interface Peer {
   /** The highest incarnation from which a frame has arrived. */
   incarnation: number;
   silent: boolean;
-  /** True if the method `lasting()` has already returned this peer since it became unresponsive. */
+  /** True if the peer's current outage has already been reported by the method `lasting()`, which reports each long outage once. */
   lasting: boolean;
   /**
    * The peer's monotonic time in its last heartbeat. That clock restarts with each process. The value is 0 for an older version
@@ -32,14 +33,14 @@ interface Peer {
   patience: AdaptiveTimeout;
   /** When a round trip last took less than an election timeout. */
   inTimeMs: number;
-  /** True if the peer reports that at least one of its own peers responds quickly. */
+  /** True if the peer reports that at least one of its own peers responds within the configured timeouts. */
   quick: boolean;
   /** The groups whose replica on the peer is corrupt, according to its last heartbeat. */
   damagedGroups: readonly GroupId[];
   /**
-   * The peer's wall clock minus our monotonic clock, one sample for each recent heartbeat. Using the monotonic clock makes a step
-   * of our own wall clock visible immediately. A delayed heartbeat can only lower a sample, so the highest sample is the most
-   * accurate.
+   * Samples for estimating the peer's clock offset, one for each recent heartbeat: the peer's wall clock minus our monotonic
+   * clock. They use our monotonic clock so that they stay valid if our wall clock jumps, which makes such a jump visible
+   * immediately. A delayed heartbeat can only lower a sample, so the highest sample is the most accurate.
    */
   readonly samples: number[];
 }
@@ -69,7 +70,10 @@ export interface BootHistory extends PeerBootId {
 }
 
 const SAMPLES = 8;
-/** A peer counts as slow once its timeouts are stretched by this factor. Above it, the peer's liveness timeout grows too. */
+/**
+ * A peer counts as slow once its adaptive timeout factor reaches this value. Above this value, the peer may also stay silent for
+ * longer before it counts as unresponsive.
+ */
 const SLOW = 2;
 /** A node transfers its leaderships away after being the only slow node for this many election timeouts. */
 const SLOW_ALONE_TIMEOUTS = 5;
@@ -81,7 +85,10 @@ const LOST_TIMEOUTS = 10;
 
 export class PeerLiveness {
   readonly #peers = new Map<string, Peer>();
-  /** Our wall clock minus our monotonic clock when the last heartbeat arrived. It reveals a clock step while no peer is reachable. */
+  /**
+   * Our wall clock minus our monotonic clock when the last heartbeat arrived. While no peer is reachable, a change in this
+   * difference shows that our wall clock has jumped.
+   */
   #aheadMs: number | undefined;
 
   #sweptMs: number | undefined;
@@ -108,9 +115,10 @@ export class PeerLiveness {
   }
 
   /**
-   * Decides whether to accept a frame. It must not come from an older incarnation than an earlier frame, and the sender's boot id
-   * must be durable here. If we forgot that boot id in a restart, we could accept an old image of the peer's disk, which might
-   * contradict the votes and acknowledgements in this frame.
+   * Decides whether to accept a frame. It is rejected if a newer process (a higher incarnation) of the same peer has already sent
+   * a frame. It is also rejected until the sender's boot id, the random id of its process, is on our disk. Otherwise we could
+   * forget that boot id in a restart and then accept an old image of the peer's disk, which lacks the votes and acknowledgements
+   * in this frame.
    */
   admits(nodeId: string, incarnation: number): boolean {
     return incarnation >= this.#peer(nodeId).incarnation && this.lives.isDurable(nodeId, incarnation);
@@ -167,9 +175,10 @@ export class PeerLiveness {
   }
 
   /**
-   * Updates the round-trip time from a heartbeat's echo. Like any response, an echo waits in both event loops and behind the
-   * frames in both directions. A delay counts only once a new echo arrives, because a peer that does not receive our frames is
-   * cut off, not slow.
+   * Updates the round-trip time from a heartbeat in which the peer echoes the send time of one of our heartbeats. This is a
+   * realistic measure, because an echo waits in both event loops and both send queues like any other response. A delay is
+   * recorded only when a new echo arrives. If the peer keeps repeating an old echo, it does not receive our frames, so it is cut
+   * off rather than slow.
    */
   #echoed(peer: Peer, echoMs: number, nowMs: number): void {
     const isNew = echoMs > peer.echoMs;
@@ -203,8 +212,9 @@ export class PeerLiveness {
   }
 
   /**
-   * True if this node is the slow one: round trips to every reachable peer have long exceeded an election timeout, while each of
-   * those peers has a quick peer. They would therefore be better leaders.
+   * True if this node, and not its peers, is the cause of slow round trips, so that the peers would be better leaders. Two things
+   * must hold for every reachable peer: our round trips to it have exceeded an election timeout for a while, and it reports quick
+   * round trips to some node.
    */
   isSlowAlone(): boolean {
     const sinceMs = this.clock.monotonicMs() - SLOW_ALONE_TIMEOUTS * this.#silenceMs;
@@ -235,8 +245,8 @@ export class PeerLiveness {
   }
 
   /**
-   * Returns the peers that have been unresponsive for a further election timeout, which is too long for a stall of a busy
-   * process. Each is returned only once. Call it after `sweep`.
+   * Returns the peers that have stayed unresponsive for another election timeout after they were marked as such. That is too long
+   * to be a mere pause of a busy process. Each peer is returned only once per outage. Call it after `sweep`.
    */
   lasting(): string[] {
     if (this.#lateTurns === 1) return [];
@@ -286,8 +296,8 @@ export class PeerLiveness {
   }
 
   /**
-   * True if the node has been marked unresponsive, or has reported its replica of the group as corrupt. Unlike `responds`, the
-   * result does not change with time alone, but only with events that also wake quiesced groups.
+   * True if the node has been marked unresponsive, or has reported its replica of the group as corrupt. Unlike `responds`, it
+   * does not read the clock. Its result therefore changes only through events that also wake quiesced groups.
    */
   isUnavailable(nodeId: string, group: GroupId): boolean {
     const peer = this.#peers.get(nodeId);
@@ -295,9 +305,9 @@ export class PeerLiveness {
   }
 
   /**
-   * Returns a lower bound, on our monotonic clock, for when the frames now arriving from a node were sent. The arrival time is no
-   * such bound, because frames may be delayed. The result is negative infinity if there is no bound. For an older version, which
-   * sends no echoes, it is the arrival time.
+   * Returns a time, on our monotonic clock, after which the frames now arriving from a node must have been sent. It is the send
+   * time of our latest heartbeat that the node has echoed, or negative infinity if there is none. The arrival time would be too
+   * late, because frames may be delayed. It is used only for a peer of an older version, which sends no echoes.
    */
   sentAfterMs(nodeId: string): number {
     if (nodeId === this.#nodeId) return this.clock.monotonicMs();
@@ -411,7 +421,8 @@ function whyOld(known: PeerBootId, { incarnation, life, past }: BootHistory): st
   const { incarnation: heard } = known;
   if (incarnation < heard) return `but ${heard} was already seen`;
   if (incarnation === heard) return life === known.life ? undefined : 'which another process had before';
-  // A boot id of 0 cannot be compared. It comes from an older version, or the boot is too old to be in the list.
+  // A boot id of 0 means "unknown", and the peer is then accepted. Either an older version did not record the id, or that start
+  // is too long ago to be in the peer's list.
   const then = past[incarnation - heard - 1] ?? 0;
   return then === 0 || known.life === 0 || then === known.life
     ? undefined

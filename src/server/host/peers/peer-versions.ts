@@ -1,7 +1,10 @@
 /**
- * Tracks the protocol versions and the cluster level that each peer supports, according to its last Hello. It negotiates the
- * protocol of each connection, removes fields that an older peer does not know from frames, and decides when the cluster level
- * can be raised. A process that does not support the cluster's level exits with a message that says which version to install.
+ * Tracks the protocol versions and the cluster level that each peer supports, according to its last Hello (handshake). The
+ * cluster level is the feature version that all nodes support.
+ *
+ * This class negotiates the protocol of each connection, removes fields that an older peer does not know from frames, and decides
+ * when the cluster level can be raised. A process that does not support the cluster's level exits with a message that says which
+ * version to install.
  */
 
 import { endProcess } from '../../../env/end-process.js';

@@ -36,7 +36,10 @@ export interface ReportingNode extends ReportedNode {
 const SAMPLE_MS = 1_000;
 const FULL_REPORT_MS = 5_000;
 const FIGURES_PER_FRAME = 2_000;
-/** The weight of a new sample in a rate's moving average. A relative change below `RATE_CHANGE_MIN` is not reported. */
+/**
+ * `RATE_WEIGHT` is the weight of a new sample in a rate's moving average. The rate is reported again only if it has changed by
+ * more than the fraction `RATE_CHANGE_MIN`.
+ */
 const RATE_WEIGHT = 0.2;
 const RATE_CHANGE_MIN = 0.1;
 

@@ -31,7 +31,10 @@ const PULL_AGAIN_MS = 500;
 const CREATE_AGAIN_MS = 2_000;
 
 export interface AgentNode extends PlacementNode {
-  /** The view of the local replica of group 0, or the pulled view if that is newer. */
+  /**
+   * This node's copy of the state of group 0. It comes from the local replica of group 0, or from another node if that copy is
+   * newer.
+   */
   view: PlacementView;
   readonly registry: { has(group: GroupId): boolean; open(group: GroupId): HostedReplica };
   /** Connects to the nodes that the view lists. */
@@ -88,8 +91,8 @@ export class PlacementAgent {
   }
 
   /**
-   * Pulls if a heartbeat carries a newer revision. Its sender is tried first, because the nodes that host group 0 in the outdated
-   * view may no longer do so, and may be just as outdated.
+   * Pulls the state of group 0 if a peer's heartbeat shows a newer revision. That peer is asked first, because our outdated state
+   * may list the wrong nodes as hosts of group 0, and those nodes may know no more than we do.
    */
   heard(revision: number, fromNode: string): void {
     if (revision > this.node.view.revision && this.asks) this.#pull(0, fromNode);
@@ -137,8 +140,8 @@ export class PlacementAgent {
   }
 
   /**
-   * State from an unknown node is trusted only if it lists both nodes as members, so a stranger cannot make this node remove
-   * itself.
+   * Whether the state of group 0 that an unknown node has sent lists both that node and this one as members. Only such state is
+   * accepted, so that an unknown node cannot make this node believe that it was removed.
    */
   #namesBoth({ nodes }: pb.PlacementDelta.$Properties, stranger: string): boolean {
     const members = new Set(
@@ -163,8 +166,9 @@ export class PlacementAgent {
   }
 
   /**
-   * Applies a changed view: updates the peers and creates the missing replicas of new groups, whose first writes share one log
-   * batch. A replica that joins an existing group is not created here, but starts from a snapshot (membership.ts).
+   * Acts on a change in the state of group 0: updates the peers, and creates this node's replicas of newly created groups. These
+   * replicas are created together, so that their first writes share one disk write. A replica that joins an existing group is not
+   * created here, but starts from a snapshot (membership.ts).
    */
   #sync(groups: readonly PlacedGroup[]): void {
     if (this.#stopped) return; // replicas still apply entries while the node is stopping
@@ -206,12 +210,13 @@ export class PlacementAgent {
     const { env } = this.node;
     switch (refused.kind) {
       case 'tombstoned':
-        // `#createMissing` checked the tombstone in the same turn in which it called the store.
+        // This cannot happen, because `#createMissing` checked for a tombstone and then called the store without yielding.
         throw new InvariantError(`group ${group} is tombstoned below replica ${refused.leastReplica}`);
       case 'exists':
         if (this.store.state.has(group))
           fail(`the replica of group ${group} is in the store, but was never opened`);
-        // Only a log exists, which belongs to a later replica. The group is no longer new, so that replica gets a snapshot.
+        // The store has only a log for this group, which belongs to a replica that joined later. That replica gets its rows from
+        // a snapshot.
         env.log.info({ group }, 'replica not created: its group has changed since its creation');
         return;
       case 'overlap':

@@ -24,8 +24,9 @@ export interface DrivingNode extends PlacementNode {
 }
 
 /**
- * The interval between scheduling decisions, which examine the whole cluster. Operators in progress advance at every tick
- * instead, because moving a small group would otherwise spend most of its time waiting for the next step.
+ * The interval between scheduling decisions, which examine the whole cluster. Placement operators (multi-step plans such as a
+ * replica move) that have already started advance at every tick instead. Otherwise the move of a small group would spend most of
+ * its time waiting for its next step.
  */
 const DECIDE_MS = 250;
 const ENTRY_MS = 5_000;
@@ -94,7 +95,10 @@ export class PlacementDriving {
     return { commands: command === undefined ? commands : [command, ...commands], orders };
   }
 
-  /** Describes the nodes that the creation of groups is waiting for after a recovery of group 0. Empty if there are none. */
+  /**
+   * After a recovery of group 0, no group can be created until certain nodes have reported. Returns a description of those nodes,
+   * or an empty string if there are none.
+   */
   get waitsFor(): string {
     const { placement, store, receivedReports } = this.node;
     if (placement === undefined) return '';

@@ -1,6 +1,7 @@
 /**
- * Executes the steps that the placement driver orders for the groups that this node leads. `GroupChanges` performs each step like
- * an administrator's change, and the progress is reported back with the group's statistics.
+ * Executes the steps that the placement driver orders for the groups that this node leads, such as adding a learner. In this
+ * file, an "order" is the driver's request for one step, not a ticket order. `GroupChanges` performs each step like an
+ * administrator's change, and the progress is reported back with the group's statistics.
  *
  * Orders are kept only in memory. The driver repeats an order until it sees the result, and each step is planned from the group's
  * own state, so a new leader continues where the last one stopped.
@@ -64,8 +65,8 @@ export class StepOrders {
         continue;
       }
       if (held?.operatorId === operatorId && held.step === step) {
-        // A completed step was ordered again. It has been undone since, or the driver has not seen the result yet, so check it
-        // again.
+        // The driver has repeated a step that is already complete. Either it has not seen the result yet, or the step has been
+        // undone since, so check the step again.
         if (held.answer.done) {
           held.answer = { ...held.answer, done: false };
           this.#advance(group);
@@ -153,8 +154,9 @@ export class StepOrders {
 }
 
 /**
- * True for errors that are retried until the operator's deadline. A node that is briefly unresponsive in the middle of a change
- * is no reason to leave the change half done.
+ * True for errors after which the step is retried, until the placement driver's deadline for the whole operation. An unresponsive
+ * node is such an error, because a short outage should not leave a change half done. The exception is the step that adds a
+ * learner.
  */
 function isTransient({ reason }: RailkvError, what: pb.OperatorStep.$Properties): boolean {
   return reason === 'CHANGE_PENDING' || (reason === 'NODE_AWAY' && !what.addLearner);

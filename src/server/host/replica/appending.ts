@@ -33,7 +33,8 @@ export class Appender {
     // The host installs a snapshot before the core sees the offer: see snapshot-installs.ts.
     if (snapshot !== undefined) fail('the Raft core requested a snapshot that the host has not installed');
     const { replica, host } = this;
-    // The commit index need not be durable. Without new entries, term or vote, the responses only wait for the earlier writes.
+    // Write only if there are new entries, a new term or a new vote, because the commit index need not be durable. If nothing is
+    // written, the responses still wait until all earlier writes are durable.
     const { term, vote } = this.#hardState;
     const isNew = entries.length > 0 || hardState.term !== term || hardState.vote !== vote;
     this.#hardState = hardState;

@@ -12,8 +12,9 @@ import type { Entry } from '../../../raft/message.js';
 /** The number of ticks between two turns. */
 export const TURN_TICKS = 5;
 /**
- * The most entries and bytes that may be deferred. With the rows in memory, they take only milliseconds to apply. That matters
- * because a new leader has to apply them before it can sell, and all other groups wait meanwhile.
+ * The most entries and bytes that a follower may leave unapplied until its next turn. This many take only milliseconds to apply
+ * if their rows are in memory. The time must be short, because a follower that becomes leader cannot sell until it has applied
+ * them, and applying blocks all other groups of the node.
  */
 export const DEFERRED_MAX = { entries: 32, bytes: 128 * 1_024 } as const;
 
@@ -48,6 +49,9 @@ export class ApplyTurn {
   }
 }
 
-/** Membership changes and splits are never deferred, because elections, routes and the split's child wait for them. */
+/**
+ * True for a membership change or a split. Such an entry is applied without delay, because elections, client routing and the
+ * group that a split creates all wait for it.
+ */
 const changesGroup = ({ type, data }: Entry): boolean =>
   type === 'confChange' || entryFormat(data) === SPLIT_ENTRY_FORMAT;

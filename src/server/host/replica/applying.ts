@@ -106,7 +106,8 @@ export class Applier<Answer> {
     }
     if (done === 0) return false;
     this.#queue.splice(0, done);
-    // Committed entries that must first be read from disk are not queued yet. A long backlog of them must not wait for the next turn.
+    // The queue may be empty although many committed entries are unapplied, because they must first be read from disk. In that
+    // case the turn stays due, so that the follower does not defer them.
     const backlog = this.replica.raft.commit - this.applied.index;
     if (this.#queue.length === 0 && backlog < DEFERRED_MAX.entries) this.turn.allApplied();
     this.logBytes += bytes + ENTRY_BYTES * done;

@@ -1,7 +1,7 @@
 /**
- * Limits the time that a node's followers spend applying their backlog in one turn of the event loop. After a restart the backlog
- * can take seconds. Votes and acknowledgements need several turns each, so without a limit the groups that depend on them would
- * stall.
+ * Limits the time that a node's followers spend applying their backlog of committed entries in one turn of the event loop. After
+ * a restart, applying the backlog can take seconds. A vote or an acknowledgement needs several turns, so if each turn were that
+ * long, every group that needs this node's response would stall.
  */
 import type { Clock } from '../../../env/env.js';
 import { DEFERRED_MAX } from './apply-turn.js';
@@ -21,13 +21,15 @@ export class BacklogTime {
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
   nextTurn(): void {
-    if (this.#untilMs === undefined) this.#ranOutMs = undefined; // the replica that ran out has closed or is now a leader
+    // If no replica asked for time in the last turn, the one that ran out of time has closed or become a leader, so forget it.
+    if (this.#untilMs === undefined) this.#ranOutMs = undefined;
     this.#untilMs = undefined;
   }
 
   /**
-   * True if there is time to apply another entry. A turn's budget is at least the time that other work has taken since the last
-   * budget ran out, so backlogs get half of the time on even the busiest node.
+   * True if this turn of the event loop has time left to apply another entry. A turn's budget is at least as long as the time
+   * that other work has taken since the previous budget ran out. Backlogs therefore get half of the time even on the busiest
+   * node.
    */
   isLeft(): boolean {
     const nowMs = this.clock.monotonicMs();

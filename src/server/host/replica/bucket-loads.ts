@@ -15,7 +15,7 @@ import type { StateMachine } from '../../../store/state/state-machine.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { LoadQueue, Place } from './load-queue.js';
 
-/** The bytes decoded in one turn of the event loop, which take about 2 ms. Each row counts as `ROW_BYTES` more than its size. */
+/** The most bytes to decode in one turn of the event loop, which takes about 2 ms. Each row counts as its size plus `ROW_BYTES`. */
 const SLICE_BYTES = 128 << 10;
 const ROW_BYTES = 512;
 

@@ -1,6 +1,7 @@
 /**
- * Decides when a leader should mark an entry as a digest point, at which all replicas compare their rows. One is due when enough
- * bytes have been applied since the last one, or when the oldest change since then is old enough.
+ * Decides when a leader should mark an entry as a digest point, at which all replicas compare digests (checksums) of their rows.
+ * A digest point is due when `digestLogBytes` have been applied since the last one, or when the first change since then is
+ * `digestAgeMs` old.
  */
 import type { Clock } from '../../../env/env.js';
 import type { HostLimits } from '../node-config.js';

@@ -1,10 +1,10 @@
 /**
  * Bounds the staleness of a replica's state, which stale reads report as their age.
  *
- * A replica is fresh as of time t if it has applied everything that was committed at t. Leaders' messages provide the evidence: a
- * message that was sent after t and carries commit index i shows that at most i was committed at t. Once i is applied, the
- * replica is therefore fresh as of t. The time used is a lower bound for when the message was sent, and not its arrival, because
- * a delayed message would otherwise make old state look new.
+ * A replica is fresh as of time t if it has applied everything that was committed at t. The leader's messages show when that is
+ * true. If a message was sent after t and carries commit index i, then no entry after i was committed at t. Once the replica has
+ * applied i, it is therefore fresh as of t. For t it uses the earliest time at which the message can have been sent. With the
+ * arrival time, a delayed message would make old state look new.
  */
 import type { LogIndex, Term } from '../../../raft/ids.js';
 import type { Message } from '../../../raft/message.js';
@@ -19,8 +19,8 @@ export class Freshness {
   /** The highest commit index that any leader has reported. */
   #knownCommit: LogIndex = 0;
   /**
-   * The oldest and the newest notice that are not applied yet. The oldest is kept because a replica that lags constantly never
-   * reaches the newest, and its freshness would then never advance.
+   * The oldest and the newest notice whose commit index is not applied yet. Keeping only the newest would not be enough, because
+   * a replica that lags constantly never applies the newest commit index, so `freshMs` would never advance.
    */
   #oldest: CommitNotice | undefined;
   #newest: CommitNotice | undefined;
@@ -62,7 +62,10 @@ export class Freshness {
   }
 }
 
-/** The term is compared too, because a new leader's commit index may be too low until an entry of its own term is committed. */
+/**
+ * Whether the replica has applied everything that a notice reports as committed. It must also have applied an entry of the
+ * notice's term, because a new leader's commit index may be too low until an entry of its own term is committed.
+ */
 const covers = (applied: Position, notice: Position): boolean =>
   applied.index >= notice.index && applied.term >= notice.term;
 

@@ -9,8 +9,8 @@ import { decodeMembers, type GroupMeta, type Member } from '../../../store/state
 import type { MetaChange } from '../../../store/state/group-state.js';
 
 /**
- * The size limit of `strangers`, set above the number of members that can join at one time. When it is reached the map is cleared,
- * which is harmless because each sender's next message adds it again.
+ * The size limit of `strangers`, which maps senders that are not known as members to their nodes. It is above the number of
+ * members that can join at one time. A full map is cleared, which is harmless because each sender's next message adds it again.
  */
 const STRANGERS_MAX = 16;
 
@@ -22,8 +22,8 @@ export class GroupMembers {
   /** The nodes of replicas that have sent messages but are not known as members, so that responses can reach them. */
   readonly strangers = new Map<ReplicaId, string>();
   /**
-   * An upper bound for the log index of the last removal of a member. It starts at the applied index, because that entry may have been
-   * a removal.
+   * An upper bound for the index of the last log entry that removed a member. When the replica opens, it is set to the applied
+   * index, because the last applied entry may have been such a removal.
    */
   #leftAt: LogIndex;
 

@@ -44,8 +44,8 @@ export interface HostedReplica {
   readonly idleTicks: number;
   readonly closed: boolean;
   /**
-   * Describes a digest mismatch without a majority. While it is set, the replica serves no sales, linearizable reads or
-   * snapshots.
+   * Set while the replicas' digests (checksums of their rows) differ and no majority shows which are correct. The text describes
+   * the mismatch. While it is set, the replica serves no sales, linearizable reads or snapshots.
    */
   divergence: string | undefined;
   readonly logBytesSinceCheckpoint: number;
@@ -63,8 +63,9 @@ export interface HostedReplica {
   /** @param sentMs a lower bound for the message's send time, on the monotonic clock */
   receive(message: Message, sentMs: number): void;
   /**
-   * Records the node of a sender that is not a known member yet, so that responses reach it. Otherwise a leader that joined while
-   * this replica missed the membership changes would never learn how far behind this replica is.
+   * Records the node of a sender that is not a known member yet, so that responses reach it. A lagging replica needs this if the
+   * current leader joined the group in an entry that the replica lacks. Without a response, that leader would never learn which
+   * entries to send.
    */
   strangerSpoke(id: ReplicaId, node: string): void;
   tick(pace: Pace): void;
@@ -86,9 +87,10 @@ export interface HostedReplica {
   /** Queues a linearizable read. All waiting reads share one ReadIndex round. */
   readIndex(request: ReadRequest): void;
   /**
-   * Makes a follower apply the entries that it has deferred (`apply-turn.ts`), usually synchronously. Call it before reading.
-   * @returns the highest log index whose applying was ever deferred. Entries up to that index are already applied or will be shortly,
-   *   unless the replica has a large backlog of unapplied entries.
+   * Makes a follower apply the committed entries that it has deferred (`apply-turn.ts`), usually synchronously. Call it before
+   * reading.
+   * @returns the highest log index that was ever deferred, for which a read can wait. The entries up to it are already applied or
+   *   will be shortly, unless the replica has a large backlog of unapplied entries.
    */
   catchUp(): LogIndex;
   /**
@@ -100,9 +102,9 @@ export interface HostedReplica {
   proposeConfChange(change: ConfChange): ConfChangeResult;
   transferLeader(to: ReplicaId): 'ok' | TransferRefusal;
   /**
-   * True if a replica was removed and the group no longer needs its vote. That requires an applied entry after the removal. Every
-   * future leader then has that entry, and so knows that the removal is committed. Any earlier, the remaining members might need
-   * the removed replica's vote to leave a joint configuration.
+   * True if replica `id` was removed and the group no longer needs its vote. That is the case once an entry after the removal has
+   * been applied, because every future leader then has that entry, and so knows that the removal is committed. Before that, the
+   * remaining members might still need the removed replica's vote to leave a joint configuration.
    */
   isRemoved(id: ReplicaId): boolean;
   /** On a leader: whether the next entry should ask all replicas to compare state digests. Call `named` after proposing that entry. */

@@ -1,6 +1,7 @@
 /**
- * Samples the runs or plain keys of a group's recent requests, and finds the split key that would divide their load in half. The
- * sample is bounded, and recording is cheap enough to be done for every command.
+ * Samples which train runs, or which keys of the key-value API ("plain keys"), a group's recent requests were for. From the
+ * sample it finds the split key that would divide the load in half. The sample has a fixed size, and recording is cheap enough to
+ * be done for every command.
  */
 import { boundaryKey } from '../../../proto/boundary.js';
 import { runBucket, trainRouteKey } from '../../../store/tickets/buckets.js';
@@ -16,8 +17,8 @@ export interface SampledRun {
 const REQUESTS_PER_SAMPLE = 8;
 const SAMPLES_MAX = 256;
 /**
- * 2^32 divided by the golden ratio. Its multiples pick requests at uneven intervals, because a fixed interval would see the same
- * key every time when clients take turns.
+ * 2^32 divided by the golden ratio. Multiplying the request counter by it selects requests at uneven intervals. A fixed interval
+ * could sample the same key every time if clients send their requests in a repeating order.
  */
 const GOLDEN_STEP = 0x9e3779b9;
 /** Fewer samples than this are not representative. */
@@ -139,7 +140,10 @@ function best(
   return { kind: 'cut', key: keyBetween(found.left, found.right) };
 }
 
-/** Returns the least specific split key between two runs: a line if possible, otherwise a train, otherwise a train and date. */
+/**
+ * Returns the coarsest split key that separates two train runs. It names only a railway line if that is enough, otherwise also a
+ * train, and otherwise also a date.
+ */
 function keyBetween(left: SampledRun, right: SampledRun): Uint8Array {
   const { line, train, date } = right;
   if (left.line !== line) return boundaryKey({ line });

@@ -1,9 +1,9 @@
 /**
- * Batches the Raft messages of all local replicas into one frame for each peer in each turn.
+ * Batches the Raft messages of all local replicas into one frame for each peer in each turn of the event loop.
  *
  * An append without entries only carries the commit index, and no client's response waits for it. It is held back briefly,
- * because during a sale the next append to that replica carries the same information and replaces it. This saves half of the
- * messages for an entry.
+ * because under load another append to the same replica soon follows. That append also carries the commit index, so the empty one
+ * is dropped. This halves the number of messages per entry.
  */
 import type { Clock, Timer } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
@@ -73,8 +73,9 @@ export class OutgoingFrames {
   }
 
   /**
-   * Sends all messages, including the empty appends that were held back. This must precede a node heartbeat, because followers assume
-   * that every message after a heartbeat was created after it, and would take an old commit index for a fresh one.
+   * Sends all messages, including the empty appends that were held back. Call it before each heartbeat between nodes. Followers
+   * assume that a message that arrives after such a heartbeat was also created after it, so they would mistake a held-back commit
+   * index for a recent one.
    */
   sendAll(): void {
     for (const frame of this.#frames.values()) {

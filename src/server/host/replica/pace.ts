@@ -5,13 +5,14 @@ import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
 /**
- * Returns the fraction of a tick by which the election timer and the heartbeat timer advance.
- *
- * Each peer has a factor ("patience") by which its timeouts are stretched. The election timer is slowed by the factor of the leader or
- * of the slowest voter whose vote is needed, whichever is larger. The heartbeat timer is slowed by the smallest factor of any voter,
- * because that voter times out first. Heartbeats are still sent at least twice in an unstretched election timeout.
- * @param diskPatience the disk's timeout factor. It counts only while there is no leader, because votes wait for the disk and
- *   heartbeats do not.
+ * Returns the fraction of a tick by which the election timer and the heartbeat timer advance. Each peer has a factor ("patience")
+ * by which its timeouts are stretched.
+ * - The election timer is slowed by the larger of two factors: that of the leader, and that of the slowest voter whose vote is
+ *   needed.
+ * - The heartbeat timer is slowed by the smallest factor of any voter, because that voter times out first. However slow the peers
+ *   are, at least two heartbeats are sent per configured election timeout.
+ * @param diskPatience the local disk's factor. It replaces the leader's factor while there is no leader, because votes wait for
+ *   the disk and heartbeats do not.
  */
 export function paceOf(
   replica: HostedReplica,

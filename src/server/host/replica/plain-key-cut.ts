@@ -1,8 +1,8 @@
-/** Chooses the plain key at which a busy group is split, from a sample of the keys in its requests. */
+/** Chooses where to split a busy group of plain keys (those of the key-value API), from a sample of the keys in its requests. */
 import { boundaryKey, boundaryOf } from '../../../proto/boundary.js';
 import { compareKeys, isServiceKey, plainKey } from '../../../proto/keys.js';
 
-/** A cut that leaves at most this share of the load on one side is as good as an exact half. */
+/** A split key counts as even if the busier side gets at most this fraction of the load. */
 const NEARLY_HALF = 0.6;
 
 interface Cut {
@@ -12,11 +12,12 @@ interface Cut {
 }
 
 /**
- * Returns the split key (the "cut"). It must divide both the older and the newer half of the sample. Otherwise keys that are written in
- * ascending order, such as timestamps, would be split again and again while all their load stays on the last group.
+ * Returns the split key (the "cut"). The key must divide the load of the older samples, and separately that of the newer samples.
+ * Otherwise a group whose keys are written in ascending order, such as timestamps, would be split again and again without any
+ * gain, because all new writes would still go to the last group.
  *
- * Of the cuts that divide the load nearly evenly, the shortest is taken. Split keys are visible to every caller in the routing table,
- * so they should reveal as little of a stored key as possible.
+ * Of the cuts that divide the load nearly evenly, the shortest is taken. Split keys are visible to every caller in the routing
+ * table, so they should reveal as little of a stored key as possible.
  *
  * @param samples oldest first
  * @param largerMax the largest share of the load that may stay on one side

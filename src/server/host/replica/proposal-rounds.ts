@@ -1,12 +1,15 @@
-/** Group commit across the Raft groups of a node: groups that have only a few commands waiting propose together, in rounds.
+/**
+ * Group commit across the Raft groups of a node: groups that have only a few commands waiting propose together, in rounds.
  *
- *  The fixed cost of a log entry equals that of dozens of commands, and a synced write or a frame costs as much as several entries.
- *  Without rounds, a node that leads many busy groups spends most of its time on these fixed costs. With rounds, commands queue before
- *  they are proposed, where they can still share an entry, instead of queueing for the processor afterwards.
+ * A log entry has a fixed cost equal to that of dozens of commands, and a synced write or a frame costs as much as several
+ * entries. Without rounds, a node that leads many busy groups spends most of its time on these fixed costs, and the entries queue
+ * for the CPU. With rounds, commands wait before they are proposed instead, so that more of them share one entry.
  *
- *  A round is one turn of the group host, so its entries share one write and one frame to each peer. It ends when the first of them is
- *  applied, so that a group that is stuck does not delay the others. The next round starts after a pause of up to the time that this one
- *  took. A round of one group has no pause: a lone buyer and a single hot train never wait. */
+ * All entries of a round are proposed in one turn of the event loop, so they share one disk write and one frame to each peer. The
+ * round ends when its first entry is applied, so that a group that is stuck does not delay the others. The next round starts
+ * after a pause that is at most as long as the previous round. There is no pause after a round with only one group, so a single
+ * buyer or a single busy train never waits.
+ */
 import type { Clock, Timer } from '../../../env/env.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import type { HostedReplica } from './hosted-replica.js';
@@ -19,10 +22,15 @@ export type Proposer = Pick<HostedReplica, 'applied' | 'inFlight'>;
  */
 const GROUPS_FOR_FULL_PAUSE = 8;
 export const PAUSE_MS_MAX = 20;
-/** Timers cannot wait for less. */
+/** A shorter pause is skipped, because a timer cannot wait for less than a millisecond. */
 const PAUSE_MS_MIN = 1;
 
-/** `open`: groups join in the current turn, or in the next one. `replicating`: no entry of the round is applied yet. */
+/**
+ * The phase of the current round.
+ * - `idle`: no round is in progress.
+ * - `open`: groups may join the round and propose, in the current or the next turn of the event loop.
+ * - `replicating`: the round's entries are proposed, and none of them is applied yet.
+ */
 type Phase = 'idle' | 'open' | 'replicating';
 
 export class ProposalRounds<Replica extends Proposer> {

@@ -5,9 +5,10 @@ import type { HostedReplica } from './hosted-replica.js';
 import type { ReplicaNode } from './replica-host.js';
 
 /**
- * Tells the Raft core which members are unresponsive. A member whose node has long been down does not keep the group awake,
- * because the node's return wakes the group (waking.ts), as does any message. A replica that does not exist yet on a live node
- * does keep it awake, because that replica is created only when the leader contacts it.
+ * Tells the Raft core which members are unresponsive, so that it can decide whether the group may quiesce. A member whose node
+ * has long been down does not prevent quiescing, because the group wakes when that node returns (waking.ts) or any message
+ * arrives. A member on a live node whose replica does not exist yet does prevent it, because that replica is created only when
+ * the leader contacts it.
  */
 export function livenessOf(
   { members, group }: HostedReplica,

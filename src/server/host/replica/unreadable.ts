@@ -1,4 +1,7 @@
-/** Reads outside of apply fetch single rows from the disk too, and so may be the first to find that a replica's data is corrupt. */
+/**
+ * Halts a replica when a read finds its data corrupt. Queries fetch single rows from disk, so they may find corruption before a
+ * log entry does.
+ */
 import { describe } from '../../../env/describe.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { StoreError } from '../../../store/store-error.js';

@@ -25,8 +25,9 @@ const TURN_TICKS = 3;
  * timeouts.
  *
  * The remaining voters campaign one after another, so that they do not split the vote. The order differs for each group, which
- * spreads the new leaders. A replica with many unapplied entries goes last, because it could not sell until it has applied them. If
- * only that replica has the whole log, the election is delayed by the turns of the others.
+ * spreads the new leaders over the nodes. A replica with many unapplied entries campaigns last, because as leader it could not
+ * sell until it has applied them. The drawback is a slower election if only that replica has the whole log, because the others
+ * try and fail first.
  */
 export function replaceLeadersOn(
   replicas: Iterable<HostedReplica>,
@@ -53,9 +54,9 @@ export function wakeUnder(replica: HostedReplica | undefined, node: string): voi
 }
 
 /**
- * Deposes local leaders that have lost their quorum, by elapsed time instead of ticks. On a busy machine a late turn of the event
- * loop counts as only one tick, so check-quorum could take minutes.
- * @param lost the nodes that have been silent for so long that they have elected another leader if they can
+ * Makes local leaders step down if they have lost their quorum. Unlike Raft's CheckQuorum, it measures elapsed time instead of
+ * counting ticks. An overloaded node skips ticks, so CheckQuorum alone could take minutes there.
+ * @param lost the nodes that have been silent for so long that they may already have elected another leader
  */
 export function deposeWithout(replicas: Iterable<HostedReplica>, lost: ReadonlySet<string>): void {
   if (lost.size === 0) return;

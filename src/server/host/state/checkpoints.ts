@@ -19,11 +19,15 @@ import type { HostedReplica } from '../replica/hosted-replica.js';
 /** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
 const TRUNCATE_ENTRIES_MIN = 128;
 /**
- * The log is truncated up to a noted applied index once the note is this old. An entry therefore stays for at most two such periods. The
- * rest of `LOG_KEPT_MS_MAX` is a margin for slow checkpoints and snapshot transfers.
+ * The period of truncation by age. Each replica's applied index is recorded, and this long afterwards the log is truncated up to
+ * that index. An entry that is applied just after the index was recorded therefore stays for two periods. That is half of the
+ * retention limit `LOG_KEPT_MS_MAX`, and the other half is a margin for slow checkpoints and snapshot transfers.
  */
 const LOG_AGE_MS = LOG_KEPT_MS_MAX / 4;
-/** The most logs that one sweep truncates because of their age. Without a limit, a node would truncate all its logs in the same second. */
+/**
+ * The most logs that are truncated by age in one call of `sweep`. Without a limit, a node would truncate all its logs in the same
+ * second.
+ */
 const AGED_LOGS_MAX = 64;
 
 export class Checkpoints {
@@ -37,7 +41,7 @@ export class Checkpoints {
   /** For each snapshot that is being served, the index after which the group's log must be kept. */
   readonly #kept = new Set<{ readonly group: GroupId; readonly index: LogIndex }>();
 
-  /** For each replica whose log has applied entries, the applied index at a recent monotonic time. */
+  /** For truncation by age: each replica's applied index, and the monotonic time at which it was recorded. See `LOG_AGE_MS`. */
   readonly #marks = new WeakMap<HostedReplica, { readonly index: LogIndex; readonly atMs: number }>();
 
   constructor(private readonly node: Pick<NodeView, 'env' | 'config' | 'host'>) {}
@@ -168,8 +172,8 @@ export class Checkpoints {
     const kept = Math.max(0, checkpoint - this.node.config.limits.logKeepEntries);
     let to = kept;
     if (replica.isLeader) {
-      // Entries are kept for an unreachable follower too. It is usually back within seconds, and a snapshot would copy the whole
-      // group.
+      // The leader keeps the entries that any follower lacks, within the limit of `logKeepEntries`. That includes an unreachable
+      // follower, because it is usually back within seconds, and a snapshot would copy the whole group.
       to = Math.max(kept, Math.min(checkpoint, ...replica.raft.progress.map(({ match }) => match)));
     }
     to = Math.min(to, this.#neededAfter(replica));
@@ -178,9 +182,11 @@ export class Checkpoints {
   }
 
   /**
-   * Truncates the entries that were applied over `LOG_AGE_MS` ago, however few they are. It does not wake a quiesced group. A follower
-   * that still lacks them gets a snapshot. A diverged group keeps its log, because only a replica that catches up from the log can
-   * decide which side is right.
+   * Truncates the entries that were applied over `LOG_AGE_MS` ago, however few they are. A follower that still lacks them gets a
+   * snapshot. The truncation does not wake a quiesced group.
+   *
+   * The log is kept if the replicas' rows differ and no majority agrees. Such replicas serve no snapshots, so a lagging replica
+   * can only catch up from the log, and its result is needed to break the tie.
    * @returns whether the log was truncated
    */
   #truncateAged(replica: HostedReplica, nowMs: number): boolean {

@@ -1,5 +1,6 @@
 /**
- * Collects the digests that a group's replicas computed at the same log index, and judges the local replica by them.
+ * Collects the digests (checksums of all rows) that a group's replicas computed at the same log index, and decides from them
+ * whether the local replica is corrupt.
  *
  * Replicas apply the same entries, so different digests at one index mean that some replica's rows are corrupt. If a majority of
  * the voters has one digest, that digest counts as correct. Without a majority, the corrupt replica cannot be identified.
@@ -7,7 +8,10 @@
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
 import { type Digest, formatDigest } from '../../../store/state/digest.js';
 
-/** The number of log indexes kept. A replica that lags further behind misses a comparison and takes part in a later one. */
+/**
+ * Digests are kept for at most this many log indexes. A replica that lags further behind misses a comparison and takes part in a
+ * later one.
+ */
 const POSITIONS_MAX = 8;
 
 export type DigestVerdict =

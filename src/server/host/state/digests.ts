@@ -26,7 +26,10 @@ interface Compared {
   readonly convicted: Set<ReplicaId>;
 }
 
-/** The interval between digest points during a dispute. Reports may have been lost, or a returning replica may break the tie. */
+/**
+ * How often digests are compared again while they differ without a majority. Repeating helps because reports may have been lost,
+ * or a replica may have returned that breaks the tie.
+ */
 const DISPUTE_DIGEST_INTERVAL_MS = 5_000;
 
 export class Digests {
@@ -90,8 +93,9 @@ export class Digests {
   }
 
   /**
-   * Called about once a second. If a digest point is due and no entry with commands has been marked as one, it proposes an empty entry
-   * for that purpose. It also repeats the comparison in disputed groups, because a dispute ends only through new reports.
+   * Called about once a second. A leader normally marks an entry with commands as the digest point, at which replicas compare
+   * digests. If a digest point is still due, this method proposes an empty entry for it. It also repeats the comparison in groups
+   * whose digests differ without a majority, because only new reports can resolve that.
    */
   sweep(): void {
     for (const replica of this.node.host.replicas())

@@ -25,7 +25,10 @@ const RETRY_MS = 1_000;
 /** The most concurrent transfers, because each needs disk space for its staged rows. */
 const INSTALL_CONCURRENCY = 4;
 const BEGIN_ATTEMPTS_MAX = 10;
-/** After this time, a new replica that was blocked by an overlapping range is tried again even if the overlap persists. */
+/**
+ * A new replica's snapshot is rejected while another local replica owns some of its keys. After this time, the snapshot is pulled
+ * again even if that overlap persists.
+ */
 const BLOCKED_MS = 10_000;
 /** The free disk space is checked each time this many more bytes have arrived. */
 const SPACE_CHECK_BYTES = 16 << 20;
@@ -59,7 +62,10 @@ interface SnapshotRequest {
  */
 type Phase = 'transferring' | 'waiting' | 'idle';
 
-/** One group's install. The two backoffs are set by a failed attempt and outlast the install. Times are monotonic. */
+/**
+ * The state of one group's snapshot install. A failed attempt may set `noSpaceUntilMs` or `blocked`, which delay further attempts
+ * and are kept after the install has ended. Times are monotonic.
+ */
 interface Install {
   readonly phase: Phase;
   /** Set if the snapshot did not fit on the disk. */
@@ -259,7 +265,8 @@ export class SnapshotInstalls {
       if (error instanceof RailkvError && error.reason === 'REPLICA_REMOVED') return 'removed';
       if (error instanceof TombstonedError) return 'ended';
       if (!(error instanceof RangeOverlapError) || minIndex > 0) return 'retry';
-      // Stop retrying, because the replica that owns the keys may need a transfer slot itself to catch up and release them.
+      // Another local replica still owns some of the snapshot's keys. Stop retrying, because the number of concurrent transfers
+      // is limited, and that replica may need a snapshot itself before it releases the keys.
       this.#update(group, { blocked: { range: error.range, sinceMs: env.clock.monotonicMs() } });
       return 'ended';
     }
@@ -274,8 +281,9 @@ export class SnapshotInstalls {
   }
 
   /**
-   * True if a local replica still owns part of the range of the last rejected snapshot, in which case another pull would be wasted.
-   * The block expires, because the group may have split since, so that its newest snapshot no longer includes those keys.
+   * True if the group's last snapshot was rejected because another local replica owned some of its keys, and that replica still
+   * owns them. Another pull would then be wasted. The block expires after `BLOCKED_MS`, because the group may have split since,
+   * so that its newest snapshot does not include those keys.
    */
   #isBlocked(group: GroupId): boolean {
     const blocked = this.#installs.get(group)?.blocked;
