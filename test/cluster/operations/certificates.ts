@@ -15,6 +15,12 @@ export interface Certificates {
 
 const CALLER = 'operations';
 
+/** Reads the operator's certificate that `certificatesFor` has made in a directory. */
+export function operatorTls(directory: string): TlsOptions {
+  const text = (name: string): string => readFileSync(join(directory, 'certs', name), 'utf8');
+  return { ca: text('client-ca.crt'), certificate: text(`${CALLER}.crt`), key: text(`${CALLER}.key`) };
+}
+
 /** @param nodes so many: n1, n2, ... */
 export function certificatesFor(
   directory: string,
@@ -38,10 +44,9 @@ export function certificatesFor(
     string,
     string,
   ];
-  const text = (path: string): string => readFileSync(path, 'utf8');
   return {
     section: ['security:', side('peer'), side('client'), `  tokens: '${file('token.pub')}'`].join('\n'),
-    client: { tls: { ca: text(ca), certificate: text(certificate), key: text(key) }, caller: CALLER },
+    client: { tls: operatorTls(directory), caller: CALLER },
     environment: { RAILKV_CA: ca, RAILKV_CERT: certificate, RAILKV_KEY: key },
   };
 }

@@ -5,6 +5,7 @@
 import { connect, formatOrderReference } from '../../../src/client/index.js';
 import { readLedgerFile } from '../../../src/services/payments/sandbox/main/ledger-file.js';
 import { accountsIn } from '../../../src/services/payments/testing/fakes/fake-provider.js';
+import { operatorTls } from '../operations/certificates.js';
 import type { FoundOrder } from '../sale/replica-rows.js';
 import { groupsOf, readAtOneIndex } from '../sale/replicas.js';
 import { auditSeats } from '../sale/seat-audit.js';
@@ -13,20 +14,33 @@ import { readReceived, readSeen } from './received.js';
 
 export interface AuditOrders {
   readonly seeds: readonly string[];
+  /** The directory that has the certificates of a secure cluster. */
+  readonly secureIn?: string | undefined;
   readonly lines: readonly string[];
   /** Directory of the bank. */
   readonly bank: string;
   /** True if that directory belongs to the fake of a real provider, and not to the sandbox bank. */
   readonly isFake: boolean;
   readonly received: string;
+  /** True if the buyers have no contact details, so that they receive no messages. */
+  readonly withoutMessages?: boolean;
   /** What passengers saw. */
   readonly seen: string;
 }
 
 const yuan = (fen: number): string => `CNY ${(fen / 100).toFixed(2)}`;
 
-async function audit({ seeds, lines, bank, isFake, received, seen }: AuditOrders): Promise<string[]> {
-  const railkv = await connect({ seeds, caller: 'auditor' });
+async function audit({
+  seeds,
+  secureIn,
+  lines,
+  bank,
+  isFake,
+  received,
+  withoutMessages,
+  seen,
+}: AuditOrders): Promise<string[]> {
+  const railkv = await connect({ seeds, caller: 'auditor', ...(secureIn && { tls: operatorTls(secureIn) }) });
   const wrong: string[] = [];
   const orders = new Map<string, FoundOrder>();
   const seats = { segments: 0, held: 0, sold: 0 };
@@ -55,7 +69,7 @@ async function audit({ seeds, lines, bank, isFake, received, seen }: AuditOrders
   const counts: MessageCounts = { messages: 0, again: 0 };
   const accounts = isFake ? accountsIn(bank).rows : (await readLedgerFile(bank)).accounts;
   wrong.push(...auditMoney(orders, [...accounts.values()], sums));
-  wrong.push(...auditMessages(orders, readReceived(received), counts));
+  if (!withoutMessages) wrong.push(...auditMessages(orders, readReceived(received), counts));
   const ends = new Map<string, number>();
   wrong.push(...auditSeen(orders, readSeen(seen), ends));
   console.log(
@@ -67,9 +81,10 @@ async function audit({ seeds, lines, bank, isFake, received, seen }: AuditOrders
   console.log(
     `audit: the orders have ${yuan(sums.kept)} (fees ${yuan(sums.fees)}), the bank ${yuan(sums.atBank)}; ${yuan(sums.wentBack)} went back`,
   );
-  console.log(
-    `audit: ${counts.messages} messages received; ${counts.again} of them came again, under the same id`,
-  );
+  if (!withoutMessages)
+    console.log(
+      `audit: ${counts.messages} messages received; ${counts.again} of them came again, under the same id`,
+    );
   return wrong;
 }
 

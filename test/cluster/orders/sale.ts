@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RailkvError } from '../../../src/client/index.js';
 import { projectRoot } from '../project-root.js';
+import type { AuditOrders } from './audit.js';
 import type { PassengerNews, PassengerOrders } from './passengers.js';
 import type { Stage } from './stage.js';
 import { type Fates, type SoldJourney, wishesOf } from './wishes.js';
@@ -219,8 +220,8 @@ export class Sale {
   }
 
   /** @returns whether the audit, by a process of its own, finds nothing */
-  async audit(): Promise<boolean> {
-    const orders = JSON.stringify(await this.stage.auditOrders());
+  async audit(changes: Partial<AuditOrders> = {}): Promise<boolean> {
+    const orders = JSON.stringify({ ...(await this.stage.auditOrders()), ...changes });
     const path = join(projectRoot, 'dist/test/cluster/orders/audit.js');
     return spawnSync(process.execPath, [path, orders], { stdio: 'inherit' }).status === 0;
   }

@@ -5,9 +5,11 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type RailkvClient, type Trip } from '../../../src/client/index.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { connect, type RailkvClient, type TlsOptions, type Trip } from '../../../src/client/index.js';
 import { pb } from '../../../src/proto/index.js';
 import { freePorts, mainOf, NodeProcesses } from '../node-processes.js';
+import { certificatesFor, operatorTls } from '../operations/certificates.js';
 import { projectRoot } from '../project-root.js';
 import type { AuditOrders } from './audit.js';
 import { Beside } from './beside.js';
@@ -27,16 +29,20 @@ export interface StageOptions {
   readonly provider?: 'sandbox' | FakeSetup['provider'];
   /** Messages go through a NATS server. */
   readonly queue: boolean;
+  /** The cluster uses TLS, with the certificates and the token key in the folder `certs`. */
+  readonly secure?: boolean;
   /** The build of the nodes, the services, the bank and the passengers' SDK. Absent: the project's own. */
   readonly dist?: string;
 }
 
 export interface NewStageOptions extends StageOptions {
-  /** The number of days for which trains are on sale. */
+  /** The number of days for which the sample's trains are on sale. With 0, nothing is published. */
   readonly days: number;
   /** `limits.cache` of the nodes. */
   readonly cache?: string | undefined;
 }
+
+const LEADER_MS_MAX = 120_000;
 
 export class Stage {
   private constructor(
@@ -55,17 +61,33 @@ export class Stage {
 
   static async start(options: NewStageOptions): Promise<Stage> {
     const { directory, dist, cache } = options;
-    const nodes = await NodeProcesses.create({ directory, nodes: 3, replicas: 3, ackQuorum: 2, dist, cache });
+    const certificates = options.secure ? certificatesFor(directory, 3, () => '127.0.0.1') : undefined;
+    const security = certificates && {
+      security: certificates.section,
+      environment: certificates.environment,
+    };
+    const nodes = await NodeProcesses.create({
+      directory,
+      nodes: 3,
+      replicas: 3,
+      ackQuorum: 2,
+      dist,
+      cache,
+      ...security,
+    });
     nodes.startAll();
+    if (options.secure)
+      nodes.railkv('cert', 'client', 'service', '--role', 'service', '--host', '127.0.0.1', '--dir', 'certs');
     await nodes.ready();
     const stage = await Stage.around(nodes, options);
     await stage.railkv.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
     const tomorrow = new Date(Date.now() + 86_400_000 + 8 * 3_600_000).toISOString().slice(0, 10);
     const feed = join(projectRoot, 'examples/sample-feed');
-    nodes.railkv(
-      ...['timetable', 'import', feed, '--from', tomorrow, '--days', String(options.days)],
-      ...['--cluster', nodes.seeds.join(',')],
-    );
+    if (options.days > 0)
+      nodes.railkv(
+        ...['timetable', 'import', feed, '--from', tomorrow, '--days', String(options.days)],
+        ...['--cluster', nodes.seeds.join(',')],
+      );
     const { bank, receivers, queue, services } = stage;
     const all = [bank, receivers, ...(queue === undefined ? [] : [queue]), ...services];
     for (const each of all) each.start();
@@ -77,7 +99,11 @@ export class Stage {
   static async around(nodes: NodeProcesses, options: StageOptions): Promise<Stage> {
     const { directory, trouble, provider = 'sandbox' } = options;
     const main = mainOf(options.dist);
-    const railkv = await connect({ seeds: nodes.seeds, caller: 'railway' });
+    const railkv = await connect({
+      seeds: nodes.seeds,
+      caller: 'railway',
+      ...(options.secure && { tls: operatorTls(directory) }),
+    });
     const [bankPort = 0, mailPort = 0, webhookPort = 0, ...ports] = await freePorts(
       3 + 2 * options.services.length,
     );
@@ -170,6 +196,24 @@ export class Stage {
     );
   }
 
+  /** The operator's certificate, if the cluster is secure. */
+  get tls(): TlsOptions | undefined {
+    return this.options.secure ? operatorTls(this.options.directory) : undefined;
+  }
+
+  /** Waits until a node leads the line's group, and returns its id. */
+  async leaderOf(line: string): Promise<string> {
+    const { railkv, nodes } = this;
+    const lines = await railkv.tickets.lines({ timeoutMs: LEADER_MS_MAX });
+    const group = lines.find((each) => each.line === line)?.group;
+    for (const deadline = performance.now() + LEADER_MS_MAX; performance.now() < deadline; await sleep(100))
+      for (const { id } of nodes.nodes) {
+        const status = await railkv.cluster.nodeStatus(id, { groups: true }).catch(() => undefined);
+        if (status?.groups.some((each) => each.group === group && each.role === 'leader')) return id;
+      }
+    throw new Error(`line ${line} has no leader`);
+  }
+
   /** The whole way of every train, in each class that has a price. */
   async journeys(): Promise<SoldJourney[]> {
     const trips: Trip[] = [];
@@ -201,6 +245,7 @@ export class Stage {
   async auditOrders(): Promise<AuditOrders> {
     return {
       seeds: this.nodes.seeds,
+      secureIn: this.options.secure ? this.options.directory : undefined,
       lines: (await this.railkv.tickets.lines()).map(({ line }) => line),
       bank: join(this.options.directory, 'bank'),
       isFake: (this.options.provider ?? 'sandbox') !== 'sandbox',

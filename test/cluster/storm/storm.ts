@@ -98,15 +98,9 @@ async function changeAndKill(stage: Stage, changes: readonly Change[], say: Say)
   return pending;
 }
 
-async function leaderOf({ railkv, nodes }: Stage, targets: readonly Target[]): Promise<Target> {
-  const group = (await railkv.tickets.lines()).find(({ line }) => line === LINE)?.group;
-  for (const deadline = performance.now() + PATIENT.timeoutMs; performance.now() < deadline; await sleep(100))
-    for (const { id } of nodes.nodes) {
-      const status = await railkv.cluster.nodeStatus(id, { groups: true }).catch(() => undefined);
-      const leads = status?.groups.some((each) => each.group === group && each.role === 'leader');
-      if (leads) return targets.find(({ name }) => name === id)!;
-    }
-  throw new Error(`line ${LINE} has no leader`);
+async function leaderOf(stage: Stage, targets: readonly Target[]): Promise<Target> {
+  const id = await stage.leaderOf(LINE);
+  return targets.find(({ name }) => name === id)!;
 }
 
 /** @returns the differences */

@@ -1,0 +1,132 @@
+/** Runs two gateways, and sends the buyers' HTTP requests to them as a load balancer does. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { Agent } from 'node:http';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ConnectionPool, exchange, IDLE_MS_MAX } from '../../../src/services/http/exchange.js';
+import { freePorts, mainOf } from '../node-processes.js';
+import { Beside } from '../orders/beside.js';
+import type { Stage } from '../orders/stage.js';
+import type { Buyer, Crowd } from './crowd.js';
+
+export interface Call {
+  /** Names the call in the count of refusals. */
+  readonly what: string;
+  readonly path: string;
+  /** If present, the request is a POST. */
+  readonly body?: object;
+  readonly key?: string;
+}
+
+export interface Problem {
+  readonly reason: string;
+  readonly retry: string;
+  readonly detail: string;
+}
+
+/** A problem that repeating the request would not resolve. */
+export class Refusal extends Error {
+  constructor(readonly problem: Problem) {
+    super(`${problem.reason}: ${problem.detail}`);
+  }
+}
+
+const RETRY_MS = 1_000;
+
+const pools = new Map<string, ConnectionPool>();
+
+/** Real buyers do not share connections. Each kind of call therefore has its own, so that a payment does not wait behind polls or orders. */
+function poolFor(what: string): ConnectionPool {
+  const known = pools.get(what);
+  if (known !== undefined) return known;
+  const agent = new Agent({ keepAlive: true, maxSockets: 64, timeout: IDLE_MS_MAX });
+  const pool = { plain: agent, secure: agent, timeoutMs: 60_000, responseBytesMax: 1 << 20 };
+  pools.set(what, pool);
+  return pool;
+}
+
+export class Gateways {
+  private constructor(
+    readonly processes: readonly Beside[],
+    private readonly addresses: readonly string[],
+    private readonly crowd: Crowd,
+  ) {}
+
+  /** The gateways keep their default limits. Each buyer gets an address of its own through `X-Forwarded-For`. */
+  static async start({ nodes, options }: Stage, crowd: Crowd): Promise<Gateways> {
+    const config = join(options.directory, 'web.yaml');
+    writeFileSync(
+      config,
+      `${readFileSync(nodes.configPath, 'utf8')}\nweb: { trustedProxies: [127.0.0.1] }\n`,
+    );
+    const ports = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
+    const addresses = ports.slice(0, 2);
+    const processes = addresses.map((address, at) => {
+      const [name, http] = [`gateway-${at + 1}`, ports[at + 2]!];
+      nodes.railkv('cert', 'client', name, '--role', 'shop', '--dir', 'certs');
+      const cert = join(options.directory, 'certs', `${name}.crt`);
+      const args = [
+        'web',
+        '--config',
+        config,
+        '--only',
+        'shop',
+        '--shop',
+        address,
+        '--http',
+        http,
+        '--shop-cert',
+        cert,
+      ];
+      return new Beside(
+        name,
+        [mainOf(), ...args],
+        nodes.logPath(name),
+        async () => (await fetch(`http://${http}/readyz`)).ok,
+      );
+    });
+    for (const each of processes) each.start();
+    for (const each of processes) await each.untilReady();
+    return new Gateways(processes, addresses, crowd);
+  }
+
+  /**
+   * Calls the HTTP API, and repeats the request as docs/http.md says until its outcome is certain. After a broken connection it uses
+   * the other gateway.
+   * @param gateway Selects the gateway of the first attempt.
+   * @throws Refusal
+   */
+  async call<Response>(buyer: Buyer, call: Call, gateway = buyer.number): Promise<Response> {
+    const { what, path, body, key } = call;
+    const headers = {
+      'x-forwarded-for': `198.18.${buyer.number >> 8}.${buyer.number & 255}`,
+      authorization: `Bearer ${buyer.token}`,
+      ...(body && { 'content-type': 'application/json' }),
+      ...(key && { 'idempotency-key': key }),
+    };
+    const request = { method: body ? 'POST' : 'GET', headers, body: body ? JSON.stringify(body) : '' };
+    for (let broken = 0; ; ) {
+      const url = new URL(`http://${this.addresses[(gateway + broken) % this.addresses.length]}/v1${path}`);
+      const response = await exchange(poolFor(what), url, request).catch(() => undefined);
+      if (response === undefined) {
+        this.crowd.refused(what, 'broken connection');
+        broken += 1;
+        if (broken > 1) await sleep(RETRY_MS);
+        continue;
+      }
+      const value: unknown = JSON.parse(String(response.body));
+      if (response.status < 300) return value as Response;
+      const problem = value as Problem;
+      this.crowd.refused(what, problem.reason);
+      if (problem.retry === 'never') throw new Refusal(problem);
+      await sleep(1_000 * Number(response.headers['retry-after']) || RETRY_MS);
+    }
+  }
+}
+
+/** Submits a good card on the page of the sandbox bank. A repeated submission is harmless. */
+export async function payAtBank(url: string): Promise<void> {
+  const request = { method: 'POST', headers: { accept: 'application/json' }, body: 'card=good' };
+  while (!(await exchange(poolFor('bank'), new URL(url), request).catch(() => undefined)))
+    await sleep(RETRY_MS);
+}
