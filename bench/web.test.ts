@@ -9,9 +9,13 @@ it('every kind of load of the web benchmark gets its responses', async () => {
   const short = '--seconds 0.3 --turns 1 --mix-seconds 0.5 --search-rate 200 -o json'.split(' ');
   const main = join(projectRoot, 'dist/bench/main.js');
   const { stdout } = await promisify(execFile)(process.execPath, [main, '--web', ...short]);
-  const { rows, verdicts } = JSON.parse(stdout) as { rows: object[]; verdicts: string[] };
+  const { rows, verdicts } = JSON.parse(stdout) as {
+    rows: { answered: number; failures: object }[];
+    verdicts: string[];
+  };
   expect(rows).toHaveLength(6);
-  for (const row of rows)
-    expect(row).toEqual(expect.objectContaining({ p50Ms: expect.any(Number), failures: {} }));
+  expect(rows.filter(({ answered, failures }) => answered === 0 || Object.keys(failures).length > 0)).toEqual(
+    [],
+  );
   expect(verdicts.at(-1)).toContain('0 orders failed');
 }, 300_000);

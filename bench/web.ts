@@ -44,6 +44,8 @@ const MIX_CONCURRENCY_MAX = 500;
 /** The medians of one kind of load. CPU is in microseconds a request. */
 interface Row {
   readonly name: string;
+  /** The number of successful requests, including those of the warm-up. */
+  readonly answered: number;
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -92,6 +94,7 @@ function record(name: string, turns: readonly Driven[]): void {
       failures[reason] = (failures[reason] ?? 0) + times;
   rows.push({
     name,
+    answered: of(({ answered }) => answered),
     perSecond: of(({ perSecond }) => perSecond),
     p50Ms: of(({ p50Ms }) => p50Ms),
     p99Ms: of(({ p99Ms }) => p99Ms),
@@ -114,6 +117,10 @@ async function compare(
     process.stderr.write(`${work}: ${turn === 0 ? 'warming up' : `turn ${turn} of ${flags.turns}`}\n`);
     for (const side of [0, 1] as const) {
       const driven = await measure(loads[side], flags.seconds);
+      const cpuUs = whole(sum(driven.serverUs.slice(0, 2)));
+      process.stderr.write(
+        `  ${side === 0 ? baseline : 'gateway'}: ${whole(driven.perSecond)} a second, ${cpuUs} µs in the HTTP server\n`,
+      );
       if (turn > 0) turns[side].push(driven);
     }
   }

@@ -1,4 +1,5 @@
 /** Converts the results of `Sales` to the JSON of the API. An undefined field is left out when the JSON is encoded. */
+import { LRUCache } from 'lru-cache';
 import type { z } from 'zod';
 import type {
   Offer,
@@ -36,11 +37,23 @@ export const stationListJson = (stations: readonly Station[]): Json<'stationList
   data: stations.map(({ code, name, also = [] }) => ({ code, name, otherNames: also })),
 });
 
+/** Formatting in a time zone is the most expensive part of encoding a search, and the times of a timetable recur in every reload. */
+const timetableTimes = new LRUCache<string, string>({ max: 20_000 });
+
+function timetableTimeAt(stop: OfferStop, ms: number): string {
+  const key = `${stop.timezone} ${ms}`;
+  const known = timetableTimes.get(key);
+  if (known !== undefined) return known;
+  const text = timeAt(stop, ms);
+  timetableTimes.set(key, text);
+  return text;
+}
+
 function journeyEndJson(stop: OfferStop, timeMs: number, delayS = 0): Json<'journeyEnd'> {
   return {
     station: stop.station,
     name: stop.name,
-    time: timeAt(stop, timeMs),
+    time: timetableTimeAt(stop, timeMs),
     expectedTime: delayS > 0 ? timeAt(stop, timeMs + 1_000 * delayS) : undefined,
     onRequest: stop.onRequest,
   };
