@@ -87,7 +87,7 @@ export function addBuy(parent: Command, cli: Cli): void {
         [
           'railkv buy --train G1 --date +14d --from 北京南 --to 上海虹桥 --class second --passenger P1001:window',
           'railkv buy --train G1 --date +14d --from 北京南 --to 南京南 --class first --passenger A --passenger B',
-          'railkv buy --train G1 --date +14d --from Beijing --to Shanghai --class second --document E12345678',
+          'railkv buy --train G1 --date +14d --from "Beijing South" --to AOH --class second --document E12345678',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger A --passenger B --seat 4-12A,4-12B --kind B=child',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --request-id my-app-4711 -o json',
           'railkv buy --train G1 --date +14d --from VNP --to AOH --class second --passenger P1 --as kiosk-7 --buyer alice',
