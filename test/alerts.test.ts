@@ -31,15 +31,15 @@ describe('every alert', () => {
   });
 
   it('has a remedy with a command that the CLI knows', async () => {
-    for (const { alert, annotations } of ALERTS) {
+    const suggested = ALERTS.flatMap(({ alert, annotations }) => {
       const commands = splitCommands(annotations.remedy).filter(({ isCommand }) => isCommand);
       expect(commands, alert).not.toEqual([]);
-      for (const { text } of commands) {
-        const [, words = ''] = /^railkv((?: [a-z]+)+)/.exec(text) ?? [];
-        const { stdout } = await runWith([...words.trim().split(' '), '--help']);
-        expect(stdout, text).toContain(`Usage: railkv${words} `);
-      }
-    }
+      return commands.map(({ text }) => /^railkv ([a-z]+(?: [a-z]+)*)/.exec(text)?.[1] ?? '');
+    });
+    for (const command of new Set(suggested))
+      expect((await runWith([...command.split(' '), '--help'])).stdout).toContain(
+        `Usage: railkv ${command} `,
+      );
   });
 
   it('names only kinds of problems that exist', () => {

@@ -83,7 +83,11 @@ describe.skipIf(lacksBrowser)('in Chromium, the console', () => {
     await page.getByRole('button', { name: 'Filter' }).click();
     await page.getByText('1 of 4 groups').waitFor();
     await page.getByRole('link', { name: 'Doctor' }).click();
-    await page.getByRole('button', { name: 'Run the checks' }).click();
+    const pressed = page.getByRole('button', { name: 'Run the checks' }).click();
+    // The doctor pauses before its second round of checks.
+    await expect.poll(() => fake.calls, PATIENTLY).toContain('routes');
+    await fake.clock.advance(3_000);
+    await pressed;
     await page.getByText('holds expired at their deadlines').waitFor();
     expect(await page.locator('.check').count()).toBeGreaterThan(5);
   });

@@ -1,10 +1,10 @@
 /**
  * Runs the console, the alert rules and the dashboard against a real secure cluster, in which the console has only the role `reader`.
- * The tests run in order on one cluster, and one of its three nodes is killed before them.
+ * The tests share one cluster, and one of its three nodes is killed before them.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { stringify } from 'yaml';
 import type { RunKey } from '../../src/client/index.js';
 import { railkv } from '../cluster/faults/command-line.js';
@@ -76,7 +76,7 @@ beforeAll(async () => {
     opensMs: Date.now() + 3_600_000,
     endsMs: Date.now() + 7_200_000,
   });
-  await expect.poll(async () => (await operator.rooms.list()).length, PATIENTLY).toBe(1);
+  await vi.waitFor(() => operator.rooms.get('spring'), PATIENTLY);
 });
 
 afterAll(() => cluster?.stop());

@@ -45,7 +45,7 @@ export const QUERIES = PANELS.flatMap(({ targets = [] }) => targets).map((target
 export function namesIn(expr: string): { readonly metrics: string[]; readonly labels: string[] } {
   const withoutValues = expr.replace(/"[^"]*"|\[\w+\]/g, '');
   const lists = /\{[^}]*\}|\b(?:by|without|on|ignoring) \([^)]*\)/g;
-  const words = (text: string): string[] => text.match(/\b[a-z_]\w*\b(?! ?\()/gi) ?? [];
+  const words = (text: string): string[] => text.match(/\b[a-z_]\w*\b(?! *\()/gi) ?? [];
   return {
     metrics: words(withoutValues.replace(lists, ' ').replace(/\b(and|or|unless)\b/g, '')),
     labels: (withoutValues.match(lists) ?? []).flatMap(words),

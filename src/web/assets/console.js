@@ -96,6 +96,8 @@ async function keepUpdating() {
 /** The uPlot chart and the latest data of each element with `data-chart`. */
 const charts = new Map();
 
+const OUTAGE_LABEL = 'node down';
+const { fontFamily } = getComputedStyle(main);
 const colour = (name) => getComputedStyle(main).getPropertyValue(`--${name}`).trim();
 const timeOfDay = (seconds) => new Date(seconds * 1_000).toLocaleTimeString('en-GB');
 const shortNumber = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
@@ -133,7 +135,7 @@ function plotOptions(chart) {
   const { unit, series } = chart.data;
   const axis = {
     stroke: () => colour('muted'),
-    font: `11px ${getComputedStyle(main).fontFamily}`,
+    font: `11px ${fontFamily}`,
     grid: { stroke: () => colour('grid'), width: 1 },
     ticks: { show: false },
   };
@@ -146,13 +148,23 @@ function plotOptions(chart) {
     tooltip.classList.toggle('left', left > over.clientWidth / 2);
   };
   const shadeOutages = (plot) => {
-    plot.ctx.save();
-    plot.ctx.fillStyle = colour('outage');
+    const { ctx, bbox } = plot;
+    const margin = 4 * devicePixelRatio;
+    ctx.save();
+    Object.assign(ctx, {
+      font: `${10 * devicePixelRatio}px ${fontFamily}`,
+      textAlign: 'left',
+      textBaseline: 'top',
+    });
     for (const outage of chart.data.outages) {
-      const [from, to] = outage.map((time) => Math.max(plot.bbox.left, plot.valToPos(time, 'x', true)));
-      plot.ctx.fillRect(from, plot.bbox.top, to - from, plot.bbox.height);
+      const [from, to] = outage.map((time) => Math.max(bbox.left, plot.valToPos(time, 'x', true)));
+      ctx.fillStyle = colour('outage');
+      ctx.fillRect(from, bbox.top, to - from, bbox.height);
+      ctx.fillStyle = colour('bad');
+      if (ctx.measureText(OUTAGE_LABEL).width + 2 * margin < to - from)
+        ctx.fillText(OUTAGE_LABEL, from + margin, bbox.top + margin);
     }
-    plot.ctx.restore();
+    ctx.restore();
   };
   const timeLabels = (_plot, ticks, _axis, _space, step) =>
     ticks.map((time) => timeOfDay(time).slice(0, step < 60 ? 8 : 5));
@@ -162,7 +174,7 @@ function plotOptions(chart) {
     cursor: { y: false, drag: { x: false }, sync: { key: 'traffic' } },
     scales: {
       x: { range: () => [chart.data.from, chart.data.to] },
-      y: { range: (_plot, _least, most) => [0, most > 0 ? most * 1.15 : 1] },
+      y: { range: (_plot, _least, most) => [0, most > 0 ? most * 1.25 : 1] },
     },
     axes: [
       { ...axis, size: 22, gap: 6, space: 70, values: timeLabels },

@@ -14,7 +14,7 @@ async function started(prepare: (fake: FakeConsole) => void = () => {}, basePath
   const fake = new FakeConsole(basePath);
   prepare(fake);
   fake.poller.start();
-  await fake.clock.advance(31_000);
+  await fake.clock.advance(3_000);
   return fake;
 }
 

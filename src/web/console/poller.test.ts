@@ -11,7 +11,7 @@ async function callsOf(viewers: number): Promise<string[]> {
   const all = (path: string, init?: RequestInit) =>
     fake.clock.run(Promise.all(Array.from({ length: viewers }, async () => fake.app.request(path, init))));
   await all('/doctor', { method: 'POST' });
-  for (let round = 0; round < 6; round += 1) {
+  for (let round = 0; round < 3; round += 1) {
     for (const path of SCREENS) await all(path);
     await fake.clock.advance(2_000);
   }

@@ -49,7 +49,7 @@ export const CHARTS = {
 } as const satisfies Readonly<Record<string, Chart>>;
 
 /** The time axis grows from this length to HISTORY_MS, so that a console that has just started does not show a mostly empty chart. */
-const WINDOW_MIN_MS = 60_000;
+const WINDOW_MIN_MS = 30_000;
 const [WIDTH, HEIGHT] = [450, 100];
 
 export function chart({ poller, nowMs }: Page, { title, unit, series }: Chart): Html {
@@ -80,14 +80,15 @@ export function chart({ poller, nowMs }: Page, { title, unit, series }: Chart): 
     series: series.map(({ name, label }, at) => ({ name, label, values: values[at] })),
     outages: outages.map((outage) => outage.map(seconds)),
   };
-  const span = `${Math.round(windowMs / 60_000)} min`;
+  const span =
+    windowMs < 120_000 ? `${Math.round(windowMs / 1_000)} s` : `${Math.round(windowMs / 60_000)} min`;
   const latest = series.map(
     ({ name, label, of }) =>
       html`<span><i class="mark ${name}"></i><b>${format(traffic.value && of(traffic.value.all))}</b> ${label}</span>`,
   );
   return html`<section class="card chart" data-key="${title}" data-chart="${JSON.stringify(data)}">
     <header><h2>${title}</h2>${age(traffic)}</header>
-    <p class="latest">${latest}${outages.length > 0 && html`<span class="key"><i class="mark outage"></i>node down</span>`}</p>
+    <p class="latest">${latest}</p>
     <div class="plot" role="img" aria-label="${title} in the last ${span}: at most ${format(most)}">
       <div data-keep>
         <span class="scale">${format(most)}</span>

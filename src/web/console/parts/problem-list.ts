@@ -10,8 +10,14 @@ export const withCommands = (text: string): Content => splitCommands(text).map(r
 
 const renderPassage = ({ text, isCommand }: Passage): Content =>
   isCommand
-    ? html`<span class="command"><code>${text}</code><button type="button" data-copy aria-label="Copy ${text}">Copy</button></span>`
+    ? html`<span class="command"><code>${keepingOptionsWhole(text)}</code><button type="button" data-copy aria-label="Copy ${text}">Copy</button></span>`
     : text;
+
+/** A browser would otherwise break the line after the dashes of an option. */
+const keepingOptionsWhole = (command: string): Content =>
+  command
+    .split(/(?<= )(--[a-z-]{1,20})(?= |$)/)
+    .map((part, at) => (at % 2 === 1 ? html`<span class="option">${part}</span>` : part));
 
 /** Renders a next step as a list of its clauses, so that a command stays beside the condition under which it applies. */
 export function remedy(next: string): Html {

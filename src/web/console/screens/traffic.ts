@@ -2,7 +2,7 @@
 import { html } from 'hono/html';
 import type { Rates } from '../../../health/rates.js';
 import { formatLatency, formatRate } from '../../../text/format.js';
-import type { Html, Page, Screen } from '../page.js';
+import type { Content, Html, Page, Screen } from '../page.js';
 import { CHARTS, chart } from '../parts/charts.js';
 import { card, count, table, whenRead } from '../parts/elements.js';
 import { hotLists } from '../parts/hot-lists.js';
@@ -17,10 +17,17 @@ export function trafficScreen(page: Page): Screen {
     body: [
       html`<div class="columns two">${Object.values(CHARTS).map((each) => chart(page, each))}</div>`,
       hotLists(page, HOT_SHOWN),
-      card('By node', whenRead(traffic, byNode), { reading: traffic }),
+      card(
+        'By node',
+        whenRead(traffic, (rates) => [byNode(rates), silentNodes(rates)]),
+        { reading: traffic },
+      ),
     ],
   };
 }
+
+const silentNodes = ({ silent }: Rates): Content =>
+  silent.length > 0 && html`<p class="note">No response from ${silent.join(', ')}.</p>`;
 
 function byNode({ nodes }: Rates): Html {
   return table('Traffic by node', nodes, ({ nodeId }) => nodeId, [
