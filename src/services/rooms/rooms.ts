@@ -29,8 +29,8 @@ const TICK_MS = 1_000;
 /** A room that should admit buyers and has not advanced for this long is reported as a fault. */
 const STALLED_MS = 15_000;
 /**
- * The keys of an ended room are deleted after this delay, so that a process whose clock is fast cannot delete a queue that is still
- * in use. Nodes reject the commands of a process whose clock is more than 15 minutes ahead.
+ * The interval at which the keys of ended rooms are deleted. It restarts when a room ends, so that a process whose clock is fast
+ * cannot delete a queue that is still in use. Nodes reject the commands of a process whose clock is more than 15 minutes ahead.
  */
 export const CLEAN_UP_AFTER_MS = 20 * 60_000;
 
