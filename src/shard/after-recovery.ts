@@ -37,11 +37,12 @@ export const nextGroupId = (given: GroupId, recoveryEpoch: number): GroupId =>
   Math.max(given, recoveryEpoch * IDS_PER_EPOCH);
 
 /**
- * Builds the descriptor of a group that group 0 does not know, from its leader's report.
+ * Builds the descriptor of a group that group 0 does not know, from its leader's report. Adding such a group to the routing table
+ * is called adopting it.
  *
- * If a known group covers the reported range, the reported group is a child of a split that group 0 has lost. A child is adopted
- * only if its range is the end of the known group's range, which then shrinks. Several children are therefore adopted one by one
- * in reverse key order, and every key belongs to exactly one group at all times.
+ * If a known group covers the reported key range, the reported group was split off that group, and group 0 has lost the record of
+ * the split. Such a child is adopted only if its range is the last part of the known group's range, which then shrinks. Several
+ * children are therefore adopted one by one in reverse key order, and every key belongs to exactly one group at all times.
  * @returns the shrunken group, if any, and the adopted group; undefined if the report is invalid or cannot be adopted yet
  */
 export function adopted(

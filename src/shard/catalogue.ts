@@ -53,7 +53,7 @@ export class Catalogue {
   readonly #lines = new Map<string, { line: string; name: string; stations: Set<string> }>();
   readonly #stations = new Map<string, CatalogueStation>();
   readonly #linesAt = new Map<string, Set<string>>();
-  /** Station codes by exact name. The next map has them by folded name, which ignores case, accents and the like. */
+  /** Maps each exact station name to its codes. `#codesByFolded` does the same for folded names, which ignore case and accents. */
   readonly #codesByName = new Map<string, Set<string>>();
   readonly #codesByFolded = new Map<string, Set<string>>();
   /** The sorted keys of `#codesByFolded`, computed on demand. */
@@ -95,8 +95,8 @@ export class Catalogue {
   }
 
   /**
-   * Returns the other codes of a station whose code the railway has changed, because trains may be listed under either. Such a
-   * code is an alias of this station and belongs to a station with the same name.
+   * Returns the other codes of a station whose code the railway has changed, because trains may be listed under the old or the
+   * new code. A code counts if it is an alias of this station and is also the code of another entry with the same station name.
    */
   #otherCodes(code: string): readonly string[] {
     const { name, also = [] } = this.#stations.get(code) ?? {};
@@ -123,8 +123,9 @@ export class Catalogue {
   }
 
   /**
-   * Completes unfinished input. An exact match comes first, then the stations with more lines, because more passengers use them. If no
-   * name or code begins with the text, the stations with similar names are returned.
+   * Autocompletes a partly typed station name or code. An exact match comes first. The other matches are sorted by their number
+   * of lines, most first, because more passengers use those stations. If no name or code begins with the text, the stations with
+   * similar names are returned.
    */
   suggest(text: string, limit: number): readonly CatalogueStation[] {
     const folded = foldName(text);

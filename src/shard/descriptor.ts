@@ -33,7 +33,7 @@ export interface PlacedNode {
   readonly placement: boolean;
   readonly revision: number;
   readonly state: NodeState;
-  /** The health that the most recent log entry about the node recorded. */
+  /** The node's health (up, disconnected or down), as last recorded in the log of group 0. */
   readonly health: NodeHealth;
   /** The railkv version that the node last reported. */
   readonly version: string;
@@ -41,7 +41,10 @@ export interface PlacedNode {
   readonly joinId: string;
   readonly healthSinceMs: number;
   readonly stateSinceMs: number;
-  /** The highest cluster level that the node supports, as recorded when it joined or the level was last raised. */
+  /**
+   * The highest cluster level (see cluster-level.ts) that the node supports. It is recorded at the join and when the level is
+   * raised.
+   */
   readonly level: number;
 }
 
@@ -52,8 +55,8 @@ export interface PlacedReplica {
 }
 
 /**
- * A group id that is reserved for the child of a split. It is valid while the parent is at this `rangeVersion`, a counter that
- * every split increases. At most one split per rangeVersion takes effect, so the id is used at most once.
+ * A group id that is reserved for the child of a split. The reservation is valid only while the parent group still has this
+ * `rangeVersion`. Every split increases that counter, so only one split can use the reserved id.
  */
 export interface SplitReservation {
   readonly key: Uint8Array;
@@ -76,8 +79,8 @@ export interface PlacedGroup {
   /** The desired number of voters, or 0 for the cluster's default. */
   readonly wantedReplicas: number;
   /**
-   * The nodes on which the placement driver has added a learner that is not promoted yet. The driver cleans up only these
-   * learners, and learners on removed nodes. Only group 0 knows this list.
+   * The nodes on which the placement driver has added a learner that is not promoted yet. The driver removes an unneeded learner
+   * only if it is in this list or on a removed node. The list exists only in group 0, not in the group's own log.
    */
   readonly placementLearners: readonly string[];
   /**

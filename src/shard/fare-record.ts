@@ -1,18 +1,21 @@
 /**
- * The record of which lines have fares. It is part of group 0's state, so that the CLI can refuse to sell a seat without its price
- * while no order service is running.
+ * The record of which rail lines have fares. It is part of group 0's state, so the CLI can read it even while no order service is
+ * running, and can refuse a purchase that would bypass the fare.
  *
- * A line stays recorded until a command explicitly forgets it, because a service that starts with the wrong fare files must not
- * make tickets free.
+ * A line stays recorded until a command explicitly removes it. Otherwise a service that starts with the wrong fare files would
+ * make the line's tickets free.
  */
 import { compareText } from '../env/sorted.js';
 import { pb } from '../proto/index.js';
 
 export interface FareRecord {
   readonly withFares: ReadonlySet<string>;
-  /** Lines that are known to have no fares. They matter only if `othersAssumed` is set. */
+  /** Lines that are known to have no fares. They are the exceptions to `othersAssumed`, and matter only if that is set. */
   readonly withoutFares: ReadonlySet<string>;
-  /** Whether a line that is in neither set is assumed to have fares, because fares are configured that may cover it. */
+  /**
+   * Whether a line that is listed neither with nor without fares is assumed to have fares, because a configured fare may apply to
+   * it.
+   */
   readonly othersAssumed: boolean;
 }
 

@@ -12,7 +12,8 @@ import { recoveryEpochOf } from '../raft/ids.js';
 import type { PlacedGroup } from './descriptor.js';
 
 /**
- * Returns the `keptAckQuorum` that the leader of group 0 adds to a report before proposing it.
+ * Returns the ack quorum that a group had before its recovery from a lost quorum. The leader of group 0 adds it to the group's
+ * report as `keptAckQuorum` before proposing the report.
  * @param defaultAckQuorum the value to assume for a group that group 0 has lost track of
  * @returns 0 if the report shows no new recovery or there is nothing to restore
  */

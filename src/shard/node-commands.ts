@@ -80,9 +80,9 @@ export function joinNode(
 }
 
 /**
- * Refuses a join if another node already has one of the addresses. With `inPlace` (the new node replaces an old one at the same
- * address), a node that has become unresponsive does not count, because it may be the same machine before it lost its disk. If that
- * node returns, it is identified by its id, not its address.
+ * Refuses a join if an existing node already has one of the new node's addresses. If `inPlace` is set, the new node replaces an
+ * old one at the same address. An existing node that has become unresponsive is then ignored, because it may be the same machine
+ * before it lost its disk. If the old node does return, its id distinguishes it from the new one.
  */
 function checkAddresses(
   fresh: PlacedNode,
@@ -154,7 +154,7 @@ export function checkNodeState(
   if (held.state === wanted) return { kind: 'fits', held, wanted };
   if (!ALLOWED_FROM[wanted].includes(held.state) || (from.length > 0 && !from.includes(held.state)))
     return refuse('NODE_STATE_CONFLICT', conflict(held));
-  const gone = asked.lost === true && asked.withoutSpare === true; // its replicas are lost either way
+  const gone = asked.lost === true && asked.withoutSpare === true; // its disk is lost, so a refusal saves no replica
   const refusal = wanted === 'decommissioning' && !gone ? checkEnough(state, held) : undefined;
   return refusal ?? { kind: 'fits', held, wanted };
 }
@@ -217,7 +217,10 @@ function leftToMove(groups: readonly PlacedGroup[], node: string, state: NodeSta
 const leaderNode = (group: PlacedGroup): string =>
   (group.replicas.find(({ replica }) => replica === group.leader.replica) ?? group.replicas[0])?.node ?? '';
 
-/** Refuses a decommission that would leave fewer nodes than some group needs replicas. Group 0 is exempt, because it can shrink. */
+/**
+ * Refuses a decommission if the remaining nodes are too few for the replicas of some group. Group 0 is exempt, because it can
+ * reduce its number of replicas.
+ */
 function checkEnough(
   state: PlacementState,
   { node: leaving, health }: PlacedNode,
@@ -261,8 +264,8 @@ export function removeNode(
 }
 
 /**
- * Records the health, version and addresses of nodes. A mark for an unknown or removed node, or without new information, is
- * ignored.
+ * Records the health, version and addresses of nodes, as sent by the failure detector (driver/node-marks.ts). An update is
+ * ignored if its node is unknown or removed, or if it changes nothing.
  */
 export function markNodes(
   state: PlacementState,

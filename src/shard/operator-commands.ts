@@ -1,6 +1,7 @@
 /**
- * Applies group 0's commands about operators (see operator.ts) and settings. A plan (a proposed operator) is validated again when
- * it is applied, because the state may have changed since it was made. All functions are deterministic and accept any input.
+ * Applies group 0's commands about settings and about operators (scheduled changes such as replica moves, see operator.ts). A
+ * plan (a proposed operator) is validated again when it is applied, because the state may have changed since it was made. All
+ * functions are deterministic and accept any input.
  *
  * The text of `describeStep` and the message passed to `operators.end` for a replaced operator are stored in replicated rows. Do
  * not reword them, because replicas that run different versions compare the digests of their rows.
@@ -136,8 +137,10 @@ function checkConflicts(
 }
 
 /**
- * Whether an operator may run during maintenance. That is true for operators that an administrator requested, for leadership
- * transfers off a draining node, and for repairs if `repairs` is set.
+ * Whether an operator (a scheduled change) may run in maintenance mode. Three kinds may:
+ * - changes that an administrator requested,
+ * - leadership transfers off a draining node,
+ * - repairs, if the maintenance setting `repairs` is on.
  */
 export function isAllowedInMaintenance(
   kind: OperatorKind,

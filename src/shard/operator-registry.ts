@@ -1,6 +1,7 @@
 /**
- * Tracks the running operators (see operator.ts), at most one per group and one per node, and a history of finished ones. It
- * assigns operator ids, which are never reused, and reports which rows have changed.
+ * Tracks the running operators (scheduled changes such as replica moves, see operator.ts) and a history of finished ones. Each
+ * group and each node has at most one running operator. The registry assigns operator ids, which are never reused, and reports
+ * which rows have changed.
  */
 
 import { fail } from '../env/invariant.js';

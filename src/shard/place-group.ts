@@ -42,8 +42,8 @@ export class Loads {
   }
 
   /**
-   * Returns the candidate nodes for a new group. Less suitable nodes are included only if there are fewer than `count` better
-   * ones.
+   * Returns the candidate nodes for a new group with `count` replicas. Less suitable nodes, such as those that are down, are
+   * included only if there are fewer than `count` better ones.
    */
   list(count: number): NodeLoad[] {
     const all = [...this.#loads].map(([node, load]) => ({ node, ...load }));

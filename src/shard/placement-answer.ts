@@ -21,11 +21,14 @@ export type PlacementAnswer =
     }
   | { readonly kind: 'marked'; readonly revision: number }
   | { readonly kind: 'noted'; readonly revision: number }
-  /** `room` is undefined if a room that does not exist was ended. */
+  /**
+   * `room` is the waiting room that the command addressed. It is undefined if the command tried to end a room that does not
+   * exist.
+   */
   | { readonly kind: 'room'; readonly room: RoomSettings | undefined; readonly revision: number }
   | { readonly kind: 'raised'; readonly level: number }
   | { readonly kind: 'settings'; readonly settings: PlacementSettings }
-  /** There is one result for each plan, in the order of the command. */
+  /** There is one result for each proposed operator (scheduled change), in the order in which the command lists them. */
   | { readonly kind: 'started'; readonly results: readonly (PlacedOperator | PlacementRefusal)[] }
   | { readonly kind: 'updated' }
   /** There is one result for each operator, in the order of the command. */

@@ -4,7 +4,8 @@ import { pb } from '../proto/index.js';
 /**
  * Returns the lowest entry format that can express the command. Older nodes can therefore apply entries during a rolling upgrade,
  * as long as no new feature is used.
- * @param recoveryEpoch the recovery epoch of group 0 on its leader
+ * @param recoveryEpoch the recovery epoch of group 0 as its leader knows it, or 0 if group 0 was never recovered from a lost
+ *   quorum
  */
 export function placementFormatOf(
   command: pb.PlacementCommand.$Properties | undefined,
@@ -53,7 +54,7 @@ export interface PlacementEnvelope {
   readonly timeMs: number;
   readonly caller: string;
   readonly nameDigest?: boolean;
-  /** The recovery epoch of group 0 on its leader, or 0 if it was never recovered from a lost quorum. */
+  /** The recovery epoch of group 0 as its leader knows it, or 0 if group 0 was never recovered from a lost quorum. */
   readonly recoveryEpoch?: number;
 }
 

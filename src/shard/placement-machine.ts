@@ -168,7 +168,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     return checkNodeState(this.#state, asked);
   }
 
-  /** After group 0 recovers from a lost quorum, all nodes report their groups. The last recovery epoch for which they did so, or 0. */
+  /** The latest recovery of group 0 (its recovery epoch) after which all nodes have reported their groups, or 0 if there is none. */
   get reconciledEpoch(): number {
     return this.#state.head.reconciledEpoch;
   }
@@ -318,8 +318,9 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   }
 
   /**
-   * Whether the group may still gain a learner that an operator requested. Even after the operator has ended, the group's leader
-   * may execute a delayed `addLearner` step, until the group's members change.
+   * Whether a learner that the placement driver requested may still be added to the group. That can happen even after the
+   * operator (the scheduled change) has ended, because its `addLearner` step may reach the group's leader late. The step stays
+   * valid until the group's members change.
    */
   #mayGrow({ group, epoch }: PlacedGroup): boolean {
     if (this.operators.ofGroup(group) !== undefined) return true;
@@ -387,8 +388,8 @@ function linesOf(
 }
 
 /**
- * Returns the nodes in `placementLearners` (learners that the placement driver requested) that must stay in the list, because their
- * replica is still a learner or may still be added.
+ * Returns the nodes that must stay in `placementLearners`, the list of learners that the placement driver requested. A node stays
+ * if its replica is still a learner, or if the learner may still be added.
  */
 function pendingLearners(group: PlacedGroup, mayGrow: boolean): readonly string[] {
   return group.placementLearners.filter((node) => {

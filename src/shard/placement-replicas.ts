@@ -1,7 +1,7 @@
 /**
  * Computes how many replicas group 0 should have. Normally that is the number from the cluster file or from an administrator. If
- * fewer nodes remain, an odd number is preferred, because an even number tolerates no more failures than the odd number below it.
- * Only removing a node changes the result, so a node that is merely unresponsive has no effect.
+ * the cluster has fewer nodes than that, an odd number is preferred, because four replicas tolerate no more failures than three.
+ * A node that is merely unresponsive still counts, so only removing a node lowers the result.
  */
 import type { NodeState } from '../proto/placement-names.js';
 import type { PlacedNode } from './descriptor.js';

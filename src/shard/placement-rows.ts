@@ -91,7 +91,7 @@ export interface PlacementHead {
   /** The cluster level (see cluster-level.ts). */
   readonly level: number;
   readonly recoveries: readonly Recovery[];
-  /** After group 0 recovers from a lost quorum, all nodes report their groups. The last recovery epoch for which they did so, or 0. */
+  /** The latest recovery of group 0 (its recovery epoch) after which all nodes have reported their groups, or 0 if there is none. */
   readonly reconciledEpoch: number;
 }
 

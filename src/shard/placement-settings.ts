@@ -36,7 +36,7 @@ export interface PlacementSettings {
   readonly splitCommandsPerSecond: number;
   /** How long a group's load must stay above `splitCommandsPerSecond` before it is split. */
   readonly splitAfterMs: number;
-  /** Two nodes are not rebalanced if their counts differ by at most this percentage, or by at most one. */
+  /** Two nodes are not rebalanced if their numbers of replicas or leaders differ by at most this percentage, or by at most one. */
   readonly balancePercent: number;
   readonly sales: SalesMode;
 }
@@ -136,8 +136,8 @@ export function settingsToWire(settings: PlacementSettings): pb.PlacementSetting
 }
 
 /**
- * Returns the stored form. The sales mode `open` is stored as 0, so that the row is identical to that of versions without sales
- * modes.
+ * Returns the settings as they are stored. The sales mode `open` is stored as 0, so that the row is identical to the one that an
+ * older railkv version without sales modes writes.
  */
 export function settingsToRow(settings: PlacementSettings): pb.PlacementSettings.$Properties {
   const wire = settingsToWire(settings);

@@ -52,7 +52,10 @@ export class PlacementView {
   #recoveries: readonly Recovery[] = [];
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
-  /** The waiting rooms, oldest first. A room whose end time has passed stays until the next change of any room. */
+  /**
+   * The waiting rooms, oldest first. A room whose end time has passed stays in the list until the next command that changes a
+   * room.
+   */
   rooms: readonly RoomSettings[] = [];
   #changes: ViewChanges | undefined;
 
@@ -144,8 +147,9 @@ export class PlacementView {
   }
 
   /**
-   * Returns the full descriptors of all nodes and groups that changed after revision `asked`. If group 0 was recovered since
-   * then, it returns the whole state, because the requesting node may have seen entries that were lost.
+   * Returns the full descriptors of all nodes and groups that changed after revision `asked`. If group 0 was recovered from a
+   * lost quorum after that revision, it returns the whole state, because the requesting node may have seen changes that the
+   * recovery lost.
    */
   delta(asked: number): pb.PlacementDelta.$Properties {
     const whole = asked > 0 && recoveryOf(asked) !== recoveryOf(this.#revision);

@@ -14,10 +14,10 @@ import type { PlacementState } from './placement-state.js';
 export const ROOMS_MAX = 16;
 const SELLERS_MAX = 32;
 const RATE_MAX = 100_000;
-/** A room must end within this time of its creation, so that a mistyped year does not close a sale for good. */
+/** A waiting room must end within this many days of its creation, so that a mistyped year does not restrict a sale permanently. */
 const LIFE_DAYS_MAX = 400;
 
-/** Every change is idempotent, and also deletes the rooms whose end time has passed. */
+/** Creates, pauses, resumes or ends a waiting room, idempotently. It also deletes the rooms whose end time has passed. */
 export function changeRoom(
   state: PlacementState,
   { create, pause, resume, end }: pb.ChangeRoomRequest.$Properties,
@@ -44,7 +44,10 @@ export function changeRoom(
   );
 }
 
-/** Refuses to leave the sales mode `paid` while a room exists, because a room admits buyers only to the order service. */
+/**
+ * Refuses to change the sales mode from `paid` to another mode while a waiting room exists. A room admits buyers only to the
+ * order service, so the mode must stay `paid` until the room ends.
+ */
 export function checkSalesMode(state: PlacementState, timeMs: number): PlacementRefusal | undefined {
   const room = state.view.rooms.find(({ endsMs }) => timeMs < endsMs);
   return (

@@ -1,6 +1,6 @@
 /**
- * Paginates routes. The cursor is a key rather than an offset, so that any node can serve the next page. That works because
- * splits only add range boundaries and never remove one.
+ * Splits the list of routes into pages. The cursor is a key rather than an offset, so that any node can serve the next page. A
+ * cursor stays valid when the routes change, because splits only add range boundaries and never remove one.
  */
 import { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';

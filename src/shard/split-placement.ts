@@ -28,8 +28,10 @@ export function reservedChild(held: PlacedGroup, key: Uint8Array): GroupId | und
 }
 
 /**
- * Whether a leader's report asks for a split for which placement must reserve a new group id. The report must have the same
- * rangeVersion as the group's descriptor, and a split key strictly inside the group's range for which no id is reserved yet.
+ * Whether group 0 must reserve a new group id for a split that a leader's report requests. Three conditions must hold:
+ * - The report has the same rangeVersion as the group's descriptor.
+ * - The split key is strictly inside the group's range.
+ * - No id is reserved for that key yet.
  */
 export function wantsChild(held: PlacedGroup, report: pb.GroupReport.$Properties): boolean {
   const key = report.splitKey ?? NO_KEY;
@@ -45,10 +47,12 @@ export function wantsChild(held: PlacedGroup, report: pb.GroupReport.$Properties
 }
 
 /**
- * Applies the most recent split in a report. Group 0 may have missed earlier splits too. Their children's ranges follow that of
- * the latest child, and must first be adopted from their own leaders' reports, in reverse key order (see after-recovery.ts).
- * @returns the updated parent, and the child unless it is already known; undefined if the report has no new split, or the ranges
- *   after the child are not all known yet
+ * Applies the most recent split in a leader's report.
+ *
+ * Group 0 may have missed earlier splits of the same group. The ranges of those earlier children lie after the range of the
+ * latest child. They must be added to the routing table first, from their own leaders' reports (see after-recovery.ts).
+ * @returns the updated parent, and the child unless it is already known. It returns undefined if the report has no new split, or
+ *   if an earlier child is still unknown.
  */
 export function afterSplit(
   held: PlacedGroup,

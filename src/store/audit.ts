@@ -86,7 +86,10 @@ export async function* audit(disk: Disk): AsyncGenerator<AuditFinding, void> {
   }
 }
 
-/** @throws StoreError LOCKED if a node is running, because files that it is still writing only look corrupt */
+/**
+ * Reports the corrupt files of both databases.
+ * @throws StoreError LOCKED if a node is running, because files that it is still writing would be mistaken for corrupt ones
+ */
 async function* brokenFiles(disk: Disk): AsyncGenerator<AuditFinding, boolean> {
   const findings: AuditFinding[] = [];
   for (const where of ['log', 'state'] as const)
@@ -244,7 +247,8 @@ class Audit {
     const log = found.chainBroken ? undefined : this.#logs.get(group);
     const verdict = await judge({ ...found, group, record, log });
     if (verdict.kind === 'nothing') return;
-    // A quorum recovery continued the group on another node, so this abandoned replica is not a problem.
+    // After a lost quorum, the group was recovered from another node's replica. This replica was abandoned, so its damage is only
+    // a note.
     const ended = found.recovery !== undefined && found.recovery.takeover === undefined;
     if (verdict.kind === 'damaged') yield { kind: ended ? 'note' : 'problem', where, what: verdict.reason };
     const installs = verdict.kind === 'finishInstall';

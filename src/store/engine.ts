@@ -24,7 +24,10 @@ export interface Pair {
 
 /** A point-in-time view that later writes do not affect. */
 export interface EngineSnapshot {
-  /** Returns up to `limit` pairs and about `bytesMax` bytes from the start of the range. An empty result means an empty range. */
+  /**
+   * Returns up to `limit` pairs and about `bytesMax` bytes from the start of the range. The result is empty only if the range has
+   * no keys.
+   */
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]>;
   /** Like `scan`, but returns only the keys. */
   keys(range: Range, limit: number): Promise<Uint8Array[]>;
@@ -52,7 +55,7 @@ export interface Engine {
   close(): Promise<void>;
 }
 
-/** A small file outside LevelDB whose every write is synced, such as the slot file, the identity file or the reserve file. */
+/** A small file outside LevelDB, such as the identity file. Every write to it is synced. */
 export interface SyncedFile {
   /** @returns undefined if the file ends before `offset + length` */
   read(offset: number, length: number): Promise<Uint8Array | undefined>;

@@ -39,7 +39,7 @@ export function logEnd(log: LogStore, group: GroupId): LogEnd {
   return { index, term };
 }
 
-/** The metadata of a replica after it has taken over its group. */
+/** The metadata of a surviving replica after a recovery from a lost quorum has made it the only voter of its group. */
 export const metaAfter = (meta: GroupMeta, epoch: number, successor: ReplicaId): GroupMeta => ({
   ...meta,
   replica: successor,

@@ -5,7 +5,10 @@ export interface StoreLimits {
   readonly logMemoryBytesMax: number;
   /** The most bytes of older entries that one fetch reads for a group. */
   readonly fetchedBytesMax: number;
-  /** The size of one log batch, which bounds its latency and memory. A larger write gets a batch of its own. */
+  /**
+   * The maximum size of one log batch, which bounds its latency and memory. A single write that is larger gets a batch of its
+   * own.
+   */
   readonly batchBytesMax: number;
   /** The bytes of rows that snapshots, range deletion and verification read or write at a time. */
   readonly chunkBytes: number;
@@ -13,7 +16,10 @@ export interface StoreLimits {
   readonly installBytes: number;
   /** The size of the reserve file, which lets a node start again after its disk filled up. 0 disables it. */
   readonly reserveBytes: number;
-  /** Deleted rows are compacted once they take this many bytes in total, and more than the live rows of their range. */
+  /**
+   * The disk space of deleted rows is reclaimed once they take this many bytes in total, and more space than the live rows of
+   * their range.
+   */
   readonly reclaimBytes: number;
 }
 

@@ -236,7 +236,10 @@ class Recovery {
     for (const { group, to } of leftovers) await log.cleanLeftover(group, to);
   }
 
-  /** Deletes staged snapshots that are installed or incomplete. A damaged replica with an unfinished install keeps its snapshot. */
+  /**
+   * Deletes the received snapshots in the staging area, which by now are either installed or incomplete. Only a damaged replica
+   * with an unfinished install keeps its snapshot.
+   */
   async #dropStaged(): Promise<void> {
     for (const group of await stagedGroups(this.stateEngine)) {
       this.#staging.found(group);
@@ -258,7 +261,8 @@ class Recovery {
       ...this.#tombstones.keys(),
     ]);
     const order = [...all].sort((a, b) => a - b);
-    // Register every group's ranges before clearing any rows, because clearing skips only the ranges that others have claimed.
+    // Claim every group's key ranges before deleting any rows, because a deletion spares only the ranges that other groups have
+    // claimed.
     for (const group of order) {
       const ranges = [this.#metas.get(group)?.range, this.#intents.get(group)?.range].filter(
         (range) => range !== undefined,

@@ -65,7 +65,8 @@ export async function judge(found: GroupFindings): Promise<Verdict> {
   const { group, record, meta, problem, intent } = found;
   const replica = record?.replica ?? intent?.replica ?? meta?.replica ?? 0;
   if (record === undefined) {
-    // An intent without a log record is a new replica's first snapshot install. It is unfinished until the log's first write.
+    // An `intent` record marks an unfinished snapshot install. If the group has no log record, the snapshot is a new replica's
+    // first, and the install is finished only by the first write to its log.
     if (intent !== undefined && problem === undefined)
       return intent.replica < found.leastReplica ? { kind: 'finishRemoval' } : install(found, intent);
     if (meta !== undefined && meta.replica < found.leastReplica) return { kind: 'finishRemoval' };

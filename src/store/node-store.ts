@@ -168,8 +168,8 @@ export class NodeStore {
   }
 
   /**
-   * Receives a snapshot into the staging area, while the group's current rows stay in use. After a 'staged' result, install or
-   * drop it. If the snapshot could not be installed now, only its header is read.
+   * Receives a snapshot into the staging area, while the group's current rows stay in use. If the result is 'staged', the caller
+   * must install or drop the snapshot. If the header already shows that the snapshot cannot be installed, the rest is not read.
    * @param replaces whether existing state may be replaced
    * @throws StoreError DAMAGED if the stream is truncated or corrupt (fetch it again), NEWER_FORMAT
    */
@@ -254,9 +254,9 @@ export class NodeStore {
 
   /**
    * Carries out the split in the parent's log entry at `request.applied`. Flush the state machine first, and do not write or load
-   * rows meanwhile. Afterwards all buckets of the parent are unloaded, so both groups need new state machines.
-   * @returns the child's state. It is undefined, and the child's rows are deleted, if the child gets no replica here: its replica
-   *   id is 0, tombstoned, or superseded by a newer one.
+   * rows meanwhile. The split unloads all of the parent's rows from memory, so both groups need new state machines afterwards.
+   * @returns the child's state, or undefined if the child gets no replica on this node, in which case its rows are deleted. That
+   *   happens if the child's replica id is 0, is tombstoned, or is superseded by a newer one.
    */
   async splitGroup(parent: GroupState, request: SplitRequest): Promise<GroupState | undefined> {
     const { group } = request.child;
@@ -292,8 +292,9 @@ export class NodeStore {
   }
 
   /**
-   * Deletes the group's replica and rows, and rejects replica ids below `leastReplica` from now on. It also works for a damaged
-   * replica (once the group has committed a replacement) and for an unknown group. Submit no writes for the group meanwhile.
+   * Deletes the group's replica and rows, and rejects replica ids below `leastReplica` from then on. The group may be unknown to
+   * this node. A damaged replica may be removed too, once the group has committed its replacement. Submit no writes for the group
+   * meanwhile.
    */
   async removeGroup(group: GroupId, leastReplica: ReplicaId): Promise<void> {
     const least = Math.max(leastReplica, this.leastReplica(group));

@@ -20,7 +20,10 @@ export async function* piecesOf(
   }
 }
 
-/** Range bounds are only prefixes of keys. The search assumes that keys differ within this many further bytes. */
+/**
+ * The search for a cut point considers keys that are up to this many bytes longer than the range's bounds, which are only
+ * prefixes.
+ */
 const KEY_BYTES = 32;
 
 /** Finds the end of the first piece by binary search, treating keys as big integers. */

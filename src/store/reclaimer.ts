@@ -43,11 +43,14 @@ export class Reclaimer {
   #running: Promise<void> | undefined;
   #stopped = false;
   #endRest: (() => void) | undefined;
-  /** The deleted bytes of each owner as last measured. They are kept because many small amounts together can justify a compaction. */
+  /**
+   * The size of each owner's deleted rows as last measured. It is kept because many small amounts together can justify a
+   * compaction.
+   */
   readonly #deleted = new Map<string, { readonly ranges: readonly BoundedRange[]; readonly bytes: number }>();
   /**
-   * The size on disk of each owner's ranges after their last compaction. It counts as live for `AGAIN_MS`, because it may belong to a
-   * damaged replica or be pinned by a snapshot, and compacting it again would be futile.
+   * The bytes that remained on disk in each owner's ranges after their last compaction. For `AGAIN_MS` they count as live data,
+   * because another compaction would not free them: they may belong to a damaged replica or be pinned by a snapshot.
    */
   readonly #left = new Map<string, { readonly bytes: number; readonly atMs: number }>();
 

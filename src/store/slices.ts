@@ -2,9 +2,9 @@
 import type { Clock } from '../env/env.js';
 import type { Op } from './engine.js';
 
-/** The bytes of a large write that are checksummed or passed to the database in one turn. This takes a millisecond or two. */
+/** How many bytes of a large write are checksummed or passed to the database in one turn of the event loop. That takes 1 to 2 ms. */
 export const WRITE_SLICE = 512 * 1_024;
-/** The fixed cost of one operation, expressed as bytes copied. */
+/** The fixed cost of one database operation, expressed as the number of bytes that could be copied in the same time. */
 const OP_BYTES = 512;
 
 export const costOf = (op: Op): number => OP_BYTES + (op.type === 'put' ? op.value.length : 0);

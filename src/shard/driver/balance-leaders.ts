@@ -27,14 +27,17 @@ interface Search {
   readonly picture: SchedulerView;
   readonly settings: PlacementSettings;
   readonly movable: Movable;
-  /** The mean number of leaders per eligible node, including the leaders that ineligible nodes still have to hand over. */
+  /**
+   * The total number of leaders divided by the number of nodes that may lead. The total includes leaders on nodes that may not
+   * lead.
+   */
   readonly mean: number;
   /**
-   * True while some replicas are still moving. The search then accepts no fallback target, because a node below the mean may become
-   * reachable once the moves finish.
+   * True while replicas are still moving between nodes. The search then transfers leadership only to nodes with fewer leaders
+   * than the mean, and does not settle for a worse target, because the moves may open a path to a better one.
    */
   readonly moving: boolean;
-  /** Nodes from which a search has found no useful transfer, and all nodes that are reachable from them. */
+  /** Nodes at which no further search starts: those from which a search found no useful transfer, and all nodes that it visited. */
   readonly done: Set<string>;
 }
 
@@ -73,9 +76,10 @@ const descending = (a: NodeEntry, b: NodeEntry): number =>
   b.leads.size - a.leads.size || compareText(a.node.node, b.node.node);
 
 /**
- * Searches breadth-first for the shortest chain to a node that is below the mean and leads at most `enough` groups. Among chains
- * of equal length, it picks the node with the fewest leaders. If no chain reaches a node below the mean, it falls back to the
- * reachable node with the fewest leaders.
+ * Finds a chain of leadership transfers that takes one leader off the node `from`. It searches breadth-first for the shortest
+ * chain to a node that leads fewer groups than the mean and at most `enough` groups. Among chains of equal length, it picks the
+ * target with the fewest leaders. If no chain reaches a node below the mean, it falls back to the reachable node with the fewest
+ * leaders.
  */
 function chainFrom(search: Search, from: NodeEntry, enough: number): Proposal[] {
   const { picture, settings, mean, moving, done } = search;

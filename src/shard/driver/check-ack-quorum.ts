@@ -6,7 +6,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { fine, type PlacementVerdict, wants } from './verdict.js';
 
-/** Returns "fine" while replicas are missing, so that the later checkers run and add them. */
+/** Proposes to restore the ack quorum. While replicas are missing it returns "fine", so that the later checkers run and add them. */
 export function checkAckQuorum(
   picture: SchedulerView,
   group: ViewGroup,

@@ -15,7 +15,8 @@ export function checkDrain(
 ): PlacementVerdict {
   const stateOf = (node: string): string => picture.node(node)?.node.state ?? '';
   const leaving = group.members.filter(({ node }) => stateOf(node) === 'decommissioning');
-  // If all replicas have to move, a follower must move first, so that leadership can be transferred to a replica that stays.
+  // Move a follower before the leader. If all replicas have to move, the moved follower is the only one that can take over
+  // leadership.
   const going =
     leaving.find(({ node }) => !leads(group, node)) ??
     leaving.find(({ node }) => ledElsewhere(group, node)) ??
@@ -62,8 +63,8 @@ function moveAway(
 }
 
 /**
- * Suggests a node that could take the replica if a learner that an administrator added there were removed. The placement driver
- * never removes such a learner itself.
+ * Returns a hint for the administrator if a node could take the replica but already has a learner of the group that was added by
+ * hand. The administrator has to remove that learner, because the placement driver never does.
  */
 function orFree(picture: SchedulerView, group: ViewGroup): string {
   const kept = group.members.find(({ node, learner }) => {

@@ -1,6 +1,6 @@
 /**
- * Runs the checkers on one group in order of priority. The first checker whose verdict is not "fine" decides. All functions are
- * pure.
+ * Runs the checkers on one group in order of priority. A checker is one placement rule, such as "replace lost replicas". The
+ * first checker whose verdict is not "fine" decides what happens to the group. All functions are pure.
  */
 
 import type { PlacementSettings } from '../placement-settings.js';
@@ -51,8 +51,8 @@ export function firstVerdict(
 }
 
 /**
- * Moves the leader off a node that is about to be stopped even while a repair has to wait, because a leadership transfer changes
- * no replica. It does so only if the reachable voters can elect a leader.
+ * Moves the leader off a node that is about to be stopped, provided that the reachable voters can elect a leader. This may happen
+ * even while a repair of the group is waiting, because a leadership transfer neither adds nor removes a replica.
  */
 function leaderGoesFirst(
   picture: SchedulerView,

@@ -1,9 +1,10 @@
 /**
- * Checks that a decommissioning node is really empty before it is removed.
+ * Checks that a decommissioning node has no replicas left before it is removed from the cluster.
  *
- * Group 0's routing table lags behind the groups' own logs, and a replica that it does not show would be lost with the node. So the
- * check also uses the reports of the node itself, of the group leaders and of all other nodes. Only the leader of group 0 has those
- * reports, in memory. The state machine checks the routing table again when it applies the removal.
+ * Group 0's routing table lags behind the groups' own logs, so the node may have a replica that the table does not show yet. That
+ * replica would be lost with the node. The check therefore also uses the reports of the node itself, of the group leaders and of
+ * all other nodes. Only the leader of group 0 has those reports, in memory. The state machine checks the routing table again when
+ * it applies the removal.
  */
 import type { PlacedNode } from '../descriptor.js';
 import type { PlacementSettings } from '../placement-settings.js';
@@ -53,8 +54,8 @@ function membersUnknown({ node }: PlacedNode, { view, hearing }: EmptiedParts): 
 }
 
 /**
- * Checks the node's own report. A node that is down is exempt, because its replicas were replaced and it is rejected if it
- * returns.
+ * Returns why the node's own report does not prove that it is empty, or '' if it does. A node that is down need not report,
+ * because its replicas were replaced, and the cluster rejects it if it returns after its removal.
  */
 function ownReportObjection(
   { node, health, revision }: PlacedNode,

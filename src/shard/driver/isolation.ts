@@ -1,7 +1,7 @@
 /**
  * Scores how well a group's replicas are isolated from each other's failures. The score is called crowding: lower is better, and
- * 0 is best. Two replicas in one zone count for more than any number on one host, as in the isolation score of TiKV's Placement
- * Driver.
+ * 0 is best. Sharing a zone and sharing a host both add to the score. One pair of replicas in the same zone adds more than all
+ * shared hosts together, as in the isolation score of TiKV's Placement Driver.
  */
 
 export interface Place {

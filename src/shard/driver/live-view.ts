@@ -153,7 +153,7 @@ function differences(a: ReadonlySet<GroupId>, b: ReadonlySet<GroupId>): GroupId[
   return [...[...a].filter((id) => !b.has(id)), ...[...b].filter((id) => !a.has(id))];
 }
 
-/** Whether the groups are equal in every field that a per-node total or a checker depends on. */
+/** Whether two versions of a group differ at most in their load statistics, on which no per-node total and no checker depends. */
 function onlyLoadDiffers(a: ViewGroup, b: ViewGroup): boolean {
   return (
     a.leader === b.leader &&

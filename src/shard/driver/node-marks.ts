@@ -1,6 +1,7 @@
 /**
  * The failure detector of the placement driver. It decides which nodes to mark as up, disconnected or down, or as having a new
- * address. Reports exist only in the memory of group 0's leader, but a mark is a log entry, so the next leader continues from it.
+ * address. The nodes' reports are kept only in memory. A mark is written to the log of group 0, so it survives a change of
+ * leader.
  */
 
 import type { pb } from '../../proto/index.js';
@@ -18,7 +19,11 @@ export interface MarkTimes {
   readonly wallMs: number;
 }
 
-/** @param level the cluster level. Address changes are not recorded below the level that supports them. */
+/**
+ * Returns the changes of node health, version and address that group 0 should record.
+ * @param level the cluster level (see ../cluster-level.ts). Address changes are recorded only once it has reached
+ *   `LEVEL_OF.moves`.
+ */
 export function marksOf(
   nodes: readonly PlacedNode[],
   hearing: Pick<LatestReports, 'node'>,
@@ -76,8 +81,8 @@ function healthOf(
   times: MarkTimes,
 ): NodeHealth {
   const silentMs = silenceOf(node, hearing, settings, times);
-  // If the whole cluster was stopped, no leader was listening for part of that time. A new leader therefore waits before it marks
-  // a node as down, so that a node that starts slowly has time to report.
+  // If the whole cluster was stopped, a node's silence includes time in which group 0 had no leader to report to. A new leader
+  // therefore waits before it marks a node as down, so that a node that starts slowly has time to report.
   const listenedMs = times.nowMs - times.sinceMs;
   if (
     silentMs >= settings.downAfterMs &&

@@ -8,7 +8,9 @@ import type { SchedulerView } from './scheduler-view.js';
 const NOTHING_LEFT = 'no known replicas are left';
 
 /**
- * @param notEmpty returns why a node without replicas in the routing table cannot be removed yet, or '' if it can
+ * @param operator the task that drains or decommissions the node (see ../operator.ts)
+ * @param notEmpty is called once the routing table shows no replica on the node. It returns why the node still cannot be removed,
+ *   or '' if it can.
  * @returns the progress, and `remove`, which is true if a decommissioning node is empty. Removing the node ends its operator.
  */
 export function nodeProgress(

@@ -36,7 +36,7 @@ export interface DriverTurn {
 }
 
 const ORDER_AGAIN_MS = 2_000;
-/** The minimum interval between updates of an operator that change only its progress text. */
+/** The minimum interval between two log entries that update only the progress text of an operator (a scheduled change). */
 const TEXT_UPDATE_MS = 5_000;
 /** How long the driver keeps notifying a group's leader that an operator (a placement operation, such as a replica move) is cancelled. */
 const CANCEL_MS = 20_000;
@@ -239,7 +239,7 @@ export class PlacementDriver {
     }
     for (const { operator } of this.#cancelled.values()) {
       const leader = live.picture.group(operator.group)?.leader ?? '';
-      // If the group has a new operator, its leader has already dropped the old order and needs no cancellation.
+      // A group's leader drops the steps of an old operator when the group gets a new one, so no cancellation is needed then.
       if (facts.operators.ofGroup(operator.group) === undefined)
         this.#order(orders, operator, operator.step, leader, nowMs, true);
     }
@@ -280,7 +280,7 @@ export class PlacementDriver {
   }
 }
 
-/** Pins the current `view` and `operators` objects, but reads the settings and defaults again on every access. */
+/** Returns facts that keep the current `view` and `operators` objects, but read the latest settings and defaults on every access. */
 const frozen = ({ view, operators }: PlacementFacts, facts: () => PlacementFacts): PlacementFacts => ({
   view,
   operators,

@@ -1,7 +1,7 @@
 /**
- * Computes the progress of a group's operator, which is a scheduled change in several steps (see ../operator.ts). A step is done
- * when the group's state shows its effect, and the leader's step report mainly adds a description or a refusal. A new leader of
- * group 0 can therefore continue from the same step.
+ * Computes the progress of a group's operator, which is a scheduled change in several steps (see ../operator.ts). A step counts
+ * as done when the group's state shows its effect. The report of the group's leader mainly adds a description or a refusal.
+ * Because progress is derived from the group's state, a new leader of group 0 can continue from the same step.
  */
 
 import type { pb } from '../../proto/index.js';

@@ -55,8 +55,9 @@ const isBlocked = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
   targetNodeId === '' && wantedAfter === 0;
 
 /**
- * Returns the impact on every group that has a replica on the node. Groups without a target come first, then those that would
- * lose their quorum. Within each class, groups with the fewest spare voters come first.
+ * Returns the impact on every group that has a replica on the node. Groups whose leader or replica has no node to move to come
+ * first, then groups that would lose their quorum, then the rest. Within each of these sets, groups with the fewest spare voters
+ * come first.
  */
 export function groupImpacts(
   picture: SchedulerView,
@@ -113,8 +114,8 @@ function sum(
 }
 
 /**
- * Returns the reduced number of replicas of group 0 if too few nodes would remain for its current number. Returns 0 if the node's
- * replica is to be moved instead.
+ * Returns how many replicas group 0 will have if it has to shrink because too few nodes remain without `node`. Returns 0 for any
+ * other group, and if the node's replica will be moved to another node instead.
  */
 function reducedReplicas(picture: SchedulerView, group: ViewGroup, node: string, voters: number): number {
   if (group.group !== PLACEMENT_GROUP) return 0;

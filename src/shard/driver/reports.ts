@@ -29,9 +29,9 @@ export interface Readiness {
 
 /** A new leader schedules nothing until this fraction of the groups has reported, because a group without a report looks lost. */
 const REPORTED_FRACTION_MIN = 0.9;
-/** After this time, a new leader starts scheduling regardless. */
+/** After this time, a new leader of group 0 starts scheduling even if too few groups have reported. */
 const REPORT_WAIT_MS_MAX = 5 * 60_000;
-/** Reports from up to this long before the election still count, because every report is repeated more often than that. */
+/** A new leader of group 0 also counts reports that arrived up to this long before its election. Reports are repeated more often. */
 const FRESH_MS = 30_000;
 
 export function readiness(

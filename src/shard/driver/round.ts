@@ -41,9 +41,9 @@ export class Agenda {
   readonly hot = new Map<GroupId, number>();
   /** Groups that are backing off after a failed operator, and until when. */
   readonly cooling = new Map<GroupId, number>();
-  /** The number of consecutive failed operators of each group. */
+  /** For each group, how many of its operators (scheduled changes) have failed in a row. */
   readonly #failures = new Map<GroupId, number>();
-  /** The `SchedulerView` version at which the replica balancer last ran. The next field is the same for the leader balancer. */
+  /** The `SchedulerView` version at which the replica balancer last ran. `leadersBalancedAt` records it for the leader balancer. */
   balancedAt = -1;
   leadersBalancedAt = -1;
 
@@ -151,7 +151,7 @@ function check(
     const { checker, word } = said;
     if (word.verdict === 'wants') take(word.proposal);
     else if (checker === 'isolation' && word.verdict === 'blocked') agenda.crowded.add(id);
-    // A group with an operator need not be on the waiting list, because the end of the operator marks it as dirty.
+    // A group with a running operator is not put on the waiting list, because it is checked again anyway when the operator ends.
     else if (group.operator === undefined) agenda.waiting.set(id, word.text);
   };
   for (const id of [...agenda.dirty]) {

@@ -35,7 +35,7 @@ export interface ViewMember {
   readonly caughtUp: boolean;
 }
 
-/** An operator of the group that is running or has just been decided. */
+/** An operator (a scheduled change to the group, such as a replica move) that is running or has just been proposed. */
 export interface ViewOperator {
   readonly id: number;
   readonly kind: OperatorKind;
@@ -46,7 +46,7 @@ export interface ViewOperator {
 export interface ViewGroup {
   readonly group: GroupId;
   readonly members: readonly ViewMember[];
-  /** The leader's node, or '' if no leader is known on a node that is up. */
+  /** The node of the group's leader. It is '' if the leader is unknown or its node is not up. */
   readonly leader: string;
   /** The node of the preferred leader. */
   readonly preferred: string;
@@ -81,9 +81,12 @@ export interface NodeEntry {
   readonly leaving: number;
   /** The number of leadership transfers in progress to and from the node. */
   readonly transfers: number;
-  /** The groups in `copies`, keyed by the zones of their other replicas. Groups with the same key can move to the same zones. */
+  /**
+   * The groups in `copies`, keyed by the zones of their replicas on other nodes. For groups with the same key, this node's
+   * replica may move to the same zones.
+   */
   readonly byZones: ReadonlyMap<string, ReadonlySet<GroupId>>;
-  /** The groups in `leads`, keyed by each other node that has a voter and could take over the leadership. */
+  /** Maps each other node to the groups in `leads` that have a voter on that node, so that it could take over their leadership. */
   readonly leaderCandidates: ReadonlyMap<string, ReadonlySet<GroupId>>;
 }
 

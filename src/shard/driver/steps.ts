@@ -26,9 +26,11 @@ export function moveSteps(
 }
 
 /**
- * Returns the steps that move a voter. If it is the actual or preferred leader, leadership is transferred first where possible. A
- * preferred leader that does not actually lead may move without a transfer. Otherwise two replicas that both have to move, the
- * actual and the preferred leader, would block each other.
+ * Returns the steps that move a voter to another node. If the voter is the current leader or the preferred leader, leadership is
+ * transferred first where possible.
+ *
+ * A preferred leader that is not the current leader may move without a transfer. Otherwise, if both the current and the preferred
+ * leader had to move, each would wait for the other.
  * @returns undefined while the voter is the leader and no other replica can take over
  */
 export function relocation(
@@ -86,7 +88,10 @@ export function couldLead(picture: SchedulerView, group: ViewGroup, node: string
   return member.caughtUp && !member.damaged && state === 'active' && health === 'up' && !lowOnDisk;
 }
 
-/** Whether enough voters are reachable to elect a leader. With an ack quorum below the majority, that takes more than a majority. */
+/**
+ * Whether enough voters are reachable to elect a leader. If the ack quorum is below a majority, an election needs more than a
+ * majority, so that it includes a replica with every acknowledged entry.
+ */
 export function couldElect(picture: SchedulerView, group: ViewGroup): boolean {
   const voters = group.members.filter(({ learner }) => !learner);
   const answering = voters.filter(

@@ -11,7 +11,7 @@ import type { NodeEntry, SchedulerView } from './scheduler-view.js';
 
 export type Target =
   | { readonly kind: 'node'; readonly node: string; readonly crowding: number }
-  /** `passes` is true if the obstacle is temporary, so that waiting helps. */
+  /** No node can take the replica now. `passes` is true if the reason is temporary, so that waiting helps. */
   | { readonly kind: 'none'; readonly why: string; readonly passes: boolean };
 
 type Limits = Pick<PlacementSettings, 'arrivingMax'>;

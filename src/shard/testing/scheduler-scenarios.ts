@@ -154,8 +154,8 @@ function leastTransfers(sim: SimCluster): number {
 }
 
 /**
- * Returns a lower bound on the moves: nodes above the tolerance must lose their excess, and nodes below it must gain their
- * deficit.
+ * Returns a lower bound on the moves needed to bring all `counts` within the balance tolerance of each other. Nodes above the
+ * tolerated range must lose their excess, and nodes below it must gain their deficit.
  * @param homeless the number of leaders on nodes that are being emptied, which must move to the nodes in `counts` in any case
  */
 function fewest(counts: readonly number[], percent: number, homeless = 0): number {

@@ -1,7 +1,7 @@
 /**
  * Wraps the `state` database so that the directory's format version is raised before the first row that needs the newer format is
- * written. An older binary then refuses the directory instead of misreading it. For example, it would miss rows that hold several
- * orders and mark their run as damaged, or rewrite an order without its payment data.
+ * written. An older binary then refuses the directory instead of misreading it. Without this, an older binary could overlook rows
+ * that hold several orders and mark their train run as damaged, or rewrite an order without its payment data.
  */
 import {
   KEY_TREE_DIRECTORY_FORMAT,

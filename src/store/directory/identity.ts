@@ -1,7 +1,8 @@
 /**
- * The identity file, which names the cluster and node that own a data directory. Only `init` and joins create it. Every start
- * increments the incarnation in it, and peers reject a node whose incarnation is not above the last one that they saw. A node
- * restored from an old disk image therefore never votes.
+ * The identity file, which names the cluster and node that own a data directory. Only `init` and joins create it.
+ *
+ * The file also holds the incarnation, a counter that every start increments. Peers reject a restarted node whose incarnation is
+ * not above the last one that they saw. A node restored from an old disk image therefore never votes.
  */
 import { die } from '../../env/end-process.js';
 import type { Env } from '../../env/env.js';
@@ -35,7 +36,7 @@ function decode(payload: Uint8Array): NodeIdentity {
   const { cluster, node, format, incarnation, lives } = read as Record<string, unknown>;
   if (typeof cluster !== 'string' || typeof node !== 'string') throw unreadable();
   if (typeof format !== 'number' || typeof incarnation !== 'number') throw unreadable();
-  // An older binary drops this field, so earlier boot ids may be unknown.
+  // An older binary drops `lives` (the boot ids) when it rewrites the file, so the field may be missing.
   const known: readonly unknown[] = Array.isArray(lives) ? lives : [];
   return { cluster, node, format, incarnation, lives: known.filter((life) => typeof life === 'number') };
 }
@@ -123,8 +124,8 @@ export class OpenIdentity {
   ) {}
 
   /**
-   * Raises the directory's format version. It must be durable before any data is written that an older binary would take for
-   * corruption. The format is raised only when such data first appears, so that an upgrade can be rolled back until then.
+   * Raises the directory's format version. Await the call before writing any data that an older binary would mistake for
+   * corruption. The format is raised only when such data is first written, so that an upgrade can be rolled back until then.
    */
   raiseFormat(format: number): Promise<void> {
     this.#raising = this.#raising.then(() => this.#write(format));

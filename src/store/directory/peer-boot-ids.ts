@@ -1,9 +1,10 @@
 /**
- * Persists the last incarnation and boot id (`life`) seen from each peer. A boot id is a random number drawn at each process
- * start.
+ * Persists the last incarnation (start counter) and boot id (`life`) seen from each peer. A boot id is a random number drawn at
+ * each process start.
  *
- * A boot id is made durable before any frame from that process is accepted. A peer whose directory does not list that boot id was
- * restored from an old disk image, and is rejected even if all other nodes have restarted since.
+ * A peer's boot id is made durable before any frame from that process is accepted. When the peer reconnects, it lists the boot
+ * ids that its data directory has had. If the stored id is not among them, the peer was restored from an old disk image and is
+ * rejected. Because the id is on disk, this works even if all other nodes have restarted in the meantime.
  */
 
 import { die } from '../../env/end-process.js';
@@ -92,8 +93,8 @@ export class PeerBootIds {
   }
 
   /**
-   * Whether frames from this incarnation may be accepted. They may once the incarnation is on disk, because until then this node would
-   * forget it in a restart.
+   * Whether frames from this incarnation (start) of a peer may be accepted. That requires the incarnation to be on disk, because
+   * this node could otherwise restart and forget that it had seen it.
    */
   isDurable(node: string, incarnation: number): boolean {
     return (this.#durable.get(node)?.incarnation ?? 0) >= incarnation;
@@ -121,7 +122,10 @@ export class PeerBootIds {
     return false;
   }
 
-  /** Drops the oldest peer. The file holds more nodes than a cluster can have, so that peer was removed long ago. */
+  /**
+   * Drops the peer with the oldest handshake to make room in the file. The file holds more nodes than a cluster can have, so that
+   * peer must have left the cluster long ago.
+   */
   #forgetOldest(): Uint8Array {
     const [oldest] = this.#heard.keys();
     if (oldest !== undefined) this.#heard.delete(oldest);

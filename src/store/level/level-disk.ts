@@ -7,7 +7,10 @@ import { type LocalFile, openLocalFile } from './local-file.js';
 import { damagedTables } from './table-check.js';
 
 export class LevelDisk implements Disk {
-  /** The databases and files that `lost` checks. Closed ones stay in the list, because they are few and never report a loss. */
+  /**
+   * The databases and files that `lost` checks for deletion. Closed ones stay in the list, because they are few and pass every
+   * check.
+   */
   readonly #opened: (LevelEngine | LocalFile)[] = [];
 
   constructor(readonly directory: string) {}
@@ -91,7 +94,7 @@ async function makeDirectory(directory: string): Promise<void> {
     try {
       await syncDirectory(dirname(path));
     } catch (error) {
-      // An ancestor that this user cannot read was not created by this process, and neither were those above it.
+      // Stop at a directory that this user cannot read. This process created neither it nor its ancestors, so they need no sync.
       if (error instanceof Error && 'code' in error && (error.code === 'EACCES' || error.code === 'EPERM'))
         return;
       throw error;

@@ -14,7 +14,7 @@ import { type Database, LevelView } from './level-view.js';
 import { lostFrom } from './opened-path.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
-/** A large write buffer gives fewer level-0 files. LevelDB stalls all writes when there are twelve. */
+/** A large write buffer produces fewer level-0 files. That matters because LevelDB stalls all writes once it has twelve of them. */
 const WRITE_BUFFER_BYTES = 32 << 20;
 const CACHE_BYTES = 16 << 20;
 const CLEAR_KEYS = 1000;
@@ -27,7 +27,7 @@ export async function openLevelEngine(
   options: { readonly create: boolean; readonly compress: boolean },
 ): Promise<LevelEngine> {
   if (!options.create) await requireReadable(location);
-  // The constructor schedules the opening by itself.
+  // The `Level` constructor starts opening the database in the background.
   const database = new Level<Uint8Array, Uint8Array>(location, {
     keyEncoding: 'view',
     valueEncoding: 'view',

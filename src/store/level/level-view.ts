@@ -16,7 +16,10 @@ import type { Pair, Range } from '../engine.js';
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 type Snapshot = ReturnType<Database['snapshot']>;
 
-/** A read fetches few pairs at first and more each time, because the iterator does not stop at the end of the read's range. */
+/**
+ * A read fetches few pairs first and then larger batches. The iterator does not know where the read's range ends, so a large
+ * first batch would fetch many pairs beyond it.
+ */
 const FIRST_PAIRS = 16;
 const NEXT_PAIRS_MAX = 1_000;
 const NEXT_BYTES_MAX = 256 << 10;
@@ -64,7 +67,8 @@ export class LevelView {
 
 function pinnedIterator(database: Database, bounds: Range) {
   const snapshot = database.snapshot();
-  // abstract-level refuses to read through a closed snapshot. The iterator gets a stand-in that skips this check.
+  // The snapshot is closed right after the iterator is created, and abstract-level refuses to read through a closed snapshot. The
+  // iterator therefore gets a stand-in object that skips this check.
   const standIn = Object.assign(Object.create(snapshot) as Snapshot, { ref() {}, unref() {} });
   try {
     return database.iterator({ ...bounds, snapshot: standIn, highWaterMarkBytes: NEXT_BYTES_MAX });

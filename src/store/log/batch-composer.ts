@@ -1,7 +1,7 @@
 /**
  * Turns the writes that groups have submitted into the operations of one database batch, and into the steps that update the
- * in-memory logs once that batch is durable. A batch is composed only while no other is in flight, so the in-memory logs are its
- * starting point.
+ * in-memory logs once that batch is durable. A batch is composed only while no other is in flight, so the in-memory logs already
+ * reflect all earlier batches.
  */
 
 import { fail } from '../../env/invariant.js';
@@ -55,8 +55,9 @@ export class GroupPart {
   }
 
   /**
-   * Reads the chain checksums that the write needs from disk, because `compose` is synchronous.
-   * @returns undefined if nothing has to be read, as for every plain append
+   * Reads from disk the running checksums ("chains", see log-layout.ts) of the earlier entries that the write builds on.
+   * `compose` cannot read them itself, because it is synchronous.
+   * @returns undefined if nothing has to be read, which is the case for every plain append
    */
   prepare({ entries: [first], compactTo }: GroupWrite): Promise<void> | undefined {
     const overwrites = first !== undefined && first.index <= this.record.last;
@@ -71,7 +72,7 @@ export class GroupPart {
         this.#read.set(index, await this.log?.chainAt(index));
   }
 
-  /** The chain checksum at an index, taking into account the writes composed so far. */
+  /** The log's running checksum at an index, taking into account the writes composed so far. */
   #chainAt(index: LogIndex): number {
     if (index === this.record.start.index) return this.record.start.chain;
     if (index === this.record.last) return this.record.chain;
@@ -112,8 +113,8 @@ export class GroupPart {
   }
 
   #composeReset(reset: { index: LogIndex; term: number }, chain: number | undefined, ops: Op[]): void {
-    // Entries after the new end must be deleted in this batch, or recovery would take them for corruption. Earlier entries are deleted
-    // later.
+    // Entries after the log's new end must be deleted in this batch, or recovery would mistake them for corruption. Entries
+    // before its new start are harmless and are deleted later.
     this.#deleteBeyond(reset.index, ops);
     const start = { ...reset, chain: chain ?? firstChain(this.group, reset.index, reset.term) };
     this.record = { ...this.record, start, last: start.index, chain: start.chain };

@@ -9,8 +9,8 @@ import type { Entry } from '../../raft/message.js';
 import { entryDiskBytes } from './log-layout.js';
 
 /**
- * The memory that an entry takes beyond its size on disk: its objects, and its part of the frame that it arrived in. With hundreds of
- * groups most entries have a single command, and this overhead is then several times their size.
+ * The memory that an entry takes beyond its size on disk: its objects, and its share of the network frame that it arrived in.
+ * With hundreds of groups, most entries hold a single command, and this overhead is then several times the size of the entry.
  */
 const ENTRY_OVERHEAD_BYTES = 400;
 

@@ -15,7 +15,7 @@ import { decodeEntry, entryKey, type GroupRecord, type LogStart, storedChain } f
 import { SizeMarks } from './size-marks.js';
 import { TermRanges } from './term-ranges.js';
 
-/** How many ranges of fetched entries a group keeps: one for applying, and the rest for followers that lag. */
+/** How many ranges of entries read back from disk a group keeps in memory: one for applying, and the rest for followers that lag. */
 const WINDOWS_MAX = 4;
 
 export class GroupLog implements RaftStorage {
@@ -86,7 +86,8 @@ export class GroupLog implements RaftStorage {
       const found = window.slice(low, high, bytesMax);
       if (found !== undefined) return found;
     }
-    // Fetch the lowest range first, so that applying entries does not wait for later ranges. Their readers will ask again.
+    // Only one range is fetched at a time. Prefer the lowest, so that applying entries is not delayed. The other callers will ask
+    // again.
     if (this.wantedRange === undefined || low < this.wantedRange.low) this.wantedRange = { low, high };
     return 'unavailable';
   }
@@ -120,7 +121,7 @@ export class GroupLog implements RaftStorage {
   async fetch(low: LogIndex, high: LogIndex, bytesMax: number): Promise<void> {
     this.wantedRange = undefined;
     if (await this.#tryFetch(low, high, bytesMax)) return;
-    // A concurrent overwrite also breaks the chain. Wait for pending writes and retry before reporting corruption.
+    // A concurrent overwrite also makes the checksums mismatch. Wait for pending writes and retry before reporting corruption.
     await this.settled();
     if (await this.#tryFetch(low, high, bytesMax)) return;
     throw new StoreError('DAMAGED', `entry ${low} of group ${this.group} is missing or corrupt`);
@@ -150,14 +151,14 @@ export class GroupLog implements RaftStorage {
 
   // --- used by the log store ---
 
-  /** The chain checksum at an index, or undefined if that entry is not in memory. */
+  /** The log's running checksum at an index, or undefined if that entry is not in memory. */
   chainInMemory(index: LogIndex): number | undefined {
     if (index === this.#start.index) return this.#start.chain;
     if (index === this.record.last) return this.record.chain;
     return this.#tail.chain(index);
   }
 
-  /** The chain checksum at an index, read from disk if necessary. Undefined if there is no such entry. */
+  /** The log's running checksum at an index, read from disk if necessary. Undefined if there is no such entry. */
   async chainAt(index: LogIndex): Promise<number | undefined> {
     const known = this.chainInMemory(index);
     if (known !== undefined) return known;

@@ -17,7 +17,7 @@ export interface GroupWrite {
   readonly compactTo?: LogIndex;
   /** The replica's new id from this write on, after a recovery from lost quorum. */
   readonly becomes?: ReplicaId;
-  /** Records to write in the same batch. */
+  /** Metadata records, such as a tombstone, to write in the same batch. */
   readonly records?: readonly StoredRecord[];
   /** Called once the write is durable. Callbacks run in the order of submission. */
   readonly done?: () => void;

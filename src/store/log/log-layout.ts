@@ -24,13 +24,13 @@ const TABLE_ENTRIES = 3;
 
 export const HEAD_KEY = Uint8Array.of(TABLE_HEAD);
 
-/** The sequence number of a batch, and the digest of all records after it. */
+/** The sequence number of a batch, and the digest of all metadata records (not log entries) after that batch was written. */
 export interface Head {
   readonly seq: number;
   readonly digest: Digest;
 }
 
-/** The head row (with a checksum added) and the slot file both use this encoding. */
+/** Encodes a head for the database's head row, which adds a checksum, and for the slot file (see slot-file.ts). */
 export function encodeHead({ seq, digest }: Head): Uint8Array {
   const bytes = smallBytes(16);
   writeU53(bytes, 0, seq);
@@ -153,7 +153,10 @@ export interface EncodedEntry {
   readonly chain: number;
 }
 
-/** Writes key and value side by side into `slab`, which has `entryDiskBytes` free at `at`. */
+/**
+ * Encodes an entry's key and value back to back into the buffer `slab`, which must have `entryDiskBytes` free bytes from offset
+ * `at`.
+ */
 export function encodeEntry(
   slab: Uint8Array,
   at: number,

@@ -3,9 +3,10 @@
  *
  * LevelDB can silently lose data, and a replica that has forgotten a vote or an acknowledged entry would break Raft's safety.
  * There are two kinds of check:
- * - The head holds a digest of all records, and the slot file holds a head that was durable. If the digest is wrong or the
- *   database's head is older, it is unknown which groups lost data, so the whole store is damaged.
- * - Each group's entries form a checksum chain. A broken chain damages only that replica.
+ * - The head row holds the number of the latest batch and a digest of all metadata records. A separate file (the slot file) holds
+ *   a copy of a head that was durable. If the digest is wrong, or the head row is older than that copy, data was lost. It is
+ *   unknown which groups lost it, so the whole store counts as damaged.
+ * - Each group's entries form a checksum chain. If a chain is broken, only that group's replica counts as damaged.
  */
 import type { GroupId } from '../../raft/ids.js';
 import { verifyChecksum } from '../checksum.js';
@@ -36,7 +37,7 @@ export interface RecoveredRecords {
   readonly slotSeq: number;
   readonly table: RecordTable;
   readonly groups: ReadonlyMap<GroupId, GroupRecord>;
-  /** All records except the group records, verified but not decoded. */
+  /** The metadata records other than those of kind `group`, such as tombstones. They are verified but not decoded. */
   readonly others: readonly {
     readonly kind: RecordKind;
     readonly group: GroupId;
@@ -99,7 +100,7 @@ export async function recoverRecords(
 export interface RecoveredEntries {
   /** The reason for each group whose log is corrupt. */
   readonly damaged: ReadonlyMap<GroupId, string>;
-  /** Entries before the start of their log, or of removed groups. They remain when a clean-up was interrupted. */
+  /** Obsolete entries that an interrupted clean-up left on disk: those before the start of their log, and those of removed groups. */
   readonly leftovers: readonly { readonly group: GroupId; readonly to: number }[];
 }
 
@@ -148,7 +149,10 @@ class ChainVerifier {
   }
 }
 
-/** @param logOf returns the in-memory log that receives a group's entries. Each keeps at most `bytesPerGroup` of them. */
+/**
+ * Reads and verifies the entries of all groups.
+ * @param logOf returns the in-memory log that receives a group's entries. Each log keeps at most `bytesPerGroup` bytes of them.
+ */
 export async function recoverEntries(
   engine: Pick<Engine, 'scan'>,
   groups: ReadonlyMap<GroupId, GroupRecord>,

@@ -43,7 +43,7 @@ type Item = GroupWrite | Chore;
 
 const isChore = (item: Item): item is Chore => 'kind' in item;
 
-/** How many old entries are deleted in one step. `close` may have to wait for one step. */
+/** How many obsolete entries are deleted in one step. The number is limited because `close` has to wait for the current step. */
 const CLEAN_ENTRIES = 5000;
 const CLEAN_PIECES_MAX = 1000;
 
@@ -86,11 +86,14 @@ export class LogStore {
   #slotSeq: number;
   #slotWrite: Promise<void> = Promise.resolve();
   #memoryBytes = 0;
-  /** The snapshots being installed, by group. The group's next reset continues the snapshot's checksum chain. */
+  /** The snapshots being installed, by group. When the group's log is next reset, its running checksum starts from the snapshot's. */
   readonly #installed = new Map<GroupId, Installed>();
   /** The round-robin order in which groups drop entries from memory. */
   #evictionOrder: GroupId[] = [];
-  /** Groups whose entries are being deleted. A new replica must not write yet, because its entries would be deleted too. */
+  /**
+   * Groups whose entries are being deleted. A new replica of such a group must not write yet, or its entries would be deleted
+   * too.
+   */
   readonly #removing = new Set<GroupId>();
   #cleaning: Promise<void> = Promise.resolve();
 
@@ -186,8 +189,8 @@ export class LogStore {
   }
 
   /**
-   * Records the newest batch found at start-up in the slot file. That batch is durable, because LevelDB rewrites the data that it
-   * replays on opening.
+   * Records the newest batch found at start-up in the slot file (see the top of this file). That batch is durable even if the
+   * previous process never synced it, because LevelDB rewrites the data that it replays when it opens.
    */
   async confirmHead(): Promise<void> {
     this.#recordSlot();

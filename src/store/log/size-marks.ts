@@ -25,7 +25,7 @@ export class SizeMarks {
       this.#marks.pop();
       popped = true;
     }
-    // If no mark was dropped, less than `MARK_BYTES` was truncated, and the estimate ignores it.
+    // If no mark was dropped, fewer than `MARK_BYTES` bytes were truncated, and the size estimate stays as it is.
     if (popped) this.#total = this.#marks.at(-1)?.total ?? this.#forgotten;
   }
 

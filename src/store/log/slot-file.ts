@@ -12,7 +12,7 @@ import { StoreError } from '../store-error.js';
 /** The file in which the log store records its latest durable batch. */
 export const SLOTS_FILE = 'slots';
 
-/** Slots are whole pages, so that the two never share a disk sector or page. */
+/** The size of a slot. It is a whole number of memory pages, so that the two slots never share a page or a disk sector. */
 const SLOT_BYTES = 4096;
 const MAGIC = 0x72_6b_73_31; // "rks1"
 const HEADER_BYTES = 4 + 8 + 4;

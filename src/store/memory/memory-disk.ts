@@ -43,7 +43,10 @@ export class MemoryDisk implements Disk {
     return used;
   }
 
-  /** Performs operations for the current process. Those that start or complete after its crash never take effect. */
+  /**
+   * Returns the function that performs disk operations for the current simulated process. An operation that starts or completes
+   * after that process has crashed never takes effect.
+   */
   #performer(): Perform {
     const life = this.#life;
     const isAlive = () => life === this.#life;

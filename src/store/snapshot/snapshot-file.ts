@@ -100,7 +100,7 @@ class Reader {
 
 /** The description of a snapshot whose rows have all been verified. */
 export interface CheckedSnapshot {
-  /** The replica id in it is 0, because each node that installs the snapshot uses its own. */
+  /** The group's metadata. Its replica id is 0, because each node that installs the snapshot fills in its own. */
   readonly meta: GroupMeta;
   readonly header: pb.SnapshotHeader.$Properties;
   readonly rows: number;

@@ -37,7 +37,7 @@ export interface Staged {
   readonly rows: number;
 }
 
-/** The most rows in one synced batch. Their checksums are computed in one turn of the event loop. */
+/** The most rows in one synced batch. The limit exists because their checksums are all computed in one turn of the event loop. */
 const BATCH_ROWS = 4_000;
 
 const COUNT_BYTES = 8;

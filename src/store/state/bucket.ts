@@ -8,7 +8,7 @@
  */
 import type { BucketDigest } from './bucket-digest.js';
 
-/** The encoded key prefix that all rows of a bucket share (see `keys.ts`), as a latin1 string so that it can be a Map key. */
+/** The encoded key prefix that all rows of a bucket share (see `proto/keys.ts`), as a latin1 string so that it can be a Map key. */
 export type BucketId = string;
 
 /** The key of a row within its bucket, as a latin1 string. */
@@ -35,8 +35,9 @@ export interface BucketStore {
 }
 
 /**
- * Synchronous access to single rows. The store checks each value's checksum, but it cannot tell a lost or outdated row from the right
- * one. The caller does that with hashes that lead back to the bucket's digest: see `PagedBucket`.
+ * Synchronous access to single rows. The store checks each value's checksum, but a checksum cannot reveal that a row is lost or
+ * outdated. To detect that, the caller keeps the expected hash of each row and verifies those hashes against the bucket's digest.
+ * See `PagedBucket`.
  */
 export interface PagedStore extends BucketStore {
   /** The bucket's current digest, including changes not yet on disk. @throws StoreError DAMAGED */

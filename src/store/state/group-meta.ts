@@ -24,7 +24,10 @@ export interface GroupMeta {
   readonly epoch: Epoch;
   /** Sorted by replica id. */
   readonly members: readonly Member[];
-  /** The highest counter used so far in a replica id of this group. */
+  /**
+   * The highest counter value used so far in this group's replica ids. A replica id combines that counter with the recovery
+   * epoch.
+   */
   readonly replicaCounter: number;
   readonly recoveryEpoch: number;
   readonly configuration: Configuration;
@@ -39,7 +42,7 @@ export interface GroupMeta {
   readonly host: Uint8Array;
 }
 
-/** The metadata of a new group. The store fills in the digest and the chain checksum. */
+/** The metadata of a new group. The store fills in the digest of the rows and the log's running checksum (`chain`). */
 export type GroupSeed = Omit<GroupMeta, 'digest' | 'chain'> & Partial<Pick<GroupMeta, 'digest' | 'chain'>>;
 
 export const NO_CONFIGURATION: Configuration = {

@@ -46,18 +46,18 @@ export interface SplitRequest {
   readonly parent: Partial<GroupMeta> & Pick<GroupMeta, 'range' | 'epoch'>;
   /** The child's metadata. Its `applied` is ignored, because the child starts at the position of the split. */
   readonly child: GroupSeed;
-  /** The initial rows of the child's group bucket, which holds group-wide state such as its clock. */
+  /** The initial rows of the child's group-wide state, such as its clock. */
   readonly rows: readonly FirstRow[];
   /**
-   * Set if the split divides the tree of plain keys. It holds the digests of the two parts, whose rows the state machine has already
-   * written.
+   * Set only if the split divides the tree that stores the keys of the key-value API. It holds the digests of the tree's two
+   * parts. The state machine has already written the rows of both.
    */
   readonly keys?: CutDigests | undefined;
 }
 
 /**
- * @param chain the chain checksum at the start of the child's log. If undefined, the child gets no replica here and its rows are
- *   deleted.
+ * @param chain the running checksum at which the child's log starts. If it is undefined, the child gets no replica on this node
+ *   and its rows are deleted.
  */
 export async function split(
   state: StateStore,
@@ -105,9 +105,11 @@ function assertCut(old: KeyRange, left: KeyRange, right: KeyRange): void {
 }
 
 /**
- * Sums the digests of the buckets that move to the child as a whole. Each bucket is counted once, although queries may load and
- * unload buckets meanwhile. The buckets that stay are summed too, as a check against the group's digest, because a digest row
- * that the scan missed would make the child's digest permanently wrong.
+ * Sums the digests of the buckets (sets of rows, see bucket.ts) that move to the child as a whole. Each bucket is counted once,
+ * even if queries load and unload buckets meanwhile.
+ *
+ * If the scan missed a digest row, the child's digest would be wrong permanently. To detect that, the buckets that stay are
+ * summed too, and the total is compared with the group's digest.
  * @throws StoreError DAMAGED
  */
 async function digestsOf(

@@ -50,7 +50,7 @@ export interface GroupStateParts {
   readonly engine: Engine;
   readonly env: Env;
   readonly limits: StoreLimits;
-  /** Returns the chain checksum of the group's log at an index. */
+  /** Returns the running checksum of the group's log at an index. */
   readonly chainAt: (group: GroupId, index: LogIndex) => Promise<number>;
   readonly onCheckpoint: (meta: GroupMeta) => void;
 }
@@ -68,7 +68,7 @@ export class GroupState implements PagedStore {
   #writing = 0;
   #checkpointing = false;
   #written: Promise<unknown> = Promise.resolve();
-  /** Buckets with changes in the running checkpoint. */
+  /** The buckets whose changes the running checkpoint is writing. */
   #begun: LoadedBucket[] = [];
   #closed = false;
   #scrubbedBytes: number | undefined;
@@ -95,7 +95,10 @@ export class GroupState implements PagedStore {
 
   // --- BucketStore ---
 
-  /** A loaded bucket must not be loaded again, because the result would be older than the state machine's decoded data. */
+  /**
+   * See `BucketStore.load`. Do not load a bucket that is already loaded, because its stored rows may be older than the state
+   * machine's decoded data.
+   */
   load(bucket: BucketId, keeps = true): Promise<Rows> {
     assertBucket(bucket);
     if (isUndigested(bucket)) fail('an append-only bucket is never loaded');
@@ -206,7 +209,10 @@ export class GroupState implements PagedStore {
 
   // --- used by the host ---
 
-  /** Returns the size of the rows as measured by the last scrub. It does so only once, because the value soon becomes outdated. */
+  /**
+   * Returns the size of the rows as measured by the last scrub (a full verification pass). Later calls return undefined until the
+   * next scrub, because the value soon becomes outdated.
+   */
   takeScrubbed(): number | undefined {
     const bytes = this.#scrubbedBytes;
     this.#scrubbedBytes = undefined;
@@ -227,7 +233,8 @@ export class GroupState implements PagedStore {
   view(buckets: readonly BucketId[]): RowsView {
     if (this.#closed) fail(`group ${this.group} is closed`);
     const changes = new Map<BucketId, BucketChanges>();
-    // The changes include those of a running checkpoint, so it does not matter whether the engine's snapshot has them yet.
+    // Copy the pending changes, including those that a running checkpoint is writing. The view is then correct whether or not the
+    // engine's snapshot already contains that checkpoint.
     for (const bucket of buckets) {
       const loaded = this.#loaded.get(bucket);
       if (loaded?.isDirty === true) changes.set(bucket, new Map(loaded.changes()));
@@ -284,7 +291,7 @@ export class GroupState implements PagedStore {
     return this.#loaded.values();
   }
 
-  /** Synchronously captures the state as of `applied`. @returns the metadata to write, still without its chain checksum */
+  /** Synchronously captures the state as of `applied`. @returns the metadata to write, still without the log's running checksum */
   beginCheckpoint(applied: Position, change: Partial<GroupMeta>, ops: Op[]): GroupMeta {
     if (this.#closed) fail(`group ${this.group} is closed`);
     if (this.#checkpointing) fail('one checkpoint at a time');

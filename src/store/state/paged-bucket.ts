@@ -1,9 +1,9 @@
 /**
- * A bucket whose rows are read and written one at a time.
+ * A bucket (a set of rows with one digest, see bucket.ts) whose rows are read and written one at a time.
  *
- * A point read cannot show that a row was lost or is outdated. The user of a paged bucket therefore remembers which hash each row must
- * have, in a structure that is itself verified against the bucket's digest: the index of a run, or the branches of a key tree. Those
- * hashes also let a write update the digest without reading the old row.
+ * Reading a single row cannot show that it was lost or is outdated. The caller therefore remembers which hash each row must have.
+ * It keeps those hashes in a structure that is itself verified against the bucket's digest: the index of a train run, or the
+ * branches of a key tree. The hashes also let a write update the digest without reading the old row.
  */
 
 import { StoreError } from '../store-error.js';

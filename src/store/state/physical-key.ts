@@ -28,7 +28,7 @@ export const TABLE_ROWS = 3;
 const TABLE_STAGED = 4;
 export const TABLE_INDEXES = 5;
 
-/** The key spaces of buckets. Those that are keyed by group id, and not by the key that routes a request, are listed only here. */
+/** A bucket's key space is the first byte of its id. In some spaces a group id follows, in others the key that routes a request. */
 const SPACE_GROUP = 0x01;
 const SPACE_PLACEMENT = 0x02;
 const SPACE_RUNS = SPACE_LINES;
@@ -47,14 +47,14 @@ const PLACEMENT_GROUP: GroupId = 0;
 export const isAppendOnly = (bucket: BucketId): boolean => bucket.charCodeAt(0) === SPACE_EVENTS;
 
 /**
- * The one bucket of the tree that holds a group's plain keys. Its rows are stored under the plain keys that they cover, so a split cuts
- * it in two.
+ * The single bucket that holds the tree of a group's plain keys (the keys of the key-value API). Each tree node is stored under
+ * the lowest plain key that it covers, so splitting the group at a plain key divides the bucket in two.
  */
 export const KEY_TREE_BUCKET: BucketId = byteOf(SPACE_KEY_TREE);
 
 /**
- * The bucket of a run's index. Its first byte selects the table, and the run's bucket follows, so the group that owns the run owns its
- * index too.
+ * Returns the bucket that holds the index of a train run. Its id is the table byte followed by the run's own bucket id, so the
+ * group that owns the run also owns its index.
  */
 export const indexBucketOf = (run: BucketId): BucketId => byteOf(TABLE_INDEXES) + run;
 
@@ -183,7 +183,7 @@ export function decodeRowKey(key: Uint8Array): { bucket: BucketId; row: RowKey }
 /** The first byte of the row keys of shared order rows, each of which holds several orders of one run. */
 const ROW_ORDERS = 0x6f;
 
-/** Whether the key is that of a row with several orders, in place or staged. */
+/** Whether the key belongs to a row that holds several orders, either installed or in a staged snapshot. */
 export function isOrdersRow(key: Uint8Array): boolean {
   const table = key[0] === TABLE_STAGED ? STAGED_BYTES : 0;
   if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_RUNS) return false;
@@ -197,7 +197,7 @@ export function isOrdersRow(key: Uint8Array): boolean {
   return false;
 }
 
-/** Whether the key is that of a group's row of the given kind, in place or staged. */
+/** Whether the key belongs to a group-wide row of the given kind, either installed or in a staged snapshot. */
 function isGroupRow(key: Uint8Array, kind: number): boolean {
   const table = key[0] === TABLE_STAGED ? STAGED_BYTES : 0;
   if (key[table] !== TABLE_ROWS || key[table + 1] !== SPACE_GROUP) return false;
@@ -217,8 +217,9 @@ export const isLifeCycleRow = (key: Uint8Array): boolean => isGroupRow(key, 0x79
 export const isKeysRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6b);
 
 /**
- * The key of a bucket's digest. A split can cut a line's index or a key tree in two. The digest of the second part is stored at the
- * start of its range, so that each group owns the digest of its own part.
+ * Returns the database key of a bucket's digest. A group split can divide a line's index or a key tree between two groups. The
+ * digest of the second part is then stored at the start of the second group's range, so that each group owns the digest of its
+ * own part.
  */
 export function digestKey(bucket: BucketId, range: KeyRange): Uint8Array {
   const start = isLineIndex(bucket) || bucket === KEY_TREE_BUCKET ? cutAt(range.start) : '';
@@ -248,7 +249,7 @@ function cutAt(start: Uint8Array): string {
   return start[0] === SPACE_PLAIN ? KEY_TREE_BUCKET + rest : '';
 }
 
-/** The line index or key tree that a range beginning here cuts in two; undefined if the range begins between buckets. */
+/** Returns the bucket (a line's index or the key tree) that a range starting at `start` divides, or undefined if it divides none. */
 export function bucketCutAt(start: Uint8Array): BucketId | undefined {
   const key = cutAt(start);
   const length = key === '' ? -1 : bucketLength(key);
@@ -281,8 +282,8 @@ function spanOf(range: KeyRange, routedSpace: number, space: number): Span | und
 }
 
 /**
- * The database key ranges that a group owns, in key order. Hash buckets mix plain keys from the whole key space, so they all belong to
- * the group whose range includes the start of the plain keys.
+ * The database key ranges that a group owns, in key order. The hash buckets (an older storage layout of plain keys) cannot be
+ * divided by key range. They all belong to the group whose range includes the start of the plain key space.
  */
 export function ownedSpans(group: GroupId, range: KeyRange): readonly Span[] {
   const spans = [prefixSpan(groupBytes(SPACE_GROUP, group))];
@@ -308,7 +309,10 @@ export const tableRange = (table: number, span: Span): BoundedRange => ({
   lt: fromLatin1(byteOf(table) + span.to),
 });
 
-/** The part of a bucket that lies in the spans. That is the whole bucket or nothing, unless a split has cut the bucket. */
+/**
+ * The part of a bucket that lies in the key ranges `spans`. That is all of the bucket or none, unless a split has divided the
+ * bucket.
+ */
 export function bucketSpan(bucket: BucketId, spans: readonly Span[]): Span | undefined {
   const whole = prefixSpan(bucket);
   const part = intersect([whole], spans);

@@ -1,9 +1,9 @@
 /**
- * The node's cache of decoded rows: runs, nodes of key trees and outbox queues of all replicas, evicted by recency across the node.
+ * The node's LRU cache of decoded data, shared by all replicas. It covers train runs, nodes of key trees and outbox queues.
  *
- * The cache holds no data itself. It only orders the items that state machines hold, adds up their weights, and tells the least
- * recently used ones to drop their decoded data. Eviction happens only in `trim`, which the node calls between entries, so an item
- * never disappears in the middle of a state transition. Between two calls the cache may therefore exceed its limit.
+ * The cache holds no data itself. It only orders the items that state machines hold, adds up their estimated sizes, and makes the
+ * least recently used ones drop their decoded data. Eviction happens only in `trim`, which the node calls between log entries, so
+ * an item never disappears in the middle of a state transition. Between two calls the cache may therefore exceed its limit.
  */
 import type { Clock } from '../../env/env.js';
 
@@ -16,8 +16,9 @@ export interface CacheItem {
 }
 
 /**
- * Outbox queues are evicted separately from rows, because a queue that is evicted is listed again only after a minute. If rows
- * could push queues out, every busy node with a full cache would deliver its messages late.
+ * Outbox queues (orders with pending payment or notification tasks) are evicted separately from rows, because an evicted queue is
+ * rebuilt only after a minute. If rows could push queues out, every busy node with a full cache would deliver its notifications
+ * late.
  */
 export type CachePool = 'rows' | 'outbox';
 
@@ -92,7 +93,8 @@ class RecencyList {
 
   /** @returns the number of items evicted */
   trim(bytesMax: number): number {
-    // The entries that were used since the last call are the newest ones, so an idle node does no work here.
+    // Measure only the items that were used since the last call. They are at the newest end of the list, so an idle node does no
+    // work.
     for (let entry = this.#newest; entry?.isStale; entry = entry.older) {
       const bytes = entry.item.weigh();
       this.bytes += bytes - entry.bytes;
@@ -154,7 +156,7 @@ export class CacheOwner {
     return true;
   }
 
-  /** Removes all of its items without calling `evict`. */
+  /** Removes all of this state machine's items from the cache without calling their `evict`. */
   close(): void {
     this.#isClosed = true;
     for (const list of Object.values(this.cache.pools)) list.removeAllOf(this);
@@ -177,7 +179,7 @@ export class RowCache {
     readonly clock: Pick<Clock, 'monotonicMs'>,
   ) {}
 
-  /** The weight of all items as of the last `trim`. */
+  /** The estimated size in memory of all items as of the last `trim`. */
   get bytes(): number {
     return this.pools.rows.bytes + this.pools.outbox.bytes;
   }
@@ -191,7 +193,7 @@ export class RowCache {
     this.loadMs += loadMs;
   }
 
-  /** Evicts the least recently used items until the rest fit. Never call it while an entry is being applied. */
+  /** Evicts the least recently used items until the rest fit. Never call it while a log entry is being applied. */
   trim(bytesMax = this.bytesMax): void {
     const { rows, outbox } = this.pools;
     this.evictions += outbox.trim(bytesMax * OUTBOX_FRACTION);

@@ -65,11 +65,14 @@ export interface StateMachine<Answer> {
   close?(): void;
 
   /**
-   * The entry time at which the leader should propose an entry even without commands, such as when a hold expires. Undefined if
-   * never.
+   * The time at which the leader should propose an entry even if it has no commands, for example to expire a seat hold. Undefined
+   * if nothing is scheduled.
    */
   nextDeadlineMs(): number | undefined;
-  /** The group's time as of the last entry, which deadlines are compared with. It is 0 if there is none or it is not loaded yet. */
+  /**
+   * The group's time as of the last applied entry. Deadlines are compared with it. It is 0 before the first entry and until it is
+   * loaded.
+   */
   readonly timeMs: number;
 
   /**

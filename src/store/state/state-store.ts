@@ -42,8 +42,8 @@ export class StateStore {
   constructor(private readonly parts: GroupStateParts) {}
 
   /**
-   * Returns the state of a live group. It is the same object until the group is released, removed or reinstalled. @throws
-   * InvariantError
+   * Returns the state of a live group. It is the same object until the group is released, removed or reinstalled.
+   * @throws InvariantError
    */
   openGroup(group: GroupId): GroupState {
     let state = this.#opened.get(group);
@@ -74,8 +74,9 @@ export class StateStore {
   // --- used by the node store ---
 
   /**
-   * Returns the key ranges whose live size is known, so that the `Reclaimer` can decide whether to compact them: the ranges of groups
-   * that a scrub has measured since the last call, and the ranges that no local group owns.
+   * Returns the key ranges for which the size of the live data is known, so that the `Reclaimer` can decide whether to compact
+   * them. These are the ranges that no local group owns, and the ranges of groups that a scrub (a full verification pass) has
+   * measured since the last call.
    */
   holdings(): readonly Holding[] {
     const holdings: Holding[] = [];
@@ -126,7 +127,10 @@ export class StateStore {
     return this.#claims.get(group) ?? [];
   }
 
-  /** The result is cached for each claim, because every new group is compared with all existing ones. */
+  /**
+   * Converts the ranges that a group has claimed to database key ranges. The result is cached, because every new group is
+   * compared with all existing ones.
+   */
   #spansOf(group: GroupId, ranges: readonly KeyRange[]): readonly Span[] {
     let spans = this.#spans.get(ranges);
     if (spans === undefined) {
@@ -169,7 +173,7 @@ export class StateStore {
     }
   }
 
-  /** Every pair of a table within spans, in key order. */
+  /** Yields every key-value pair of a table that lies in the key ranges `spans`, in key order. */
   async *rowsOf(table: number, spans: readonly Span[]): AsyncGenerator<Pair, void> {
     const { engine, limits } = this.parts;
     for (const span of spans)

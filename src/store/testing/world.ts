@@ -12,7 +12,7 @@ import type { GroupState } from '../state/group-state.js';
 export class FatalError extends Error {}
 
 export interface TestEnv extends Env {
-  /** Reasons the process was ended for. */
+  /** The reason given in each call that would have ended the process. */
   readonly fatals: string[];
 }
 
