@@ -1,6 +1,6 @@
 /**
- * The ids of a ticket group's buckets and the keys of their rows, as latin1 strings that sort in byte order. The first byte of a
- * row key is its kind. The rest is a tuple, escaped as in `keys.ts`.
+ * The ids of a ticket group's buckets (sets of rows, see ../state/bucket.ts) and the keys of their rows, as latin1 strings that
+ * sort in byte order. The first byte of a row key is its kind. The rest is a tuple, escaped as in `proto/keys.ts`.
  */
 
 import { decodeKey, encodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
@@ -17,7 +17,10 @@ export const BUCKET_PLAIN = 0x21;
 /** The events of a group. The bucket is append-only, never loaded, and not part of the digest. */
 export const BUCKET_EVENTS = 0x31;
 
-/** Number of hash buckets of plain keys. Part of the format. */
+/**
+ * The number of hash buckets for plain keys (the keys of the key-value API). It is part of the storage format and must not
+ * change.
+ */
 export const PLAIN_BUCKETS = 1024;
 
 const COMPONENTS_KEPT_MAX = 10_000;
@@ -96,19 +99,26 @@ export const plainBucket = (key: string): BucketId => plainBucketOf(plainBucketN
 
 export const ROW_CLOCK: RowKey = 'c';
 export const ROW_LEDGER: RowKey = 'm';
-/** An empty row that exists once `TicketState.usesTerms` is set. */
+/** The key of an empty marker row. It exists once the group's orders may have refund terms (`TicketState.usesTerms`). */
 export const ROW_TERMS: RowKey = 't';
-/** An empty row that exists once `TicketState.usesLifeCycle` is set. */
+/**
+ * The key of an empty marker row. It exists once the group's runs may have sale times and amendments
+ * (`TicketState.usesLifeCycle`).
+ */
 export const ROW_LIFE_CYCLE: RowKey = 'y';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;
 
 /**
- * @param from empty, unless the group's range ends among the train's dates. Then it is the key suffix at which the group's dates
- *   begin.
+ * The key of a train's row in its line's index. See `runs/train-rows.ts`.
+ * @param from empty, unless a split has divided the train's dates and this group lacks the last ones. It is then the key suffix
+ *   of the first date in the group's range.
  */
 export const trainRow = (train: string, from = ''): RowKey => `t${component(train)}${from}`;
-/** A key suffix that sorts before every date. It is used when a range includes the first dates of a train. */
+/**
+ * A key suffix that sorts before every date. It is the `from` of `trainRow` for a group that has a train's first dates but not
+ * its last.
+ */
 export const FIRST_DATE = component('');
 export const dueRow = (train: string, date: string): RowKey => `d${component(train)}${component(date)}`;
 

@@ -1,7 +1,7 @@
 /**
- * An event row lists the changes that one log entry made. No code reads these rows, and entries of format 10 and later write none.
- * Older entries still do, because the group's clock row says which event rows exist, and that row has to be the same on replicas that
- * run an older version.
+ * An event row lists the changes that one log entry made. No code reads these rows, and entries of format 10 and later write
+ * none. Entries of older formats still write them for compatibility: the group's clock row records which event rows exist, and
+ * must be identical on replicas that run an older version.
  */
 import { pb } from '../../proto/index.js';
 import type { BucketId, BucketStore } from '../state/bucket.js';
@@ -55,7 +55,10 @@ export class EventRows {
     private readonly bucket: BucketId,
   ) {}
 
-  /** Writes the events of an entry and deletes a few old rows. @param events undefined from format 10 on, which deletes all rows */
+  /**
+   * Writes the events of a log entry and deletes a few old rows.
+   * @param events undefined from entry format 10 on. Such entries write no row and gradually delete all existing ones.
+   */
   entryApplied(index: number, timeMs: number, events: EntryEvents | undefined): void {
     if (events?.isEmpty === false) {
       this.store.put(this.bucket, eventRow(index), events.encode(timeMs));

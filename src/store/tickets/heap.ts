@@ -1,6 +1,6 @@
 /**
- * A binary heap. With a total order, its output does not depend on the order of insertion, so replicas agree. Outdated entries
- * are not removed but skipped when they reach the top: see `firstValid`.
+ * A binary heap. If the comparison is a total order, items come out in the same order however they were inserted, so replicas
+ * agree. Outdated items stay in the heap and are skipped when they reach the top: see `firstValid`.
  */
 export class Heap<T> {
   readonly #items: T[] = [];

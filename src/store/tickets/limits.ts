@@ -16,7 +16,7 @@ export { PLAIN_VALUE_BYTES_MAX } from '../../proto/keys.js';
 export const CALLER_LENGTH_MAX = 128;
 
 // --- time (format) ---
-/** How far ahead of the effective time a command's notAfter may lie. */
+/** The most that a command's expiry time (`notAfterMs`) may be ahead of the group's time. */
 export const NOT_AFTER_AHEAD_MS_MAX = 15 * 60_000;
 export const HOLD_MS_MAX = 24 * 3_600_000;
 /** How long an ended order without refunds or pending tasks can still be looked up. */
@@ -28,7 +28,7 @@ export const ENDED_ORDER_KEPT_MS = 24 * 3_600_000;
 export const REFUNDED_ORDER_KEPT_MS = 180 * 24 * 3_600_000;
 /** The value of `REFUNDED_ORDER_KEPT_MS` in a group that has not applied an entry of format 11. */
 export const OLD_REFUNDED_ORDER_KEPT_MS = 30 * 24 * 3_600_000;
-/** How long an ended order with an undelivered notification or a failed refund is kept, so that an operator can deal with it. */
+/** How long an ended order with an undelivered notification or a failed refund is kept, so that an administrator can deal with it. */
 export const GIVEN_UP_KEPT_MS = 180 * 24 * 3_600_000;
 /** How long a hold is extended past its deadline while its open payment is being closed. */
 export const CLOSING_MS = 10 * 60_000;
@@ -55,7 +55,7 @@ export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;
 // --- work for each entry (format) ---
 /** The most holds that one entry expires. */
 export const ENTRY_EXPIRES_MAX = 256;
-/** The most orders that the passes of amendments examine in one entry. */
+/** The most orders that one log entry examines to adjust them to amendments (see `commands/amendment-pass.ts`). */
 export const ENTRY_ADJUSTS_MAX = 256;
 /**
  * The most rows of retired and unpublished runs that one entry deletes. A row holds up to 16 orders, and is deleted without being read.
@@ -63,7 +63,10 @@ export const ENTRY_ADJUSTS_MAX = 256;
 export const ENTRY_ROW_DELETES_MAX = 1_024;
 /** The most runs in which one entry expires holds or adjusts orders. It bounds what has to be loaded for the entry. */
 export const ENTRY_DUE_RUNS_MAX = 16;
-/** The most expired request records that one command deletes from its run or hash bucket. A command adds fewer, so none pile up. */
+/**
+ * The most expired request records that one command deletes from its run or hash bucket. A command adds fewer records than this,
+ * so expired ones do not pile up.
+ */
 export const COMMAND_SWEEPS_MAX = 4;
 /** How many of the newest entries keep their event row. */
 export const EVENT_ENTRIES_KEPT = 4_096;
@@ -71,7 +74,10 @@ export const EVENT_ENTRIES_KEPT = 4_096;
 export const ENTRY_EVENT_DELETES_MAX = 4;
 /** The most old event rows that an entry deletes if its format writes no events. Such entries eventually delete all event rows. */
 export const ENTRY_EVENT_DRAINS_MAX = 64;
-/** For every this many commands, a log entry deletes the expired request records of one extra leaf of the key tree. */
+/**
+ * A log entry cleans one additional leaf of the key tree for every this many of its commands, by deleting expired request
+ * records.
+ */
 export const COMMANDS_PER_LEAF_SWEEP = 8;
 /** One step of the migration to the key tree ends after this many rows, bytes of values or hash buckets. */
 export const MIGRATION_ROWS_MAX = 512;
@@ -84,6 +90,9 @@ export const SCAN_LIMIT_DEFAULT = 100;
 /** A page of a scan ends once its values have about this size, even if more keys were requested. */
 export const SCAN_VALUE_BYTES = 1024 * 1024;
 
-/** The most blocks of a run, and the most seats of a block. All blocks are stored in the run's row. */
+/**
+ * The most seat blocks (sets of seats kept off general sale) of a run, and the most seats of a block. All are stored in the run's
+ * row.
+ */
 export const BLOCKS_MAX = 64;
 export const BLOCK_SEATS_MAX = 256;

@@ -41,8 +41,8 @@ export type RefusalReason = Extract<
 >;
 
 /**
- * Never change these texts. A refusal is recorded with its message, and the record is a row in the digest that replicas compare, also
- * with replicas on older versions. To reword a message for users, add it to `CLEARER_MESSAGES`.
+ * Never change these texts. A refusal is stored with its message, and replicas compare digests of their stored rows, even across
+ * railkv versions. A changed text would make the digests differ. To reword a message for users, add it to `CLEARER_MESSAGES`.
  */
 export const STORED_MESSAGES: Readonly<Record<RefusalReason, string>> = {
   EPOCH_STALE: 'this group no longer has that key: refresh the route and send it again',

@@ -124,7 +124,7 @@ export class RunPlan {
   /** The amendments that lead to this version, oldest first. */
   readonly amendments: readonly pb.AmendmentRow.$Properties[];
 
-  /** @param publish must be valid. The other parameters are for `amended`. */
+  /** @param publish must be valid. Only the method `amended` passes the other parameters. */
   constructor(
     readonly publish: pb.Publish.$Properties,
     private readonly earlier?: RunPlan,
@@ -172,7 +172,10 @@ export class RunPlan {
     return hashOfPlan({ stops: [...stops], coaches: [...coaches], dayStartMs, timezone });
   }
 
-  /** The approximate size in memory of all versions, without the layouts of the first, which runs share. */
+  /**
+   * The approximate size in memory of all versions of the plan. It excludes the seat layouts of version 1, because runs share
+   * them.
+   */
   get bytes(): number {
     const { earlier, layouts } = this;
     let bytes = STOP_BYTES * this.stops.length + COACH_BYTES * this.coaches.length;

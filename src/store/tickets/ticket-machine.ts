@@ -65,7 +65,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     return this.state.adopt(bucket, rows);
   }
 
-  /** Call it only after all earlier entries are applied, because they determine which holds are due. */
+  /**
+   * Returns the buckets to load before an entry is applied. All earlier entries must be applied, because they decide which holds
+   * are due.
+   */
   missing(data: Uint8Array): readonly BucketId[] {
     const { state } = this;
     const resident = state.missingResident();
@@ -248,11 +251,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
 /**
  * Whether the group's time must be set back, because a leader with a fast clock pushed it into the future. Two conditions must
  * hold:
- * - It is later than `latestMs`, the latest time that any correct clock can show.
- * - It would reject a command as expired that is still valid by the clocks of both its sender and the leader.
+ * - The group's time is later than `latestMs`, the latest time that any correct clock can show.
+ * - By the group's time a command has expired, although it is still valid by the clocks of both its sender and the leader.
  *
- * The sender's clock is required as a witness, because the nodes' clocks could all be behind, as after a start without network
- * time.
+ * The sender's clock must agree because the nodes' clocks could all be behind, as after a start without network time.
  */
 function isAhead(groupMs: number, { format, timeMs, latestMs, commands }: DecodedEntry): boolean {
   if (format < TIME_ENTRY_FORMAT || latestMs < timeMs || groupMs <= latestMs) return false;
@@ -263,8 +265,8 @@ function isAhead(groupMs: number, { format, timeMs, latestMs, commands }: Decode
 }
 
 /**
- * Whether a split order is valid. One from another epoch is ignored, because the members or the range changed after it was
- * planned.
+ * Whether a request to split the group is valid. A request from another epoch is ignored, because the group's members or range
+ * changed after the split was planned.
  */
 function cuts(split: pb.SplitOrder.$Properties, { range, keys }: TicketState): boolean {
   const key = split.key ?? new Uint8Array();

@@ -89,13 +89,15 @@ export class TicketState {
   /** Whether orders record their changes so that buyers can be notified. */
   notes = false;
   /**
-   * Whether the group has had both ledger data and an entry of `TERMS_ENTRY_FORMAT`. Its orders may then have refund terms, and refunded
-   * orders are kept longer. It is stored because the entries that only expire holds always have the first format.
+   * Whether the group's orders may have refund terms, and refunded orders are kept longer. It is set once the group has used
+   * prices or notifications and has applied an entry of `TERMS_ENTRY_FORMAT`. The flag is stored rather than derived from the
+   * current entry, because entries that only expire holds always have format 1.
    */
   usesTerms = false;
   /**
-   * Whether the group has had an entry of `LIFE_CYCLE_ENTRY_FORMAT`. Behaviour of that format must depend on this flag and never on the
-   * format of the current entry, because timer entries always have the first format.
+   * Whether the group has applied an entry of `LIFE_CYCLE_ENTRY_FORMAT`, which introduced sale times and amendments. Behaviour of
+   * that format must depend on this flag and never on the format of the current entry, because entries that only process
+   * deadlines always have format 1.
    */
   usesLifeCycle = false;
   #rangeStart = '';
@@ -348,8 +350,8 @@ export class TicketState {
   }
 
   /**
-   * Raises `forgottenMs`. @param notAfterMs the expiry time of a request whose record was deleted, or that was rejected as
-   * expired
+   * Raises `forgottenMs`.
+   * @param notAfterMs the expiry time of a request whose record was deleted, or that was rejected as expired
    */
   forget(notAfterMs: number): void {
     if (this.forgottenMs === 0 || notAfterMs <= this.forgottenMs) return;
@@ -372,7 +374,10 @@ export class TicketState {
     this.#ledgerDirty = true;
   }
 
-  /** Sets `usesTerms` if the group has ledger data. Call it for each entry of `TERMS_ENTRY_FORMAT`, and before an order gets terms. */
+  /**
+   * Sets `usesTerms` if the group has used prices or notifications. Call it for each entry of `TERMS_ENTRY_FORMAT`, and before an
+   * order gets refund terms.
+   */
   useTerms(): void {
     if (this.usesTerms || !this.#hasLedger) return;
     this.usesTerms = true;
@@ -390,8 +395,8 @@ export class TicketState {
    */
   setBack(timeMs: number): void {
     this.timeMs = timeMs;
-    // Requests that expire later than this are rejected as too far ahead. Without the cap, a time that was a year ahead would
-    // block the group for a year.
+    // Cap `forgottenMs` at the latest expiry time that a new request may have. Without the cap, a clock that had been a year
+    // ahead would make the group reject every request for a year.
     this.forgottenMs = Math.min(this.forgottenMs, timeMs + NOT_AFTER_AHEAD_MS_MAX);
     this.#clockDirty = true;
     for (const index of this.#lines.values()) {
@@ -405,8 +410,9 @@ export class TicketState {
   }
 
   /**
-   * Updates the run's earliest deadline. Call it after its holds, its blocks or its pass over the orders have changed, or if the run is
-   * due but none of its holds is. A pass is due one millisecond from now, which puts it behind all work that is already due.
+   * Updates the time at which the run next has work to do. Call it after a change to its holds, its seat blocks or the adjustment
+   * of its orders. Also call it if the run is due but none of its holds is. A pending adjustment is due one millisecond from now,
+   * which puts it behind all work that is already due.
    */
   noteDue(run: Run): void {
     if (run.restartFutureHolds(this.timeMs)) this.runs.touch(run);
@@ -437,8 +443,8 @@ export class TicketState {
   // --- rows ---
 
   /**
-   * Encodes changes every so many commands, so that a checkpoint finds little left and does not stop the node for seconds. A row that
-   * stays hot is still encoded only once for many commands.
+   * Flushes the changed rows every `FLUSH_COMMANDS` commands, so that a checkpoint has little left to encode and does not block
+   * the node for seconds. A row that changes with every command is still encoded only once for many commands.
    */
   flushWhatIsDue(): void {
     this.runs.flushFilled();

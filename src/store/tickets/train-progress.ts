@@ -1,6 +1,7 @@
 /**
- * How far a train had come when an amendment took effect. It is stored with the amendment, so that the pass gives every order the same
- * treatment however long it takes, and although the amendment may clear the delays from which it was computed.
+ * How far a train had come when an amendment took effect. It is stored with the amendment instead of being recomputed, for two
+ * reasons. All orders must be treated alike, however long their adjustment takes. And the amendment may clear the delays from
+ * which the position was computed.
  */
 import type { Delays } from './delays.js';
 import type { RunPlan } from './run-plan.js';
@@ -13,8 +14,9 @@ export interface TrainProgress {
 }
 
 /**
- * An arrival or departure counts only if it is past both by the earlier plan with its delays and by the amended plan. An amendment that
- * moves an arrival into the future shows that the train has not arrived yet.
+ * Computes the train's progress at `atMs`. An arrival or departure counts as past only if it is past both in the earlier plan,
+ * with its delays, and in the amended plan. Both are needed because an amendment that moves an arrival into the future shows that
+ * the train has not arrived yet.
  */
 export function progressAt(
   atMs: number,

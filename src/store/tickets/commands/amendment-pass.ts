@@ -1,10 +1,11 @@
 /**
- * The pass that adjusts the orders of a run to an amendment. Amend itself touches no order. The following log entries each adjust a
- * limited number, in the order of their rows, so that the group keeps selling its other runs. A command on an order adjusts that order
- * first, so no payment or refund can get ahead of the pass.
+ * The pass over a run's orders that adjusts them to an amendment (a change to the run's stops, times or coaches, or its
+ * cancellation). The Amend command itself changes no order. Each following log entry adjusts a limited number of orders, in the
+ * order of their rows, so that the group keeps selling its other runs. A command on an order adjusts that order first, so no
+ * payment or refund is applied to an order that is not adjusted yet.
  *
- * A pass of the same kind notifies buyers of a delay. It has its own cursor, so that a report of a delay neither restarts nor blocks an
- * amendment.
+ * A second pass over the orders notifies buyers of a delay. It has its own cursor, so that a report of a delay neither restarts
+ * nor blocks an amendment.
  */
 
 import { fail } from '../../../env/invariant.js';
@@ -34,8 +35,9 @@ export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
 }
 
 /**
- * Processes the orders in the next rows, and ends the pass if no row is left. The pass of an amendment runs before the pass of a delay,
- * because the amendment may end the orders.
+ * Continues the pass over the run's orders with the next rows, and ends the pass if no row is left. If both an amendment and a
+ * delay are pending, the amendment's pass runs first, because it may end orders whose buyers then need no notification of the
+ * delay.
  * @param ordersMax how many orders it may examine
  * @returns how many it examined
  */
@@ -62,7 +64,10 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
   return examined;
 }
 
-/** After a pass, only the journeys that had ended may have removed seats. They lie before the last stop that the train had reached. */
+/**
+ * Asserts that no ticket still has a seat that the amendment removed. Journeys that had already ended are exempt, so the segments
+ * before the last stop that the train had reached are not checked.
+ */
 function assertSeated({ classes, presentPlan }: Run): void {
   const firstSegment = presentPlan.progress.stopsReached - 1;
   for (const { displaced } of classes.values())
@@ -70,7 +75,10 @@ function assertSeated({ classes, presentPlan }: Run): void {
       fail('a ticket still has a removed seat after the pass of an amendment');
 }
 
-/** Visits the orders of whole rows after a row key. The returned cursor is undefined if no row is left. */
+/**
+ * Visits up to `ordersMax` orders in the rows after the key `after`, and never stops in the middle of a row. The returned cursor
+ * is the last row visited, or undefined if no row is left.
+ */
 function walk(
   run: Run,
   after: RowKey,
@@ -101,7 +109,10 @@ function noteDelay(at: Applying, run: Run, record: OrderRecord): void {
   changed(at, run, record, CHANGES.delayed);
 }
 
-/** A hold ends as if it were cancelled, so money that still arrives is refunded. Sold tickets are refunded without a fee. */
+/**
+ * Ends an order that the amended run cannot serve. A hold ends as if it were cancelled, so money that still arrives is refunded.
+ * Sold tickets are refunded without a fee.
+ */
 function withdraw(at: Applying, run: Run, record: OrderRecord, { tickets, refund }: Withdrawal): void {
   const { order } = record.outcome;
   const { money } = order;
@@ -112,7 +123,8 @@ function withdraw(at: Applying, run: Run, record: OrderRecord, { tickets, refund
   amendedOf(order).withdrawnVersion = planVersion;
   if (money !== undefined && refund > 0)
     money.debts.push(debtOf(money.payment, refund, money.currency, at.nowMs, false));
-  // Event rows are written only to keep the same rows as older versions. Those cannot amend a run, so a withdrawal writes none.
+  // Event rows exist only so that replicas on older versions have identical rows. Those versions cannot amend a run, so no event
+  // row is needed here.
   const withoutEvents = { ...at, events: undefined };
   const details = { tickets, amount: refund, planVersion };
   applyStep(withoutEvents, run, record, { ...step, change: CHANGES.withdrawn }, details);

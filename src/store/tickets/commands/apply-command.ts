@@ -27,7 +27,10 @@ import { purchase } from './purchase.js';
 import { setRunning } from './set-running.js';
 import { checked } from './ticket-checks.js';
 
-/** The run or key store that records a command's request id, and a function that gives the row key for a request id. */
+/**
+ * Where a command's request id is recorded: in its run, or in the store of its plain key. `row` returns the row key for a request
+ * id.
+ */
 type Home =
   | { readonly kind: 'run'; readonly run: Run; readonly row: (id: string) => string }
   | { readonly kind: 'plain'; readonly keys: KeyStore; readonly row: (id: string) => string };
@@ -130,9 +133,10 @@ function findHome(at: Applying, decoded: DecodedCommand, command: pb.Command.$Pr
  * Whether the command may already have run and had its record deleted, which is possible only after the group's time was set back
  * (see `TicketState.forgottenMs`).
  *
- * Normally the command's own `notAfterMs` decides. If it was sent before (`maybeDone`), the earlier attempt may have had another
- * `notAfterMs`, so it is rejected until the group's time has passed `forgottenMs`. That extra caution is not needed for commands
- * that take effect once however often they run: publishing or amending a run, ending a hold and refunding a ticket.
+ * Normally that is the case if the command's `notAfterMs` is not later than `forgottenMs`. If the request was sent before
+ * (`maybeDone`), the earlier attempt may have had another `notAfterMs`, so the command is rejected until the group's time has
+ * passed `forgottenMs`. This stricter rule is not needed for idempotent commands: publishing or amending a run, ending a hold and
+ * refunding a ticket.
  */
 function mayBeForgotten(
   { state, nowMs }: Applying,
@@ -144,7 +148,10 @@ function mayBeForgotten(
   return (maybeDone && !happensOnce ? nowMs : (command.notAfterMs ?? 0)) <= state.forgottenMs;
 }
 
-/** Whether a retry matches the recorded command. A record that GetOutcome wrote has a zero hash and matches every command. */
+/**
+ * Whether a retry is the same command as the recorded one. If GetOutcome recorded the request id as abandoned, the record has a
+ * zero hash and matches every command.
+ */
 function isSame(known: RequestRecord, hash: { low: number; high: number }): boolean {
   if (known.hash.low === 0 && known.hash.high === 0) return true;
   return known.hash.low === hash.low && known.hash.high === hash.high;

@@ -12,7 +12,7 @@ export interface Applying {
   readonly index: number;
   /** Collects the entry's changes for its event row. Undefined from entry format 10 on, which writes no event rows. */
   readonly events: EntryEvents | undefined;
-  /** Whether GetOutcome extends the lifetime of the record that it returns. In entries of older formats it does not. */
+  /** Whether GetOutcome extends the retention of the request record that it returns. False for log entries of older formats. */
   readonly keepsOutcomes: boolean;
   /** Whether several new orders of a run are stored in one row. In entries of older formats each order gets its own row. */
   readonly sharesRows: boolean;

@@ -1,4 +1,4 @@
-/** Validates the fields of the command Checked. */
+/** Validates the fields of the Checked command, with which staff record that a ticket was shown. */
 import type { pb } from '../../../proto/index.js';
 import { OPENS_MS_MAX, PASSENGERS_MAX } from '../limits.js';
 import { countProblem, nameProblem, type Problem, runProblem } from './field-rules.js';

@@ -187,8 +187,9 @@ export function validateCommand(command: pb.Command.$Properties): void {
 }
 
 /**
- * Decoding a key drops a leading byte order mark, so the state machine would confuse such a line or train with another one and halt.
- * Only the leader checks this, because replicas must apply an existing entry format exactly as older versions do.
+ * Rejects a line or train name that begins with a byte order mark. Decoding a key drops that mark, so the state machine would
+ * confuse the name with another one and halt. Only the leader checks this, before proposing, because a new check at apply time
+ * would make old and new replicas treat the same entry differently.
  */
 function byteOrderMarkProblem(run: pb.RunKey.$Properties | undefined): Problem | undefined {
   const message = 'must not begin with a byte order mark (U+FEFF): remove that character';

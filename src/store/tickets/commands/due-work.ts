@@ -1,6 +1,6 @@
 /**
- * The work that every log entry does before its commands: it expires holds and blocks, adjusts orders to amendments and deletes retired
- * runs.
+ * The scheduled work that every log entry does before its commands. It expires holds and timed seat blocks, adjusts orders to
+ * amendments, and deletes the rows of retired (archived) runs.
  */
 import { fail } from '../../../env/invariant.js';
 import {
@@ -15,9 +15,9 @@ import type { Applying } from './applying.js';
 import { expireHold } from './holds.js';
 
 /**
- * Visits the runs that are due, in the order of (deadline, run), and expires their holds in the order of (deadline, id). One entry handles
- * a limited number of runs, holds and adjustments. The rest waits for the next entry, which the leader proposes because `nextDeadlineMs`
- * stays in the past.
+ * Visits the runs that have work due, in the order of (deadline, run), and expires their holds in the order of (deadline, id).
+ * One log entry handles a limited number of runs, holds and order adjustments. If work is left, `nextDeadlineMs` stays in the
+ * past, which makes the leader propose another entry.
  */
 export function doDueWork(at: Applying): void {
   const { state } = at;

@@ -21,9 +21,9 @@ export function countProblem(
 }
 
 /**
- * 1 to 64 characters, which is at most the 256 bytes of UTF-8 that a key component may have. Control characters are excluded, and
- * so are lone surrogates, because two names with them could encode to the same key. Unicode never changes these two categories,
- * so all Node.js versions agree.
+ * A valid name has 1 to 64 characters, so it fits in the 256 bytes of UTF-8 that a key component may have. It contains no control
+ * characters. It contains no lone surrogates either, because two names with them could encode to the same key. Unicode never
+ * changes these two categories, so all Node.js versions accept the same names.
  */
 const NAME = /^[^\p{Cc}\p{Cs}]{1,64}$/u;
 const DATE = /^\d{4}-\d{2}-\d{2}$/;

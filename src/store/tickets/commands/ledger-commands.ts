@@ -50,7 +50,10 @@ function follow(at: Applying, run: Run, record: OrderRecord, on: OrderEvent, amo
   return step !== undefined;
 }
 
-/** An order has only one payment. An attempt to open another changes nothing, and the returned order names the first. */
+/**
+ * Records that a payment was opened. An order has only one payment, so a second changes nothing, and the response shows the
+ * first.
+ */
 function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string): Result | undefined {
   const { order } = record.outcome;
   if (order.money?.state === DUE && isDepartedHold(at, run, order)) return refuse('DEPARTED');
@@ -61,8 +64,8 @@ function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string):
 }
 
 /**
- * Records received money. It either pays for the tickets or becomes a refund record, and is rejected only if the order has too many
- * refund records. An amount already recorded for this payment is not counted again, but any excess over it is.
+ * Records received money. It either pays for the tickets or becomes a refund record, and is rejected only if the order has too
+ * many refund records. If the same payment is reported again, only the amount above what is already recorded for it counts.
  */
 function notePaid(
   at: Applying,
@@ -91,7 +94,7 @@ function notePaid(
     if (currency === money.currency) money.paid += surplus;
     changed(at, run, record, CHANGES.owedBack, { amount: surplus });
   }
-  // The order's own payment completed without buying the tickets, so it is closed.
+  // If this is the order's own payment, it has completed without buying the tickets, so close it as unpaid.
   if (money.payment === payment) follow(at, run, record, 'Unpaid');
   return undefined;
 }

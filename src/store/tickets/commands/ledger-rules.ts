@@ -57,7 +57,10 @@ export function priceProblem(purchase: pb.Purchase.$Properties): Problem | undef
   return currencyProblem(currency);
 }
 
-/** Checks that clients will be able to decode the terms. Only the leader checks this, because the message may gain fields. */
+/**
+ * Checks that clients will be able to decode the refund terms. Only the leader checks this, because the `RefundTerms` message may
+ * gain fields, and replicas on different versions could then disagree.
+ */
 export function undecodableTermsProblem(terms: Uint8Array | null | undefined): Problem | undefined {
   try {
     if (terms?.length) pb.RefundTerms.decode(terms);

@@ -1,4 +1,7 @@
-/** Validates the commands and fields of LIFE_CYCLE_ENTRY_FORMAT, and removes them for entry formats that predate them. */
+/**
+ * Validates the commands and fields that the log entry format LIFE_CYCLE_ENTRY_FORMAT introduced, such as amendments, sale times
+ * and chosen seats. It also removes those fields from commands in entries of older formats.
+ */
 
 import type { pb } from '../../../proto/index.js';
 import { lifeCycleBodyOf } from '../../../proto/life-cycle-commands.js';

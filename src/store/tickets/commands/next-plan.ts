@@ -29,11 +29,13 @@ export function nextPlan(
   const amended = (change: pb.AmendmentRow.$Properties): RunPlan => {
     const sinceMs = Math.min(amend.sinceMs || nowMs, nowMs);
     const own = progressAt(sinceMs, plan, run.delays, plan.amended(change));
-    // A cancellation that replaces a pass must not spare the orders that this pass has yet to refund.
+    // A cancellation may interrupt the adjustment of orders to the previous amendment. It then uses the train's position at that
+    // amendment, so that orders which still await their refund are not skipped as journeys that have ended since.
     const progress = run.isAdjusting && plan.progress.stopsReached < own.stopsReached ? plan.progress : own;
     return plan.amended({ ...change, ...progress, reason: amend.reason ?? '', atMs: nowMs });
   };
-  // A cancellation is always possible. It ends every journey that is not over, so it can replace a pass that is in progress.
+  // A cancellation is allowed even while orders are being adjusted to the previous amendment, because it ends every unfinished
+  // journey.
   if (amend.cancel) return amended({ cancel: true });
   if (run.isAdjusting) return refuseChanging();
 
@@ -74,7 +76,10 @@ function indexesIn(stops: readonly Stop[], kept: readonly Stop[]): number[] | un
   return indexes.length === kept.length ? indexes : undefined;
 }
 
-/** Puts the stops that were left out back at their indexes, as dropped stops whose times lie between those of their neighbours. */
+/**
+ * Returns the full stop list for an amendment that omits some stops. Each omitted stop keeps its index but allows no boarding or
+ * alighting. Its times are made to lie between those of its neighbours.
+ */
 function withDropped(plan: RunPlan, kept: readonly Stop[], indexes: readonly number[]): Stop[] {
   let next = 0;
   let earliestS = 0;
@@ -111,7 +116,10 @@ function nextCoaches(plan: RunPlan, amend: pb.Amend.$Properties): pb.Coach.$Prop
   return problem === undefined ? coaches : invalid(`the run's ${problem.field} ${problem.message}`);
 }
 
-/** Refuses a plan that exceeds the limits of a run. Removed seats and classes still count, because they keep their positions. */
+/**
+ * Refuses a plan that exceeds the limits of a run. Seats and classes that amendments removed still count, because the plan keeps
+ * them.
+ */
 function refuseLimits({ version, layouts }: RunPlan): Result | undefined {
   const instead = 'cancel it and publish another train';
   if (version > AMENDMENTS_MAX + 1)

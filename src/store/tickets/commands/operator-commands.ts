@@ -12,7 +12,10 @@ import { saleProblem } from './life-cycle-rules.js';
 import { isPlan, nextPlan } from './next-plan.js';
 import { runNotFound } from './purchase.js';
 
-/** Publishing the first or the present plan again succeeds and changes nothing. Any other plan for the same run is rejected. */
+/**
+ * Publishes a run. If the run exists, the command succeeds without a change if its plan equals the original or the current plan,
+ * and is rejected otherwise.
+ */
 export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Publish.$Properties): Result {
   if (run.plan !== undefined) {
     const isKnown = run.plan.sameAs(plan) || (run.plan.version > 1 && run.plan.hash === hashOfPlan(plan));
@@ -21,7 +24,7 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
   run.publish(plan);
   run.setSaleTimes(saleTimesOf(sale));
   at.state.groupLines.add(run.line);
-  at.state.setDue(run, undefined); // cancels the sweep that is scheduled for a run without a plan
+  at.state.setDue(run, undefined); // cancels the clean-up that is scheduled for an unpublished run
   planChanged(at, run);
   at.events?.add(pb.EventKind.EVENT_KIND_PUBLISHED, run, at.caller);
   return {};

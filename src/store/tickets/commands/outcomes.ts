@@ -57,9 +57,9 @@ export function recordAnswer(at: ApplyingCommand, table: RequestLog, answer: pb.
 }
 
 /**
- * Returns the outcome of another request id, and makes it final. If that request has not run, a record marks it as abandoned. A
- * delayed copy of it then either finds that record or has expired, so it can never run. GetOutcome needs no record of its own,
- * because repeating it gives the same result.
+ * Returns the outcome of another request id, and makes that outcome final. If that request has not run, it is recorded as
+ * abandoned. If the request still arrives later, it either finds that record or has expired, so it can never run. GetOutcome
+ * needs no record of its own, because repeating it gives the same result.
  * @param rowKey the row key of the request id that is asked about
  */
 export function getOutcome(
@@ -74,7 +74,7 @@ export function getOutcome(
   const { group, index, caller } = at;
   const askedNotAfterMs = asked.askedNotAfterMs ?? 0;
   const cannotCome = askedNotAfterMs > 0 && askedNotAfterMs < at.nowMs;
-  // Keep the record until every copy of the request that can exist now has expired.
+  // Keep the record until every attempt of the request that may already have been sent has expired.
   const untilMs = Math.max(askedNotAfterMs, at.notAfterMs, at.nowMs + NOT_AFTER_AHEAD_MS_MAX);
   if (found !== undefined) {
     if (at.keepsOutcomes && !cannotCome) keepUntil(table, found, untilMs, at.state.countsForgotten);

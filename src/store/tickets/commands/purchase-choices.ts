@@ -28,7 +28,8 @@ const preferenceOf = ({ preference }: pb.Passenger.$Properties): Preference =>
 
 /**
  * Returns a seat for each passenger without taking it, or a refusal.
- * @param quota the quota seats that this journey may use. They are assigned before the seats on general sale.
+ * @param quota the seats that are reserved for passengers who board at this journey's first stop. They are assigned before the
+ *   seats on general sale.
  */
 export function seatsFor(
   inventory: Inventory,
@@ -44,7 +45,8 @@ export function seatsFor(
       ? free
       : [...assignSeats(inventory.layout, quota, party.slice(0, quota.length)), ...free];
   }
-  // SOLD_OUT comes first, because the leader returns it from memory without looking at the named seats.
+  // Check SOLD_OUT before the chosen seats, to match the leader's fast path, which returns SOLD_OUT from memory without checking
+  // them.
   if (inventory.remaining(from, to) + quota.length < passengers.length) return refuse('SOLD_OUT');
   const isFree = (seat: number): boolean => quota.includes(seat) || inventory.isFree(seat, from, to);
   return namedSeats(inventory, wanted.class ?? '', passengers.map(seatOf), isFree);

@@ -107,8 +107,8 @@ export function refusePlan(
   if (nowMs >= plan.departureMs(fromStop)) return refuse('DEPARTED');
   const offSale = run.sale && refuseSaleTime(run.sale, plan, fromStop, nowMs);
   if (offSale !== undefined) return offSale;
-  // Passengers who lost their seats to an amendment get the free ones first. No other class is sold meanwhile either, because a swapped
-  // coach may offer their old seats in another class.
+  // Sales pause until the passengers whose seats an amendment removed have new seats. They pause in all classes, because a
+  // replacement coach may offer the same seat numbers in another class.
   const isReseating = run.isAdjusting && [...run.classes.values()].some((each) => each.hasDisplaced);
   return isReseating ? refuseChanging() : undefined;
 }
@@ -127,8 +127,8 @@ function refuseUse(plan: RunPlan, fromStop: number, toStop: number): Result | un
 }
 
 /**
- * A passenger may have only one live ticket for a run. An order that is due to expire or to be withdrawn ends here and does not
- * count.
+ * Refuses a passenger who already has a held or sold ticket for the run. If that ticket's order is an overdue hold, or is due to
+ * be ended by an amendment, the order is ended first and does not count.
  */
 function refusePassengers(
   at: ApplyingCommand,

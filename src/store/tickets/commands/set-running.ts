@@ -12,7 +12,7 @@ const REPORT_AHEAD_MS_MAX = 5 * 60_000;
 const invalid = (field: string, message: string): Result =>
   refuseWith('INVALID_REQUEST', `${field} ${message}`, { field });
 
-/** Replaces the delays of a run, unless it has a later report. The following entries notify the buyers. */
+/** Replaces the delays of a run, unless a more recent report is already stored. The following log entries notify the buyers. */
 export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Properties): Result {
   const { plan, delays: previous } = run;
   if (plan === undefined) return runNotFound(at, run);

@@ -1,6 +1,7 @@
 /**
- * The command Checked, with which staff record that a ticket was shown. Only the first check of a sold ticket is stored, so a later check
- * finds the first one in the order. The command has its own buyer field, because its caller is a conductor who may not act for buyers.
+ * The Checked command, with which staff record that a ticket was shown. Only the first check of a sold ticket is stored in its
+ * order, so a later check sees when the ticket was first shown. The command names the buyer in a field of its own, because its
+ * caller is a conductor, who is not allowed to act on behalf of buyers.
  */
 import type { pb } from '../../../proto/index.js';
 import { SOLD } from '../orders/order.js';

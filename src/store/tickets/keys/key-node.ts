@@ -32,7 +32,10 @@ export class KeyNode {
   isDirty = false;
   cached: CacheEntry | undefined;
 
-  /** @param level 0 for a leaf  @param low no key in this node or below it is lower */
+  /**
+   * @param level 0 for a leaf
+   * @param low the lower bound of the keys in this node and its descendants
+   */
   constructor(
     public level: number,
     public low: string,
@@ -88,7 +91,7 @@ export class KeyNode {
     return bytes;
   }
 
-  /** The earliest of `sweepMs`; 0 if nothing is ever swept. */
+  /** The earliest time at which an entry of this subtree expires, or 0 if none does. */
   firstSweepMs(): number {
     let first = 0;
     for (const ms of this.sweepMs) if (ms > 0 && (first === 0 || ms < first)) first = ms;
@@ -99,7 +102,7 @@ export class KeyNode {
     return NODE_BYTES + ENTRY_BYTES * this.keys.length + this.#textBytes();
   }
 
-  /** The digest of the node's own row, which has this hash, and of all rows below it. */
+  /** The digest of the node's subtree: its own row, whose hash is `hash`, and the rows of all its descendants. */
   subtreeDigest(hash: Digest): BucketDigest {
     let digest = hash;
     let rows = 1;

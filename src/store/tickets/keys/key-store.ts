@@ -18,7 +18,10 @@ export const treeKeyOf = (row: RowKey): string => row.slice(1);
 
 export const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 
-/** The key tree as a store. While the key's hash bucket still has rows, each row is moved into the tree before it is used. */
+/**
+ * A `KeyStore` on the key tree. During the migration from hash buckets, a row is moved from its bucket into the tree before it is
+ * used.
+ */
 export class TreeStore implements KeyStore {
   constructor(
     private readonly tree: KeyTree,

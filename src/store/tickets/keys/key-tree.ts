@@ -83,7 +83,7 @@ export class KeyTree {
 
   // --- changes ---
 
-  /** @param sweepMs after which a sweep may delete the entry; 0 means never */
+  /** @param sweepMs the time after which the entry has expired and may be deleted, or 0 if it never expires */
   set(key: string, value: string, sweepMs = 0): void {
     this.#edit(key, (leaf) => {
       const at = leaf.positionOf(key);
@@ -100,8 +100,9 @@ export class KeyTree {
   }
 
   /**
-   * Deletes the expired entries of one leaf: the leaf of `key`, or else the leaf with the oldest entry.
-   * @returns the latest `sweepMs` among the deleted entries; 0 if there were none
+   * Deletes the expired entries of one leaf. That is the leaf of `key` if one is given, and otherwise the leaf with the earliest
+   * expiry.
+   * @returns the latest expiry time among the deleted entries, or 0 if there were none
    */
   sweep(nowMs: number, key?: string): number {
     const isExpired = (ms: number): boolean => ms > 0 && ms < nowMs;
@@ -176,7 +177,8 @@ export class KeyTree {
     }
     parent.remove(at);
     if (at > 0) return;
-    // The next child takes over the lower bound, and so does its first descendant on each level. That renames their rows.
+    // The next child takes over the removed child's lower bound, and so does its leftmost descendant on each level. Their rows
+    // get new keys, because a node's row key contains its lower bound.
     for (let node = parent; node.level > 0; ) {
       const first = this.#child(node, 0);
       this.#deleteRow(first);
@@ -244,7 +246,8 @@ export class KeyTree {
     const low = parent.keys[at]!;
     const level = parent.level - 1;
     const digest = digestFromText(parent.values[at]!);
-    // Only the single leaf of a tree that was never changed has no row.
+    // An empty digest means that the child has no stored row. That happens only for the single leaf of a tree that was never
+    // changed.
     const child = digest.rows === 0 ? new KeyNode(level, low) : this.#read(nodeRow(low, level), low, digest);
     child.parent = parent;
     parent.children[at] = child;
@@ -269,7 +272,7 @@ export class KeyTree {
     node.cached = this.cache.add({ weigh: () => node.weigh(), evict: () => this.#evict(node) });
   }
 
-  /** Ancestors are marked last, so that leaves are evicted before the branches above them. */
+  /** Marks a leaf and then its ancestors as recently used, so that leaves are evicted before the branches above them. */
   #use(leaf: KeyNode): void {
     for (let node: KeyNode | undefined = leaf; node !== undefined; node = node.parent) node.cached?.use();
   }

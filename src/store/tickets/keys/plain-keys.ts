@@ -1,9 +1,11 @@
 /**
- * The plain keys of one group: which structure holds a key, and the migration from hash buckets to the key tree.
+ * The plain keys of one group, which are the keys of the key-value API. This file decides which structure holds a key, and
+ * migrates keys from the old structure (hash buckets) to the new one (the key tree).
  *
- * The first entry of format 10 begins the migration. From then on every command uses the tree, whatever the format of its entry,
- * because a leader that has just restarted writes old formats until it learns which format all nodes support. The leader
- * proposes migration entries that each move a bounded number of rows. The progress is replicated state, so any leader can resume.
+ * The first log entry of format 10 begins the migration. From then on every command uses the tree, even in an entry of an older
+ * format. Such entries still occur, because a leader that has just restarted writes old formats until it learns which format all
+ * nodes support. The leader proposes migration entries that each move a bounded number of rows. The progress is replicated state,
+ * so any leader can resume.
  */
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
@@ -17,7 +19,7 @@ import { HashBucket } from './hash-bucket.js';
 import { bytesOf, type KeyStore, TreeStore, treeKeyOf } from './key-store.js';
 import { KeyTree } from './key-tree.js';
 
-/** A flush of this many nodes takes some tens of milliseconds. */
+/** The tree is flushed early if it has more dirty nodes than this, because encoding this many already takes tens of milliseconds. */
 const DIRTY_NODES_MAX = 2_048;
 
 export interface PlainKeysParts {

@@ -1,6 +1,7 @@
 /**
- * Decides what the present plan of a run means for one order. The pass that carries out an amendment and the preview of an amendment
- * both use it. The decision depends only on the order, the plan and the free seats, so an order that is already adjusted needs nothing.
+ * Decides how one order must change after its run was amended: it may get other seats or times, or end with a refund. Both the
+ * real adjustment of orders and the preview of an amendment use this code. The decision depends only on the order, the plan and
+ * the free seats, so repeating it for an order that is already adjusted changes nothing.
  */
 
 import { mayAlight, mayTravel, type RunPlan } from '../run-plan.js';
@@ -30,12 +31,13 @@ export interface Revision {
 export type Adjustment = Withdrawal | Revision;
 
 /**
- * A party is never split into passengers who travel and passengers who are refunded: if one of them gets no seat, the whole order is
- * withdrawn.
+ * Decides how an order must change under an amended plan. A party is never split into passengers who travel and passengers who
+ * are refunded: if one of them gets no seat, the whole order ends.
  *
- * A sold order whose journey had ended is left alone, and one whose passengers were on board does not need its boarding stop. A hold gets
- * neither exception, because it is not a ticket to travel with.
- * @param inventory of the order's class
+ * Two exceptions apply to sold orders, based on where the train was when the amendment took effect. An order whose journey had
+ * ended is not changed. An order whose passengers were on board stays valid even if its boarding stop is dropped. Neither applies
+ * to a hold, because a hold does not entitle its passengers to travel.
+ * @param inventory the inventory of the order's class
  * @returns undefined if the order needs no change
  */
 export function adjustmentOf(order: Order, plan: RunPlan, inventory: Inventory): Adjustment | undefined {

@@ -1,4 +1,7 @@
-/** Counts what an amendment does to the orders of a run. The counts are stored with the run, and show the progress of its pass. */
+/**
+ * Counts what an amendment does to the orders of a run. The counts are stored with the run, and show how far the adjustment has
+ * come.
+ */
 import { compareText } from '../../../env/sorted.js';
 import type { pb } from '../../../proto/index.js';
 import type { Adjustment } from './adjustment.js';
@@ -24,7 +27,7 @@ export class Effects {
     this.#refunds = new Map(row.refunds?.map(({ currency, amount }) => [currency ?? '', amount ?? 0]));
   }
 
-  /** Counts an order as examined if it remains valid. A withdrawn order is counted by `add`. */
+  /** Counts an order that was examined and remains valid. An order that the amendment ends is counted by `add` instead. */
   addKept(order: Order): void {
     this.#count('checked', liveTickets(order).length);
   }

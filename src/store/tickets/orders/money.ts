@@ -43,7 +43,7 @@ export interface Debt {
   readonly amount: number;
   readonly currency: string;
   readonly atMs: number;
-  /** True if the payment bought nothing. False if the refund is for returned tickets. */
+  /** Why the refund is due: true for money that paid for no tickets, such as a duplicate payment, and false for returned tickets. */
   readonly surplus: boolean;
   state: DebtState;
   /** The provider's id of the latest refund attempt. */

@@ -40,7 +40,10 @@ const OF_LIFE_CYCLE: ReadonlySet<string> = new Set(
   [CHANGES.withdrawn, CHANGES.retimed, CHANGES.reseated, CHANGES.delayed].map(({ word }) => word),
 );
 
-/** The cluster level that a notification service must support to send all pending notifications of an order, or 0 if any service can. */
+/**
+ * The lowest cluster level (see shard/cluster-level.ts) that a notification service must support to send the order's pending
+ * notifications. It is 0 if a service of any version can send them.
+ */
 export const levelToNotify = ({ changes, told }: pb.Order.$Properties): number =>
   changes?.slice(told ?? 0).some(({ kind }) => OF_LIFE_CYCLE.has(kind ?? '')) ? LEVEL_OF.lifeCycle : 0;
 
@@ -73,7 +76,10 @@ export interface Untold {
   readonly failure: string;
 }
 
-/** Whether delivery failed, so that an operator may resend it. It is false if the buyer has no address to notify. */
+/**
+ * Whether delivery failed, so that an administrator may resend the notification. It is false if the buyer has no address to
+ * notify.
+ */
 export const isGivenUp = ({ failure }: Untold): boolean => failure !== NO_CONTACT;
 
 const ALL: readonly number[] = [];

@@ -123,7 +123,10 @@ function decodeChange({ kind, atMs, amount, tickets, planVersion }: pb.ChangeRow
   };
 }
 
-/** The cached state arrays of single-passenger orders. Allocating a byte array costs as much as encoding the rest of the row. */
+/**
+ * Cached `states` arrays for orders with one passenger, because allocating a byte array costs as much as encoding the rest of the
+ * row.
+ */
 const ALONE = new Map<number, Uint8Array>();
 
 function bytesOf(states: readonly number[]): Uint8Array {

@@ -44,7 +44,7 @@ export interface Order {
   history: OrderHistory | undefined;
   /** Undefined if the order was bought under the published plan and neither an amendment nor a delay has changed it. */
   amended: AmendedOrder | undefined;
-  /** One for each ticket. Undefined if the purchase named neither seats nor kinds. */
+  /** The seat and passenger kind (such as `child`) that the purchase named for each ticket. Undefined if it named none. */
   readonly choices: readonly Choice[] | undefined;
   /** The first check of each ticket that staff have checked. Absent if there is none. */
   checks?: readonly Check[];
@@ -78,7 +78,7 @@ export interface AmendedOrder {
   boughtSeats: readonly number[];
   /** The version of the amendment that ended the order, or 0. */
   withdrawnVersion: number;
-  /** The `delayStep` of the longest delay of which the buyer was notified. */
+  /** How many notification thresholds (see `delayStep` in delays.ts) the longest delay that was reported to the buyer had reached. */
   delayStep: number;
 }
 
@@ -124,15 +124,17 @@ export function addsUp({ money, states }: Order): boolean {
 }
 
 /**
- * When the hold expires. A payment that is being closed gets `CLOSING_MS` more. That time counts from the entry that noticed the
- * deadline and not from the deadline itself, because the group may have been unavailable while the buyer paid.
+ * When the hold expires. If its payment is being closed at the provider, the hold lasts `CLOSING_MS` longer. That extension
+ * starts at the log entry that noticed the missed deadline, not at the deadline itself, because the group may have been
+ * unavailable while the buyer paid.
  */
 export function heldUntilMs({ deadlineMs, money }: Order): number {
   return money?.state === CLOSING ? money.lateMs + CLOSING_MS : deadlineMs;
 }
 
 /**
- * Restarts a hold that lies in the future because the group's time was set back, so that it lasts its original duration from now.
+ * Restarts a hold whose start is in the future because the group's time was set back. The hold then lasts its original duration
+ * from now.
  * @returns whether the order changed
  */
 export function restartHold(order: Order, nowMs: number): boolean {

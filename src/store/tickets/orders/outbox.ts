@@ -1,6 +1,7 @@
 /**
- * The outbox: which orders have pending tasks, such as a payment to close, a refund to issue or a notification to send. An order's own
- * row says so, and the indexes of its run and its line count the tasks. `GroupOutbox` queues the orders for the leader to dispatch.
+ * The outbox: which orders have pending tasks, such as a payment to close, a refund to issue or a notification to send. The tasks
+ * are stored in each order's own row, and are counted in the indexes of its run and its line. `GroupOutbox` queues the orders for
+ * the leader to dispatch.
  */
 import { partitionPoint } from '../../../env/sorted.js';
 import type { LogIndex } from '../../../raft/ids.js';
@@ -16,9 +17,9 @@ export const TASK_BITS = {
   money: 1,
   /** The buyer has to be notified. */
   messages: 2,
-  /** A refund failed and needs an operator. */
+  /** A refund failed and needs an administrator. */
   failedMoney: 4,
-  /** A notification was abandoned and needs an operator. */
+  /** A notification was abandoned and needs an administrator. */
   untold: 8,
 } as const;
 export type OwedKind = keyof typeof TASK_BITS;
@@ -110,7 +111,7 @@ export function tallyOf(orders: readonly Order[]): Tally {
   return tallies.length === 0 ? NO_TASKS : sumOf(tallies);
 }
 
-/** The kinds of task that are dispatched to the payment and notification services. The other kinds wait for an operator. */
+/** The kinds of task that are dispatched to the payment and notification services. The other kinds wait for an administrator. */
 const DISPATCHED = TASK_BITS.money | TASK_BITS.messages;
 
 export const hasDispatched = (tally: Tally): boolean =>
@@ -127,7 +128,7 @@ export interface OutboxEntry {
   readonly owes: number;
   /** A sequence number that increases across the whole group. */
   readonly number: number;
-  /** The order has not changed after this position of the log. */
+  /** A log index at or after the order's last change. */
   readonly index: LogIndex;
   /** True if this entry is obsolete: the order has no task for a service any more, or a newer entry has replaced this one. */
   isOver: boolean;
@@ -144,27 +145,31 @@ export interface RunQueue {
 }
 
 /**
- * The group's queue of orders with pending tasks. An order gets a new sequence number with each change, and the dispatcher asks for the
- * orders after the last number that it has seen. The queue is kept in memory, in one part for each run. After a restart, or after
- * the run was evicted from the cache, that part is incomplete. The dispatcher then refills it from the run's rows as capacity allows.
+ * The group's queue of orders with pending tasks. An order gets a new sequence number with each change, and the dispatcher asks
+ * for the orders after the last number that it has seen. The queue is kept in memory, in one part for each run. After a restart,
+ * or after a part was evicted from the cache, that part is incomplete. The dispatcher then refills it from the run's rows as
+ * capacity allows.
  */
 export class GroupOutbox {
   /** The position of the entry that is being applied, or was applied last. */
   index: LogIndex = 0;
-  /** The task counts of each run, as stored in its line's index. For a run without a queue, they cover all its tasks for services. */
+  /**
+   * The task counts of each run, as stored in its line's index. If a run has no queue, they include all its tasks for the payment
+   * and notification services.
+   */
   readonly runs = new Map<BucketId, Tally>();
   readonly queues = new Map<BucketId, RunQueue>();
   #orders: OutboxEntry[] = [];
   #over = 0;
   #last = 0;
 
-  /** @param refresh brings the tally of a run in `runs` up to date */
+  /** @param refresh brings the task counts of a run in `runs` up to date */
   constructor(
     private readonly cache: CacheOwner,
     private readonly refresh: (run: BucketId) => void,
   ) {}
 
-  /** @returns whether the tally has changed */
+  /** Sets the task counts of a run. @returns whether they changed */
   setRun(run: BucketId, tally: Tally): boolean {
     if (!hasDispatched(tally)) this.drop(run);
     if (isSame(tally, this.runs.get(run) ?? NO_TASKS)) return false;
@@ -212,7 +217,7 @@ export class GroupOutbox {
     return true;
   }
 
-  /** Forgets the queue of a run whose tally is up to date. */
+  /** Drops the queue of a run. The run's task counts in `runs` must be up to date. */
   drop(run: BucketId): void {
     const queue = this.queues.get(run);
     if (queue === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * The read that says what an amendment would do. It makes the same decisions as the pass, in the same order, on a copy of the run's
- * inventory. It reads every order of the run in one step, so only the roles that may amend can call it.
+ * Previews what an amendment would do to a run's orders, without changing anything. It makes the same decisions as the real
+ * adjustment (`amendment-pass.ts`), in the same order, on a copy of the run's inventory. It is expensive, because it reads every
+ * order of the run in one step, so only the roles that may amend can call it.
  */
 import { RailkvError, type Reason } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';

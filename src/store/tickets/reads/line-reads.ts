@@ -151,10 +151,16 @@ function findLegs(index: LineIndex, request: pb.QueryLineRequest.$Properties): L
   return legs.sort(byDeparture);
 }
 
-/** The largest daylight saving shift. In the run's time zone, a departure further than this from midnight needs no zone lookup. */
+/**
+ * The largest daylight saving shift. At a stop in the run's own time zone, a departure more than this far from midnight has a
+ * known local date, so no time zone lookup is needed.
+ */
 const CLOCK_CHANGE_S_MAX = 3 * 3_600;
 
-/** The possible numbers of days between the run's date and the local date of the departure. There is one if the number is certain. */
+/**
+ * How many days after the run's date the departure can be, in local time. Returns one value if that is certain, and otherwise
+ * three.
+ */
 function daysAround({ departureS, timezone }: Stop): readonly number[] {
   const days = Math.floor(departureS / DAY_S);
   const timeS = departureS % DAY_S;

@@ -15,7 +15,10 @@ import type { RequestTable } from '../requests/request-table.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import { bucketOf, missingOrder } from './reads.js';
 
-/** A page ends with the row that brings it to this many orders, so that a list does not hold up sales. */
+/**
+ * A page of results ends after the row that brings it to at least this many orders. The limit keeps a listing from delaying
+ * sales.
+ */
 export const PAGE_ORDERS = 256;
 /** The most rows that one page reads. The limit matters if many rows of a run hold request records that are not orders. */
 const PAGE_ROWS_MAX = 1024;

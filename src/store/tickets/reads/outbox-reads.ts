@@ -28,7 +28,7 @@ import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { TicketMachine } from '../ticket-machine.js';
 
-/** The rows that one call of `listOwed` reads. That takes about ten milliseconds. */
+/** The most rows that one call of `listOwed` reads. Reading them takes about ten milliseconds. */
 const LISTED_ROWS_MAX = 128;
 
 /** A pending task of an order. */
@@ -77,8 +77,10 @@ export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
 }
 
 /**
- * The `max` oldest tasks of a kind in an open run, from `fromMs` on. A row's summary has only the time of its oldest task. The function
- * therefore reads every row whose oldest task is before `fromMs`, and the first `max` of the other rows.
+ * Returns the `max` oldest tasks of a kind in an open run, among those that arose at or after `fromMs`.
+ *
+ * The run's index has only the time of each row's oldest task. A row whose oldest task is before `fromMs` may also hold later
+ * tasks, so every such row is read. Of the other rows, only the `max` oldest are read.
  */
 export function owedOfRun(run: Run, kind: OwedKind, max: number, fromMs = 0): readonly OwedTask[] {
   const rows = run.requests
@@ -95,7 +97,7 @@ export function owedOfRun(run: Run, kind: OwedKind, max: number, fromMs = 0): re
     .map((record) => taskOf(run, kind, record));
 }
 
-/** The queued orders whose number is higher than `after`, in order. */
+/** The queued orders with a task of this kind whose sequence number is higher than `after`, in ascending order. */
 export function owedOrders(
   machine: TicketMachine,
   kind: OwedKind,

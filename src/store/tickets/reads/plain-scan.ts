@@ -23,8 +23,8 @@ export function missingKvScan(
   { state, splitOrdered }: TicketMachine,
   request: pb.KvScanRequest.$Properties,
 ): readonly BucketId[] {
-  // The tree is cut before the replica has its new epoch. A caller with the old route would take the cut for the end of the old
-  // range, and skip every key of the new group.
+  // During a split, the key tree is cut before the replica has its new epoch. A caller with the old route would mistake the end
+  // of the cut tree for the end of the old range, and would skip every key of the new group.
   if (splitOrdered !== undefined) throw new RailkvError('EPOCH_STALE', 'the group is being split');
   state.refuseForeign(plainRouteKey(request.from ?? ''));
   return state.missingResident();

@@ -1,8 +1,9 @@
 /**
- * The records of a run in the order of one of their deadlines, with ties broken by key.
+ * A priority queue of a run's request records, ordered by one kind of deadline (hold expiry or deletion time) and then by key.
  *
- * The queue starts with only the earliest deadline of each row, from the run's index. A row is read when its deadline could be the
- * next one. The order is therefore the same as if every record were in memory, which matters because it decides what an entry does.
+ * The queue starts with only the earliest deadline of each row, which it takes from the run's index. It reads a row when that
+ * deadline could be the next one. The order is therefore the same as if every record were in memory. All replicas need that same
+ * order, because it decides which records a log entry processes.
  */
 import { type Due, dueHeap, Heap } from '../heap.js';
 import type { RequestRecord } from './request-record.js';
@@ -11,7 +12,7 @@ import type { IndexedRow } from './run-index-page.js';
 
 export interface DeadlineSource {
   readonly index: RunIndex;
-  /** The field of a summary that has the earliest of these deadlines. */
+  /** The field of a row's `Summary` (in the run's index) that holds the row's earliest deadline of this kind. */
   readonly field: 'sweepMs' | 'holdMs';
   /** 0 if the record has no such deadline. */
   deadlineOf(record: RequestRecord): number;
@@ -20,9 +21,12 @@ export interface DeadlineSource {
 
 export class DeadlineQueue {
   readonly #records = dueHeap();
-  /** The rows that were not read yet. Listing them unpacks pages of the index, so it waits until one is needed. */
+  /**
+   * The rows that were not read yet. The heap is built only when a row is first needed, because building it decodes pages of the
+   * index.
+   */
   #unread: Heap<{ readonly atMs: number; readonly row: IndexedRow }> | undefined;
-  /** No record of an unread row has an earlier deadline. 0 if no unread row has one. */
+  /** A lower bound on the deadlines in the unread rows, or 0 if they have none. */
   #unreadMs: number;
 
   constructor(private readonly source: DeadlineSource) {

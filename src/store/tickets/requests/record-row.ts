@@ -18,7 +18,10 @@ import {
 } from './request-record.js';
 import { earlier, type IndexedRow, NO_SUMMARY, type Summary } from './run-index-page.js';
 
-/** Part of the row format. It is a trade-off: changing one order rewrites its whole row, but each row costs as much as encoding ten. */
+/**
+ * Part of the row format. The number is a trade-off: changing one order rewrites its whole row, but the fixed cost of a row is as
+ * high as that of encoding ten orders.
+ */
 export const ORDERS_PER_ROW = 16;
 
 /** The tag of OrdersRow.orders: field 2, length-delimited. */
@@ -39,7 +42,7 @@ export function textsOf(record: RequestRecord): string[] {
 
 export class RecordRow {
   readonly records: RequestRecord[] = [];
-  /** How many orders a shared row has ever had. Sweeping an order does not make room for another. */
+  /** How many orders a shared row has ever had. Deleting an expired order does not make room for another. */
   given = 0;
   /** Whether a record was changed or removed since the row's index terms (hashes of request and passenger ids) were computed. */
   hasOutdatedTerms = false;

@@ -21,7 +21,7 @@ export interface RequestRecord {
   readonly group: number;
   readonly index: number;
   readonly outcome: Outcome;
-  /** The record may be swept after this time. It is 0 for an order that must be kept. */
+  /** The record may be deleted after this time. It is 0 for an order that must be kept. */
   untilMs: number;
 }
 
@@ -98,13 +98,13 @@ export function requestRowOf(record: RequestRecord): pb.RequestRow.$Properties &
 export const encodeRecord = (record: RequestRecord): Uint8Array =>
   pb.RequestRow.encode(requestRowOf(record)).finish();
 
-/** An order that has ended is kept this much longer than a retry of its purchase may arrive. */
+/** How long an ended order is kept after the last moment at which a retry of its purchase can arrive. */
 const ENDED_ORDER_KEPT_BEYOND_MS = ENDED_ORDER_KEPT_MS - NOT_AFTER_AHEAD_MS_MAX;
 
 /**
  * Extends a record's retention for a retry that may arrive until `notAfterMs`. A live order is kept anyway.
- * @param counts whether the group tracks `TicketState.forgottenMs`. If so, an ended order is kept `ENDED_ORDER_KEPT_BEYOND_MS` longer,
- * because `lastNotAfterMs` subtracts that margin when the record is deleted.
+ * @param counts whether the group tracks `TicketState.forgottenMs`. If so, an ended order is kept `ENDED_ORDER_KEPT_BEYOND_MS`
+ *   longer. When the record is deleted, `lastNotAfterMs` subtracts that margin again to recover `notAfterMs`.
  */
 export function keepUntil(log: RequestLog, record: RequestRecord, notAfterMs: number, counts: boolean): void {
   const untilMs = notAfterMs + (counts && isOrder(record) ? ENDED_ORDER_KEPT_BEYOND_MS : 0);
@@ -113,7 +113,7 @@ export function keepUntil(log: RequestLog, record: RequestRecord, notAfterMs: nu
   log.changed(record);
 }
 
-/** The latest `notAfter` that a retry of the request can have, for a record that is being swept. */
+/** For a record that is being deleted, returns the latest expiry time (`notAfterMs`) that a retry of its request can have. */
 export function lastNotAfterMs({ outcome, notAfterMs, untilMs }: RequestRecord): number {
   if (outcome.kind !== 'order') return untilMs;
   return Math.max(notAfterMs, untilMs - ENDED_ORDER_KEPT_BEYOND_MS);

@@ -17,8 +17,9 @@ export interface ExpiryQueue {
 }
 
 /**
- * Which records are deleted depends only on their times and keys. Replicas agree on that although their queues differ, because an entry
- * that is too early is put back with the right time.
+ * Deletes up to `max` expired request records. The choice depends only on the records' expiry times and keys, so all replicas
+ * delete the same records. Their queues may differ, but a queue item whose time is too early is put back with the record's actual
+ * time.
  * @returns the latest `notAfter` that a retry of a deleted request can have; 0 if nothing was deleted
  */
 export function sweepExpired(records: SweptRecords, queue: ExpiryQueue, nowMs: number, max: number): number {

@@ -26,20 +26,20 @@ import { type IndexedRow, NO_SUMMARY, type Summary } from './run-index-page.js';
 const RECORD_BYTES = 700;
 const DEADLINE_BYTES = 120;
 
-/** The most unchanged rows of one run that stay decoded in memory. They hold about 2,000 orders, such as those awaiting payment. */
+/** The most unchanged rows of one run that stay decoded in memory. That is about 2,000 orders, such as those that await payment. */
 const CLEAN_ROWS_MAX = 128;
 
 export type TableHead = IndexHead & Pick<pb.RunIndexHead, 'orderRows' | 'lastPage'>;
 
 export class RequestTable implements RequestLog {
-  /** In the order in which they were read. */
+  /** The rows that are decoded in memory, in the order in which they were read. */
   readonly #decoded = new Map<IndexedRow, RecordRow>();
   readonly #dirty = new Set<RecordRow>();
   /** Shared order rows that have become full and are not written yet. */
   #filled: RecordRow[] = [];
   /** The newest row of orders. It is kept even when it is empty, because it gives the number of the next one. */
   #last: IndexedRow | undefined;
-  /** True if that row is known to be full, so that the next order does not have to read it again. */
+  /** True if the row `#last` is known to be full, so that the next order does not have to read it again. */
   #isLastFull = false;
   readonly #expiring: DeadlineQueue;
   readonly #holds: DeadlineQueue;
@@ -164,7 +164,10 @@ export class RequestTable implements RequestLog {
     if (record.untilMs > 0) this.#expiring.push({ atMs: record.untilMs, key: record.key });
   }
 
-  /** Only the log decides when a row is full, not the moment of a flush, so that all replicas have the same rows. */
+  /**
+   * Returns the shared row for a new order. Whether a row is full depends only on the log, and never on when the replica flushes,
+   * so that all replicas have the same rows.
+   */
   #rowForNextOrder(): RecordRow {
     const last = this.#last;
     let row = last === undefined || this.#isLastFull ? undefined : this.#open(last);
@@ -200,7 +203,10 @@ export class RequestTable implements RequestLog {
     fail('a record was changed after its row had been dropped');
   }
 
-  /** An order has changed. @param untilMs after which it may be swept; 0 while it is live or has outbox tasks */
+  /**
+   * Records that an order has changed.
+   * @param untilMs the time after which the order may be deleted, or 0 while it is live or has outbox tasks
+   */
   keep(record: RequestRecord, untilMs: number): void {
     if (untilMs !== record.untilMs && untilMs > 0) this.#expiring.push({ atMs: untilMs, key: record.key });
     record.untilMs = untilMs;

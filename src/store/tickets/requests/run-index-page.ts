@@ -45,7 +45,10 @@ export interface IndexedRow {
   readonly page: IndexPage;
   /** Undefined until the row is first written. */
   hash: Digest | undefined;
-  /** Hashes of its request ids and of its passengers with live tickets. Until the row is written, it may have outdated ones too. */
+  /**
+   * Hashes of the row's request ids and of its passengers with live tickets. It may include outdated hashes until the row is
+   * written.
+   */
   terms: number[];
   summary: Summary;
 }

@@ -32,8 +32,8 @@ import {
 import { TermTable, termOf } from './term-table.js';
 
 /**
- * A run that was just loaded is searched by scanning its pages. Building a hash table costs about as much as this many scans and four
- * times the memory, so it is built only for a run that is used more often than that before it is evicted.
+ * How many lookups scan the index's pages before a hash table is built for them. Building the table costs about as much as this
+ * many scans and takes four times the memory, so it pays off only for a run that is used more often before it is evicted.
  */
 const SCANS_MAX = 32;
 
@@ -50,7 +50,7 @@ export class RunIndex {
   #nextNumber = 0;
   #table: TermTable | undefined;
   #scans = 0;
-  /** The weight of the pages; undefined after a change. */
+  /** The estimated size of the pages in memory. Undefined after a change, until it is measured again. */
   #bytes: number | undefined;
 
   /** Makes an empty index. */

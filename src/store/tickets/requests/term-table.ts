@@ -8,8 +8,8 @@
 const FREE = 0;
 
 /**
- * Callers choose the texts, so each index has a random seed. Without it, a caller could prepare many ids with one term, and each lookup
- * would have to read all their rows. The result is never `FREE`.
+ * Hashes a request id or passenger id to a term, which is never `FREE`. Each index has a random seed, because callers choose the
+ * ids. Without it, a caller could prepare many ids with the same hash, and each lookup would have to read all their rows.
  */
 export function termOf(text: string, seed: number): number {
   let hash = seed;
@@ -39,7 +39,7 @@ export class TermTable {
     return this.#slots.byteLength;
   }
 
-  /** Probing gets slow beyond five eighths, so the owner then builds a larger table. */
+  /** Whether five eighths of the slots are used. Probing gets slow beyond that, so the index then builds a larger table. */
   get isFull(): boolean {
     return 16 * this.#count >= 5 * this.#slots.length;
   }

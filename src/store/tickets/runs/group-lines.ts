@@ -1,6 +1,6 @@
 /**
- * The lines of a group, as its own rows list them. A restarted replica loads the index of each, and a line's row also remembers up to which
- * date its runs were retired.
+ * The list of a group's rail lines, stored as one row for each line. A restarted replica uses it to load the index of each line.
+ * A line's row also stores the latest date on which one of its runs was retired (archived and deleted).
  */
 import { pb } from '../../../proto/index.js';
 import type { BucketId, PutRow } from '../../state/bucket.js';

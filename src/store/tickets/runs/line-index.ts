@@ -61,7 +61,7 @@ export interface DueRun {
 
 const byName = (a: Train, b: Train): number => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0);
 
-/** C2909/C2912 is found by either number. */
+/** Splits a combined train name such as C2909/C2912 into its numbers, because the train can be found by either. */
 const numbersOf = (train: string): string[] => train.split('/').map((number) => number.trim());
 
 export class LineIndex {

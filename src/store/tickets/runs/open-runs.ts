@@ -28,9 +28,10 @@ export class OpenRuns {
   /** Runs in which orders were placed since their full rows were written. */
   readonly #selling = new Set<Run>();
   /**
-   * The low 32 bits of each changed run's digest at its eviction, which are checked when the run is reopened. If LevelDB lost a whole
-   * checkpoint, a run's digest row, index and rows would all be outdated and still agree with each other. At startup, the group's digest
-   * reveals such a loss. This map reveals it while the node is running.
+   * For each changed run that was evicted, the low 32 bits of its digest at that time. They are checked when the run is reopened,
+   * to detect a lost checkpoint. If LevelDB lost a whole checkpoint, the run's digest row, index and rows would all be outdated
+   * and still agree with each other. At startup the group's digest reveals such a loss, but while the node is running only this
+   * map does.
    */
   readonly #evicted = new Map<BucketId, number>();
   /** Runs whose last rows the current entry has deleted. */

@@ -1,11 +1,13 @@
 /**
- * The commands Seal and Retire, with which a departed run leaves the store.
+ * The commands Seal and Retire, which remove a departed run from the store.
  *
- * Seal freezes a run, so that it can be copied to an archive page by page. Retire removes the run from its line and drops its plan. The
- * following log entries each delete a limited number of its other rows. Only the line's `retiredUntil` date remains. A run without rows up
- * to that date counts as "retired" instead of "never published", so an archived order is never reported as one that did not happen.
+ * Seal freezes a run, so that it can be copied to an archive page by page. Retire removes the run from its line and drops its
+ * plan. Each following log entry deletes a limited number of the run's other rows.
  *
- * No answer is recorded here, because a frozen run must get no new rows. Both commands are idempotent instead.
+ * In the end only the line's `retiredUntil` date remains. A run that has no rows and is dated up to that day counts as "retired"
+ * instead of "never published", so an archived order is never reported as one that did not happen.
+ *
+ * These commands do not record their answers for retries, because a frozen run must get no new rows. They are idempotent instead.
  */
 import { DAY_MS } from '../../../proto/dates.js';
 import type { pb } from '../../../proto/index.js';
@@ -50,11 +52,15 @@ export function applyRetirement(
   return {};
 }
 
-/** Notifications that were given up do not block a run, because no service will send them. */
+/**
+ * Returns why the run cannot be sealed yet, or undefined if it can. Abandoned notifications do not block it, because no service
+ * will send them.
+ */
 function sealBlocker(run: Run, nowMs: number): Cause | undefined {
   const { dayStartMs, stops } = run.presentPlan;
   const arrivalMs = dayStartMs + 1000 * Math.max(...stops.map(({ arrivalS }) => arrivalS));
-  // Nothing ties a run's date to its times. Retiring a run that is dated 2099 would bar its line from publishing until then.
+  // The run's date must have passed too, because it can be later than the run's times. Retiring a run that is dated 2099 would
+  // prevent its line from publishing any run dated up to then.
   if (!(nowMs >= Math.max(arrivalMs, Date.parse(run.date)) + SEAL_AFTER_MS)) return 'recent';
   if (run.hasPass) return 'adjusting';
   if (run.requests.firstHold() !== undefined) return 'holds';
@@ -73,8 +79,9 @@ function retire(state: TicketState, run: Run): Result {
 }
 
 /**
- * Schedules the deletion of the refusals that are recorded under a run that is not published. Commands delete only a few expired records
- * of their own run, so the last ones of a mistyped train would otherwise stay for ever.
+ * Schedules the deletion of the refusals that are recorded under an unpublished run, such as one with a mistyped train name.
+ * Expired records are normally deleted by later commands on the same run. Such a run may get no more commands, so its records
+ * would stay for ever.
  */
 export function scheduleSweep(state: TicketState, run: Run): void {
   if (state.line(run.line).isDue(run.train, run.date)) return;

@@ -41,7 +41,10 @@ export interface RunParts {
 
 const same = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
-/** Returns undefined on corruption, because the damage may be limited to the index. The caller rebuilds it and so verifies all rows. */
+/**
+ * Calls `open`, and returns undefined if it finds corrupt data, because the damage may be limited to the run's index. The caller
+ * then rebuilds the index, which verifies all rows of the run.
+ */
 function unlessCorrupt<T>(open: () => T | undefined): T | undefined {
   try {
     return open();

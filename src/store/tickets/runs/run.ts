@@ -78,7 +78,10 @@ export class Run {
   readonly seatRows = new Map<RowKey, Digest>();
   /** Undefined while the run is open only for queries. */
   table: RequestTable | undefined;
-  /** No hold was made later than this. */
+  /**
+   * An upper bound on the start times of the run's holds. It is used to detect holds in the future after the group's time was set
+   * back.
+   */
   lastHeldMs = 0;
   cached: CacheEntry | undefined;
   readonly #dirtyClasses = new Set<string>();
@@ -242,7 +245,7 @@ export class Run {
     this.#dirtyPlan = true;
   }
 
-  /** How many seats a journey can buy in a class: the free ones, and those of the quotas of its boarding stop. */
+  /** How many seats of a class are on sale for a journey: the free seats, plus those reserved for passengers who board at `from`. */
   seatsLeft(className: string, inventory: Inventory, from: number, to: number): number {
     return inventory.remaining(from, to) + this.blocks.quotaSeats(className, from, to).length;
   }
@@ -276,8 +279,8 @@ export class Run {
   }
 
   /**
-   * Deletes up to `max` rows of a retired run. After the last one it also deletes the run's own row, which marks the deletion as
-   * unfinished.
+   * Deletes up to `max` rows of a retired run. The run's own row marks the deletion as unfinished, so it is deleted after all the
+   * others.
    */
   deleteRows(max: number): { readonly used: number; readonly isEmpty: boolean } {
     const { deleted, left } = this.requests.deleteRows(max);
@@ -378,7 +381,8 @@ export class Run {
         fail('the ticket that ends is not the live one of its passenger');
       moveTicket(order, at, as);
       inventory.release(order.seats[at]!, order.fromStop, order.toStop, was);
-      // During the pass of an amendment a freed seat does not return to its quota, so that a displaced passenger can get it.
+      // A seat that was sold from a quota (see `blocks.ts`) normally returns to it. While orders are being adjusted to an
+      // amendment it stays free instead, so that a passenger whose seat was removed can get it.
       this.blocks.ticketEnded(order, order.seats[at]!, !this.isAdjusting);
     }
     this.#dirtyClasses.add(order.className);

@@ -1,13 +1,16 @@
 /**
- * When the tickets of a run are on sale. No timer opens or closes a sale: each purchase is compared with the time of its log entry, so
- * the times also hold in a group that is quiesced.
+ * When the tickets of a run are on sale. No timer opens or closes a sale. Instead, the time of each purchase's log entry is
+ * compared with the sale times, so they also take effect in a group that is quiesced (idle).
  */
 import type { pb } from '../../../proto/index.js';
 import { type Result, refuse, refuseWith } from '../refusals.js';
 import type { RunPlan } from '../run-plan.js';
 
 export interface SaleTimes {
-  /** Empty, one time for the whole run, or one for each stop. */
+  /**
+   * When the sale opens. The list is empty if there is no opening time. Otherwise it has one time for the run, or one for each
+   * stop.
+   */
   readonly opensMs: number[];
   readonly closesBeforeS: number;
 }

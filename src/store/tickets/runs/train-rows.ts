@@ -1,7 +1,10 @@
 /**
- * The position of a train's row in its line's index. Index rows sort by train and date, so that a split cuts them where it cuts
- * the runs. A train's row normally sorts after all its dates, and so belongs to the group that has the last ones. A group whose
- * range ends among the dates has its own row for the train, placed where its dates begin.
+ * Decides the key of a train's row in its line's index. Index rows sort by train and date, like runs, so a group split divides
+ * both at the same place.
+ *
+ * A train's row normally sorts after all its dates, so it belongs to the group that has the train's last dates. If a split
+ * divides the dates, a group with only earlier dates gets its own row for the train. That row sorts at the start of that group's
+ * dates.
  */
 import type { RowKey } from '../../state/bucket.js';
 import { FIRST_DATE, runBucket, trainRouteKey, trainRow } from '../buckets.js';

@@ -1,8 +1,9 @@
 /**
  * The blocks of one run: seats that the railway keeps off general sale between two stops. The inventory counts them as blocked.
  *
- * A quota is a block whose seats are sold only to passengers who board at its first stop. A seat leaves the quota when it is sold, and
- * returns when its ticket ends. Otherwise a buyer could move every seat of a quota to general sale by holding and cancelling it.
+ * A quota is a block whose seats are sold only to passengers who board at its first stop. A seat leaves the quota when it is
+ * sold, and returns when its ticket ends. If it did not return, a buyer could move every seat of a quota to general sale by
+ * holding and cancelling it.
  */
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
@@ -23,7 +24,7 @@ export interface Block extends Stretch {
   readonly untilMs: number;
   /** The positions of the seats that are blocked now, in ascending order. */
   seats: number[];
-  /** The positions of the seats that have left a quota for a ticket that is still live. */
+  /** The positions of the seats that were sold from this quota and whose tickets are still held or sold. */
   sold: number[];
 }
 
@@ -209,8 +210,10 @@ function release(inventory: Inventory, { fromStop, toStop }: Block, seats: reado
 }
 
 /**
- * Returns a test for the seats that stay in a block after an amendment. None stays if the run is cancelled, if its stop indexes get other
- * stations, or if the block is a quota at whose first stop boarding is forbidden.
+ * Returns a predicate for the seats that stay in a block after an amendment. No seat stays in any of these cases:
+ * - The run is cancelled.
+ * - The amendment replaces the stations, so that the block's stop indexes would mean other stations.
+ * - The block is a quota, and boarding is forbidden at its first stop.
  */
 function keptBy({ className, quota, fromStop }: Block, before: Plan, next: Plan): (seat: number) => boolean {
   const layout = next.layouts.get(className) ?? fail('an amendment dropped the layout of a class');

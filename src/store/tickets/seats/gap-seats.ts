@@ -79,8 +79,10 @@ export class GapSeats {
   }
 
   /**
-   * Finds the smallest slack such that `seats` seats fit the journey [from, to) with at most that slack, and counts the seats
-   * with less. Slack is the length of the gap minus the length of the journey. At least `seats` seats must be free.
+   * Finds how tightly `seats` seats can fit the journey [from, to). A seat's slack is the length of its free gap minus the length
+   * of the journey. At least `seats` seats must be free.
+   * @returns `slack`, the smallest value such that `seats` seats have at most that slack, and `tighter`, the number of seats with
+   *   less
    */
   fit(from: number, to: number, seats: number): { readonly slack: number; readonly tighter: number } {
     const { segments } = this;

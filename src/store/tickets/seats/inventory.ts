@@ -2,8 +2,8 @@
  * The occupancy of one class of a run, by seat and segment. It takes, releases and counts seats, and knows nothing about orders.
  * Every change asserts that free + held + sold + blocked = published + displaced on each segment.
  *
- * A ticket is displaced while it has a seat that an amendment removed. Such a seat is not in the index of free gaps and is never counted
- * as free, so it cannot be sold again when its ticket leaves it.
+ * A ticket is displaced while it has a seat that an amendment removed. Such a seat is never counted or indexed as free, so it
+ * cannot be sold again after the ticket has moved or ended.
  */
 
 import { fail } from '../../../env/invariant.js';

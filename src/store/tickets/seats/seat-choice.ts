@@ -100,7 +100,10 @@ function nearest(layout: SeatLayout, candidates: Iterable<number>, party: readon
   return best;
 }
 
-/** Returns the forced seats plus the `rest` seats of `equal` that are closest to the first forced one. `equal` must be ascending. */
+/**
+ * Returns the seats in `forced`, which are already chosen, plus the `rest` seats of `equal` that are closest to the first forced
+ * seat. `equal` holds the seats that fit equally well, in ascending order.
+ */
 function around(
   layout: SeatLayout,
   forced: readonly number[],

@@ -83,7 +83,7 @@ export class SeatLayout {
     const before = Array.from(this.coach, (coach, at): Seat => {
       return { coach, row: this.row[at]!, letter: this.#letter[at]!, kind: this.kind[at]!, isRemoved: true };
     });
-    // Setting a key of a Map again keeps its place, and a new key goes to the end.
+    // Setting an existing key keeps its place in the Map, so existing seats keep their positions and new seats go to the end.
     const byName = new Map(
       [...before, ...present].map((seat) => [`${seat.coach} ${seat.row}${seat.letter}`, seat]),
     );

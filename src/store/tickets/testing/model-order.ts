@@ -30,7 +30,7 @@ export interface ModelOrder {
   times: readonly number[];
   /** The changes that amendments and delays caused while buyers were notified. */
   readonly news: string[];
-  /** How many thresholds the longest delay had reached of which its buyer was notified. */
+  /** How many notification thresholds were reached by the longest delay that was reported to the buyer. */
   delayStep: number;
 }
 

@@ -77,7 +77,10 @@ export class ModelRequests {
     return notAfter > this.clock.now + AHEAD ? 'NOT_AFTER_TOO_FAR' : undefined;
   }
 
-  /** Records of ids that can no longer run are swept at any time; those of orders stay for a day after their end. */
+  /**
+   * Whether the machine may have deleted a record. It may once the request has expired, but keeps an order for a day after it
+   * ended.
+   */
   #maySweep({ notAfter, order }: ModelRequest): boolean {
     return order === undefined ? this.clock.now > notAfter : maySweep(order, this.clock.now);
   }

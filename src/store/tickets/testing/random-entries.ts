@@ -190,7 +190,10 @@ const choosing = fc
     }));
     return purchase({ passengers, from, to, holdMs }, more);
   });
-/** A quota covers one segment. Otherwise the return of its seat would depend on the order of expiries, which the model does not keep. */
+/**
+ * A generated quota covers only one segment. With more, whether a seat returns to the quota would depend on the order in which
+ * holds expire, which the model does not track.
+ */
 const blocking = fc
   .tuple(
     fc.record({

@@ -64,7 +64,7 @@ export class ReferenceModel {
     sent: readonly { caller: string; command: pb.Command.$Properties }[],
     answers: readonly pb.Answer.$Properties[],
   ): void {
-    // Each entry with a later time does one pass, and that of an amendment comes first.
+    // Each entry with a later time does one pass over the orders. An amendment's pass comes before a delay's.
     const adjusts = timeMs > this.now && this.isAdjusting;
     const notifies = timeMs > this.now && !adjusts && this.isNotifyingDelay;
     this.now = Math.max(this.now, timeMs);

@@ -3,7 +3,7 @@ import { termOf } from '../requests/term-table.js';
 
 /**
  * @param as maps a name to the text that is hashed
- * @returns two names that have the same term in an index with the seed 0
+ * @returns two names whose hashes collide in a run index with the seed 0
  */
 export function sameHash(as = (name: string): string => name): readonly [string, string] {
   const names = new Map<number, string>();
