@@ -1,5 +1,4 @@
 /** Tests real gateways in front of a secure cluster of three nodes. The last test kills a node. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { get } from 'node:https';
@@ -14,6 +13,7 @@ import { freePort } from '../../src/local-cluster/ports.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 import { railkv } from '../cluster/faults/command-line.js';
 import { until } from '../until.js';
+import { lacksPromtool, promtool } from './prometheus.js';
 import { startWebCluster, type WebCluster } from './web-cluster.js';
 
 const JOURNEY = {
@@ -155,15 +155,9 @@ it('serves HTTPS under a path prefix, and exits with 0 on SIGTERM', async () => 
   });
 });
 
-const lacksPromtool =
-  spawnSync('promtool', ['--version']).error !== undefined && process.env['RAILKV_CI'] === undefined;
-
 it.skipIf(lacksPromtool)('exports metrics that promtool accepts and that docs/metrics.md lists', async () => {
   const input = await (await fetch(cluster.metrics)).text();
-  expect(spawnSync('promtool', ['check', 'metrics'], { input, encoding: 'utf8' })).toMatchObject({
-    status: 0,
-    stderr: '',
-  });
+  promtool(['check', 'metrics'], input);
   const manual = readFileSync(new URL('../../docs/metrics.md', import.meta.url), 'utf8');
   const names = [...input.matchAll(/^# TYPE (railkv_web_\w+)/gm)].map(([, name]) => `\`${name}\``);
   expect(names.length).toBeGreaterThan(0);

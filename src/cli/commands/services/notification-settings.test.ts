@@ -58,7 +58,7 @@ describe('the passwords of the mail server and the queue', () => {
     [{}, mail('server: smtp://mail.example, passwordFrom: mail.password'), 'no user name'],
     [{}, mail('server: smtp://a:Hidden@mail.example, passwordFrom: mail.password'), 'has a password too'],
     [{ smtpPasswordFrom: 'env:Hidden' }, WITH_FILE, '--smtp-password-from names an environment variable'],
-    [{ queuePasswordFrom: 'env:QUEUE_TOKEN' }, '', 'its server is not'],
+    [{ queuePasswordFrom: 'env:QUEUE_TOKEN' }, '', 'the server that it applies to is missing'],
   ])('are not printed when %j %s is refused', (values, lines, cause) => {
     expect(() => settings(values, lines)).toThrow(cause);
     expect(() => settings(values, lines)).not.toThrow('Hidden');
