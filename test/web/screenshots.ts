@@ -119,7 +119,7 @@ mkdirSync(FOLDER, { recursive: true });
 const browser = await launchBrowser();
 try {
   process.stderr.write('starting a cluster of three nodes\n');
-  const cluster = await startWebCluster({ nodes: 3 });
+  const cluster = await startWebCluster({ nodes: 3, sales: 'notify' });
   try {
     const railkv = await cluster.connect();
     const first = await (await fetch(`${cluster.shop}/en/`)).text();

@@ -5,7 +5,9 @@ import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../.
 import { RailkvError, type Reason } from '../../client/index.js';
 import { pb } from '../../proto/index.js';
 import type { Identity } from '../gateway.js';
+import { BUSY } from '../http/request-guard.js';
 import { shopApp } from './app.js';
+import { refusalPage } from './pages/errors.js';
 import { Visitor } from './testing/visitor.js';
 
 const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
@@ -186,12 +188,14 @@ describe('the passenger form', () => {
     expect(alice.link('View the order')).toBe(unpaid);
   });
 
-  it('keeps the input and the key when the cluster is busy', async () => {
+  it('keeps the input and the key while the cluster is unavailable', async () => {
     const key = keyOf(await openForm());
-    vi.spyOn(sim.sales, 'place').mockRejectedValueOnce(failure('SERVER_BUSY'));
+    vi.spyOn(sim.sales, 'place').mockRejectedValue(failure('NO_LEADER'));
+    vi.spyOn(sim.sales, 'offer').mockRejectedValue(failure('NO_LEADER'));
     await alice.press(RESERVE, { document: 'AAAAA1' });
-    expect([alice.status, keyOf(alice)]).toEqual([503, key]);
-    expect((await alice.press(RESERVE)).text).toContain('Your seats are reserved');
+    expect([alice.status, keyOf(alice, 'Try again')]).toEqual([503, key]);
+    vi.restoreAllMocks();
+    expect((await alice.press('Try again')).text).toMatch(/Your seats are reserved.*AAA1/);
   });
 
   it('sends the same key until an unknown outcome is settled', async () => {
@@ -404,6 +408,14 @@ describe('the notification settings of a local cluster', () => {
 });
 
 describe('error pages', () => {
+  it("explain the listener's refusals in both languages", async () => {
+    const response = await refusalPage(sim.gateway, BUSY);
+    expect([response.status, await response.text()]).toEqual([
+      503,
+      expect.stringMatching(/very busy.*系统繁忙/),
+    ]);
+  });
+
   it.each([
     ['/zh/nothing', 404, '页面不存在'],
     ['/fr/', 404, 'This page does not exist'],

@@ -5,10 +5,10 @@
 import { html } from 'hono/html';
 import { RailkvError, type Reason } from '../../../client/index.js';
 import { message, render } from '../parts/layout.js';
-import { isRefusal, isUncertain } from '../texts/error-texts.js';
+import { errorText, isRefusal, isUncertain } from '../texts/error-texts.js';
 import type { View } from '../view.js';
 import { checkDraft, type Draft, draftFields, draftLink, editDraft, readDraft } from './draft.js';
-import { logFault } from './errors.js';
+import { logFault, pageStatusOf } from './errors.js';
 import { passengersPage } from './passengers.js';
 import { joinEarly, placeOrWait } from './waiting-room.js';
 
@@ -45,13 +45,16 @@ async function afterFailure(view: View, draft: Draft, failure: RailkvError): Pro
   logFault(view, failure);
   if (isRefusal(failure) && !LEAVE_KEY_OPEN.has(failure.reason))
     return await passengersPage(view, { ...draft, key: view.shop.gateway.newKey() }, { failure });
-  if (draft.uncertain || isUncertain(failure)) return await checkingPage(view, draft);
-  return await passengersPage(view, draft, { failure });
+  return await retryPage(view, { ...draft, uncertain: draft.uncertain || isUncertain(failure) }, failure);
 }
 
 /** The page makes no call, because the cluster may be unavailable, and offers only to send the same draft again. */
-function checkingPage(view: View, draft: Draft): Response | Promise<Response> {
-  const { checkingOrder: title, checkingOrderDetail, checkAgain } = view.texts;
-  const form = html`<form method="post" action="${draftLink(view, draft)}">${draftFields({ ...draft, uncertain: true })}<button class="button primary">${checkAgain}</button></form>`;
-  return render(view, { title, content: message('clock', title, checkingOrderDetail, form), status: 202 });
+function retryPage(view: View, draft: Draft, failure: RailkvError): Response | Promise<Response> {
+  const { texts } = view;
+  const [title, detail, action] = draft.uncertain
+    ? [texts.checkingOrder, texts.checkingOrderDetail, texts.checkAgain]
+    : [texts.notOrderedYet, errorText(failure, view.language), texts.tryAgain];
+  const form = html`<form method="post" action="${draftLink(view, draft)}">${draftFields(draft)}<button class="button primary">${action}</button></form>`;
+  const status = draft.uncertain ? 202 : pageStatusOf(failure);
+  return render(view, { title, content: message('clock', title, detail, form), status });
 }

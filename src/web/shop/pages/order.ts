@@ -63,7 +63,9 @@ async function orderPage(view: View, buyer: Buyer, failure?: RailkvError): Promi
   const placed = await view.shop.sales.order(buyer, orderIdOf(view));
   const { order } = placed;
   await view.translate([order.from, order.to]);
-  const title = texts[STATES[order.state].title];
+  const isOver =
+    order.state === 'sold' && view.nowMs > order.arrivalMs + 1_000 * (order.delay?.arrivalS ?? 0);
+  const title = isOver ? texts.titleTravelled : texts[STATES[order.state].title];
   const content = html`<div class="wrap narrow page stack">
 ${order.state === 'held' && steps(view, 'stepPayment')}${order.state === 'sold' && steps(view, 'stepTicket')}
 <div class="row spread screen-only"><h1>${title}</h1>${stateBadge(view, order.state)}</div>

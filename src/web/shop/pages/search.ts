@@ -8,7 +8,7 @@ import type { OfferQuery } from '../../sales/sales.js';
 import { type IconName, icon } from '../parts/icons.js';
 import { render } from '../parts/layout.js';
 import { type SearchErrors, STATION_LENGTH_MAX, searchForm } from '../parts/search-form.js';
-import type { Html, Shop, View } from '../view.js';
+import { type Html, optional, type Shop, type View } from '../view.js';
 
 const JOURNEYS_MS = 60_000;
 
@@ -42,8 +42,8 @@ export class Starters {
     // A journey's date is that of its next train, which may be the last of the day. The following day has a fuller list.
     const fuller = async (journey: SampleJourney): Promise<SampleJourney> => {
       const date = addDays(journey.date, 1);
-      const { offers } = await sales.search({ from: journey.from.code, to: journey.to.code, date });
-      return offers.some(({ sale }) => sale === 'open') ? { ...journey, date } : journey;
+      const found = await optional(sales.search({ from: journey.from.code, to: journey.to.code, date }));
+      return found?.offers.some(({ sale }) => sale === 'open') ? { ...journey, date } : journey;
     };
     return await Promise.all(journeys.map(fuller));
   }

@@ -132,6 +132,7 @@ export function obstacleOf(
   if (offer.sale === 'closed') return texts.saleClosed;
   if (offer.sale === 'not-yet-open' && offer.room === undefined) return texts.notYetOnSale;
   if (seatsLeft === 0) return texts.soldOut;
+  if (offer.currency === '') return texts.priceUnknown;
   return price === undefined ? texts.noFare : undefined;
 }
 

@@ -99,6 +99,7 @@ const TEXTS = {
   ),
   soldOut: both('Sold out', '已售完'),
   noFare: both('Not sold online', '暂不网售'),
+  priceUnknown: both('Price unavailable', '票价暂不可查'),
   saleClosed: both('Sale closed', '已停售'),
   departed: both('Departed', '已发车'),
   notYetOnSale: both('Not on sale yet', '尚未起售'),
@@ -203,7 +204,8 @@ const TEXTS = {
     (count) => `请选择 ${count} 个座位，或不选座。`,
   ),
 
-  // An order whose outcome is unknown
+  // An order that must be sent again
+  notOrderedYet: both('Your order is not placed yet', '订单尚未提交'),
   checkingOrder: both('We are checking your order', '正在确认您的订单'),
   checkingOrderDetail: both(
     'We do not know yet whether your seats were reserved. Nothing has been charged. Checking again is safe, because it never makes a second order.',
@@ -243,6 +245,7 @@ const TEXTS = {
   stateRefunded: both('Refunded', '已退票'),
   titleHeld: both('Your seats are reserved', '座位已保留，请支付'),
   titleSold: both('You are ready to travel', '购票成功，祝您旅途愉快'),
+  titleTravelled: both('Your past journey', '已结束的行程'),
   titleExpired: both('The time to pay has run out', '支付超时，订单已关闭'),
   titleCancelled: both('This order is cancelled', '订单已取消'),
   titleRefunded: both('This order is refunded', '订单已退票'),
@@ -400,7 +403,7 @@ export const TEXTS_IN: Translated<Texts> = { en: pick('en'), zh: pick('zh') };
 export const CLASS_NAMES: ReadonlyMap<string, Translated<string>> = new Map([
   ['second', both('Second class', '二等座')],
   ['first', both('First class', '一等座')],
-  ['business', both('Business class', '商务座')],
+  ['business', both('Business', '商务座')],
   ['standard', both('Standard', '标准座')],
 ]);
 

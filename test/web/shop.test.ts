@@ -1,0 +1,335 @@
+/** Uses the shop in Chromium, against a real cluster and the sandbox bank. */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser, Locator, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import type { RailkvClient } from '../../src/client/index.js';
+import { addDays } from '../../src/proto/dates.js';
+import { LANGUAGES, type Language } from '../../src/web/shop/texts/language.js';
+import { TEXTS_IN } from '../../src/web/shop/texts/texts.js';
+import { freePorts } from '../cluster/node-processes.js';
+import { projectRoot } from '../cluster/project-root.js';
+import { until } from '../until.js';
+import { lacksBrowser, launchBrowser, type Visit, type VisitOptions, visit } from './browser.js';
+import { startWebCluster, type WebCluster } from './web-cluster.js';
+
+const { en } = TEXTS_IN;
+const CITIES = { en: ['Beijing', 'Shanghai'], zh: ['北京', '上海'] } as const;
+
+let folder: string;
+let cluster: WebCluster;
+let railway: RailkvClient;
+let browser: Browser;
+/** A day on which the sample timetable has trains. */
+let date: string;
+let visitors = 0;
+
+interface Buyer extends Visit {
+  readonly name: string;
+  /** A document number that no other buyer has. */
+  readonly document: string;
+  /** Waits for the page with this heading, and expects it to have no fault. */
+  arrive(heading: string): Promise<void>;
+}
+
+async function newBuyer(options?: VisitOptions): Promise<Buyer> {
+  const opened = await visit(browser, options);
+  onTestFinished(opened.close);
+  const name = `buyer${++visitors}`;
+  await opened.page.setExtraHTTPHeaders({ 'x-railkv-caller': name });
+  const arrive = async (heading: string): Promise<void> => {
+    await opened.page.getByRole('heading', { level: 1, name: heading }).waitFor();
+    expect(await opened.faults()).toEqual([]);
+  };
+  return { ...opened, name, document: `E${10_000_000 + visitors}`, arrive };
+}
+
+const button = (page: Page, name: string): Locator => page.getByRole('button', { name });
+const link = (page: Page, name: string): Locator => page.getByRole('link', { name }).first();
+
+async function openForm(page: Page, day = date, language: Language = 'en'): Promise<void> {
+  await page.goto(`${cluster.shop}/${language}/trains?from=VNP&to=AOH&date=${day}`);
+  await page.locator('a.fare').first().click();
+  await page.waitForURL(/\/book\//);
+}
+
+async function pay(page: Page): Promise<void> {
+  await page.locator('a[href$="/pay"]').click();
+  await page.locator('button[value=good]').click();
+  await page.locator('.ticket').first().waitFor();
+}
+
+/** Decodes a screenshot of a QR code, as a conductor's scanner would. */
+async function scan(code: Locator): Promise<string> {
+  const picture = (await code.screenshot({ caret: 'initial' })).toString('base64');
+  const { page, close } = await visit(browser);
+  onTestFinished(close);
+  await page.setContent(`<img src="data:image/png;base64,${picture}">`);
+  await page.addScriptTag({ content: readFileSync(createRequire(import.meta.url).resolve('jsqr'), 'utf8') });
+  return await page.evaluate<string>(`{
+    const { width, height } = document.images[0];
+    const canvas = new OffscreenCanvas(width, height).getContext('2d');
+    canvas.drawImage(document.images[0], 0, 0);
+    jsQR(canvas.getImageData(0, 0, width, height).data, width, height)?.data;
+  }`);
+}
+
+describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'railkv-shop-'));
+    const [fares, rules] = [join(folder, 'fares'), join(folder, 'rules.yaml')];
+    cpSync(join(projectRoot, 'examples/sample-fares'), fares, { recursive: true });
+    writeFileSync(join(fares, 'odd.csv'), 'from,to,class,fare,currency\nXXA,XXB,second,10.00,CNY\n');
+    writeFileSync(rules, 'reducedFares: { child: 50% }');
+    const [client, http] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+    cluster = await startWebCluster({ yaml: `services: ${JSON.stringify({ client, http, fares, rules })}` });
+    railway = await cluster.connect();
+    date = addDays((await railway.tickets.sampleJourneys())[0]!.date, 3);
+    browser = await launchBrowser();
+  });
+  afterAll(async () => {
+    await browser?.close();
+    await cluster?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  const SETTINGS = LANGUAGES.flatMap((language) =>
+    [320, 1_280].flatMap((width) => [true, false].map((script) => ({ language, width, script }))),
+  );
+
+  it.each(SETTINGS)(
+    'searches, orders, pays and refunds in $language at $width px with script $script',
+    async ({ language, ...options }) => {
+      const texts = TEXTS_IN[language];
+      const [from, to] = CITIES[language];
+      const { page, name, document, arrive } = await newBuyer({ ...options, locale: language });
+      await page.goto(cluster.shop);
+      await arrive(texts.headline);
+      await page.locator('#from').fill(from);
+      await page.locator('#to').fill(to);
+      await page.locator('#date').fill(date);
+      await button(page, texts.findTrains).click();
+      await arrive(from);
+
+      await page.locator('a.fare').first().click();
+      await page.getByLabel(texts.document).fill(document);
+      await button(page, texts.addPassenger).click();
+      await page.locator('#document-1').fill(`${document}C`);
+      await page.locator('#fare-1').selectOption({ index: 1 });
+      if (!options.script) await button(page, texts.updateTotal).click();
+      await page.locator('output', { hasText: '¥829.50' }).waitFor();
+      await page.locator('[value="coach:5"]').click();
+      const seats = page.locator('[name=seat][value^="5-"]');
+      for (const at of [0, 1]) await seats.nth(at).check();
+      const seat = (await seats.first().getAttribute('value'))?.slice(2) ?? '';
+      await arrive(texts.whoTravels);
+      await button(page, texts.reserve).click();
+      await arrive(texts.titleHeld);
+
+      await pay(page);
+      await arrive(texts.titleSold);
+      expect(await page.locator('.ticket .place').first().innerText()).toContain(seat);
+
+      await link(page, texts.myOrders).click();
+      await arrive(texts.myOrders);
+      await link(page, texts.viewOrder).click();
+      await link(page, texts.refundTickets).click();
+      await page.locator('[name=ticket]').last().check();
+      await arrive(texts.refundTickets);
+      await button(page, texts.showRefund).click();
+      await arrive(texts.confirmRefund);
+      await button(page, texts.refundNow).click();
+      await arrive(texts.titleSold);
+      expect((await railway.orders.list({ buyer: name })).orders).toMatchObject([
+        {
+          order: {
+            tickets: [{ state: 'sold', seat }, { state: 'refunded' }],
+            money: { debts: [{ amount: 27_650 }] },
+          },
+        },
+      ]);
+    },
+  );
+
+  it('sells a ticket by keyboard alone, which staff can find and check', async () => {
+    const { page, document } = await newBuyer();
+    const { keyboard } = page;
+    const tabTo = async (selector: string): Promise<void> => {
+      await page.locator(selector).first().waitFor();
+      await page.waitForLoadState();
+      for (
+        let presses = 0;
+        !(await page.evaluate(`document.activeElement.matches('${selector}')`));
+        presses++
+      ) {
+        expect(presses, `Tab reaches ${selector}`).toBeLessThan(40);
+        await keyboard.press('Tab');
+      }
+    };
+    await page.goto(`${cluster.shop}/en/`);
+    const day = await page.locator('#date').inputValue();
+    for (const [field, typed, station] of [
+      ['#from', 'beij', 'Beijing South'],
+      ['#to', 'shanghai h', 'Shanghai Hongqiao'],
+    ] as const) {
+      await tabTo(field);
+      await keyboard.insertText(typed);
+      await page.getByRole('option', { name: station }).waitFor();
+      await keyboard.press('ArrowDown');
+      await keyboard.press('Enter');
+      expect(await page.locator(field).inputValue()).toBe(station);
+    }
+    await keyboard.press('Enter');
+    await tabTo('a.fare');
+    await keyboard.press('Enter');
+    await tabTo('#document-0');
+    await keyboard.type(document);
+    await tabTo('[name=seat]');
+    // The second choice replaces the first, because there is one passenger.
+    for (const key of ['Space', 'ArrowRight', 'ArrowUp', 'Space']) await keyboard.press(key);
+    for (const selector of ['.summary .primary', 'a.primary', 'button[value=good]']) {
+      await tabTo(selector);
+      await keyboard.press('Enter');
+    }
+    const barcode = await scan(page.getByRole('img', { name: en.qrCode }));
+
+    const train = ['--train', await page.locator('.ticket .track b').innerText(), '--date', day];
+    expect((await cluster.run('passengers', ...train, '--document', document)).out).toContain('2B');
+    const check = ['check', barcode, ...train, '--keys', 'certs/barcode.pub'];
+    expect(await cluster.run(...check)).toMatchObject({ code: 0, out: expect.stringMatching(/valid/i) });
+    await link(page, en.refundTickets).click();
+    expect(await page.getByRole('alert').innerText()).toContain('has been checked');
+    await page.emulateMedia({ media: 'print' });
+    expect([await page.locator('.qr').isVisible(), await page.locator('.masthead').isVisible()]).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  it("submits the order at the buyer's turn, or by a button without script", async () => {
+    const day = addDays(date, 1);
+    await railway.rooms.create({
+      id: 'spring',
+      date: day,
+      opensMs: Date.now() + 2_000,
+      endsMs: Date.now() + 3_600_000,
+    });
+    await railway.rooms.pause('spring');
+    await until(async () => (await railway.rooms.get('spring', { fresh: true })).paused);
+    const [scripted, manual] = [await newBuyer({ width: 320 }), await newBuyer({ script: false })];
+    for (const { page, document, arrive } of [scripted, manual]) {
+      await openForm(page, day);
+      await page.getByLabel(en.document).fill(document);
+      await page.keyboard.press('Enter');
+      await arrive(en.waitingRoom);
+    }
+    await scripted.page.getByText(en.roomPaused).waitFor();
+    expect(await scripted.faults()).toEqual([]);
+    await railway.rooms.resume('spring');
+    await scripted.arrive(en.titleHeld);
+    await until(async () => (await railway.rooms.get('spring')).waiting === 0);
+    expect((await railway.orders.list({ buyer: manual.name })).orders).toEqual([]);
+    await button(manual.page, en.checkAgain).click();
+    await manual.arrive(en.titleHeld);
+  });
+
+  it('shows markup in names and reasons as text', async () => {
+    const hostile = (label: string): string => `${label}"'><img src=x>&lt;`;
+    const [origin, train, passenger, reason] = ['A', 'T', 'P', 'R'].map(hostile) as [
+      string,
+      string,
+      string,
+      string,
+    ];
+    const stations = [
+      { code: 'XXA', name: origin },
+      { code: 'XXB', name: 'W'.repeat(60) },
+    ];
+    const run = { line: 'odd', train, date };
+    const plan = {
+      run,
+      stops: stations.map(({ code, name }, at) => ({
+        station: code,
+        name,
+        arrivalS: 3_600 * (9 + at),
+        departureS: 3_600 * (9 + at),
+      })),
+      coaches: [{ number: 1, class: 'second', rows: 2, letters: 'AB' }],
+      dayStartMs: Date.parse(date),
+      timezone: 'UTC',
+    };
+    await railway.tickets.registerLines([{ line: 'odd', name: 'odd', stations }]);
+    await railway.tickets.publish(plan);
+    await railway.tickets.setDelays(run, {
+      stops: stations.map(() => ({ arrivalS: 600, departureS: 600 })),
+      reason,
+    });
+    const { page, name, faults } = await newBuyer({ width: 320 });
+    const expectText = async (...texts: string[]): Promise<void> => {
+      for (const text of texts)
+        await page.locator('main').getByText(text).filter({ visible: true }).first().waitFor();
+      expect([await page.locator('img[src=x]').count(), await faults()]).toEqual([0, []]);
+    };
+
+    await page.goto(
+      `${cluster.shop}/en/trains?${new URLSearchParams({ from: hostile('Q'), to: 'XXB', date })}`,
+    );
+    await expectText(hostile('Q'), origin);
+    await page.locator('#from').fill('XXA');
+    await page.getByRole('option').waitFor();
+    await expectText(origin);
+    await page.getByRole('option').click();
+    await button(page, en.findTrains).click();
+    await expectText(train, origin, reason);
+    await page.locator('a.fare').click();
+    await page.getByLabel(en.document).fill(passenger);
+    await button(page, en.reserve).click();
+    await expectText(en.invalidDocument, train, origin);
+    expect(await page.getByLabel(en.document).inputValue()).toBe(passenger);
+
+    await railway.orders.place({
+      train,
+      date,
+      from: 'XXA',
+      to: 'XXB',
+      class: 'second',
+      passengers: [passenger],
+      buyer: name,
+    });
+    await link(page, en.myOrders).click();
+    await expectText(en.stateHeld, train, origin, reason);
+    await link(page, en.viewOrder).click();
+    await pay(page);
+    await expectText(train, origin, passenger, reason);
+    await link(page, en.refundTickets).click();
+    await expectText(en.back, passenger);
+    await railway.tickets.cancelRun({ run, reason: hostile('C') });
+    await link(page, en.keepTickets).click();
+    await expectText(hostile('C'));
+  });
+
+  it("shows no buyer another's order", async () => {
+    const [owner, other] = [await newBuyer(), await newBuyer({ width: 320 })];
+    await openForm(owner.page);
+    await owner.page.getByLabel(en.document).fill(owner.document);
+    await button(owner.page, en.reserve).click();
+    await pay(owner.page);
+    expect((await other.page.goto(owner.page.url()))?.status()).toBe(404);
+    await other.arrive(en.failed);
+    await link(other.page, en.myOrders).click();
+    await other.page.getByText(en.noOrders).waitFor();
+    expect(await other.faults()).toEqual([]);
+  });
+
+  it.each([
+    ['/zh/contact', TEXTS_IN.zh.contact],
+    ['/en/nowhere', en.notFound],
+    ['/en/trains?from=VNP&to=AOH&date=2999-01-01', 'Beijing South'],
+  ])('has no fault on %s', async (path, heading) => {
+    const { page, arrive } = await newBuyer({ width: 320 });
+    await page.goto(`${cluster.shop}${path}`);
+    await arrive(heading);
+  });
+});
