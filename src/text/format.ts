@@ -28,12 +28,14 @@ export function formatJourney(ms: number): string {
   return `${Math.floor(minutes / 60)}:${String(minutes % 60).padStart(2, '0')}`;
 }
 
+/** Formats a rate per second, with a decimal place only below 100. */
 export function formatRate(perSecond: number): string {
   if (perSecond >= 100) return String(Math.round(perSecond));
   if (perSecond === 0) return '0';
   return perSecond < 0.05 ? '<0.1' : perSecond.toFixed(1);
 }
 
+/** Formats a latency in milliseconds, or a dash if there were no requests to measure. */
 export function formatLatency(ms: number | undefined): string {
   if (ms === undefined) return '-';
   if (ms >= 1_000) return `${(ms / 1_000).toFixed(1)} s`;

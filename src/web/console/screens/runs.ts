@@ -80,8 +80,8 @@ export async function seatsScreen(page: Page): Promise<Screen> {
       httpStatus: 400,
     };
   const reading = await page.lookups.seats({ line, train, date });
-  const title = `${train} on ${date}`;
-  const back = html`<a href="${page.link('/runs', { line, date })}">Runs of ${line}</a>`;
+  const title = `Train ${train}`;
+  const back = html`<a href="${page.link('/runs', { line, date })}">Other runs of ${line}</a>`;
   const { value: seats, failure } = reading;
   if (seats === undefined)
     return {
@@ -95,7 +95,7 @@ export async function seatsScreen(page: Page): Promise<Screen> {
   const chosen = coaches.find(({ number }) => String(number) === page.query['coach']);
   return {
     title,
-    lead: html`${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} ${saleState(detail)} · ${back}`,
+    lead: html`${date}, ${detail.stops[0]?.name} to ${detail.stops.at(-1)?.name} ${saleState(detail)} · ${back}`,
     body: [
       card('Seats by segment', pictures(page, seats), { reading }),
       chosen &&
