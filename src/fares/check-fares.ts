@@ -1,6 +1,7 @@
 /**
- * Compares fares with the published timetable, and finds rows that match nothing and journeys that cannot be priced. Both matter,
- * because a fixed fare with a mistyped station is otherwise replaced by the fare by distance without any sign.
+ * Compares the fare tables with the published timetable. It finds journeys that cannot be priced, and rows that match nothing in
+ * the timetable. Such rows matter because, if a fixed fare has a mistyped station, the journey is silently priced by distance
+ * instead.
  */
 import type { CallOptions, RailkvClient, RunDetail, RunSummary } from '../client/index.js';
 import { RailkvError } from '../proto/errors.js';
@@ -58,7 +59,10 @@ export async function checkFares(fares: Fares, runs: Runs, options: CheckOptions
   let journeys = 0;
   let unpricedCount = 0;
   for (const [at, line] of linesWithFares.entries()) {
-    /** For each journey, whether it has been reported. A journey that one train can sell may still lack a fare on another. */
+    /**
+     * For each journey seen so far, whether it was reported as unpriced. A journey with a fare on one train may still lack one on
+     * another.
+     */
     const seen = new Map<string, boolean>();
     for await (const plan of plansOf(runs, line, options))
       for (const journey of journeysOf(plan))
@@ -95,7 +99,10 @@ export async function checkFares(fares: Fares, runs: Runs, options: CheckOptions
   };
 }
 
-/** Yields one run of each train, and another for each date on which the train has other ends or another number of stops. */
+/**
+ * Yields one run of each train. Yields a further run for each variant of the train that has other termini or another number of
+ * stops.
+ */
 async function* plansOf(runs: Runs, line: string, { call, nowMs }: CheckOptions): AsyncGenerator<RunDetail> {
   const variants = new Map<string, RunSummary['run']>();
   for await (const { run, fromName, toName, stops, closedStops, arrivalMs } of runs.runs(line, call))
@@ -155,7 +162,8 @@ function unmatchedRows(
   const row = (at: string, why: string | undefined): UnmatchedRow[] =>
     why === undefined ? [] : [{ at, why }];
   const rows = [
-    // A row may withhold a class that the line does not have, because a table with a column for each class has a cell for it.
+    // Do not check the class of a row that marks the journey as not sold. A table with one column per class needs such a mark for
+    // each class that the line does not have.
     ...table.pairs.flatMap((pair) =>
       row(pair.at, problemOf(pair, [pair.from, pair.to], pair.amount === undefined ? '' : pair.class)),
     ),

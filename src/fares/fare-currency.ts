@@ -19,7 +19,7 @@ interface Mention {
   readonly row: SheetRow;
 }
 
-/** Signs that other currencies use too, but that mean these currencies unless the table says otherwise. */
+/** The currencies that an ambiguous sign (£ or ₩) is taken to mean, unless the table names another currency with that sign. */
 const USUAL: readonly string[] = ['GBP', 'KRW'];
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Reads a fare file, a GTFS feed, or a folder of them. A folder also holds lock files, notes and backups, so each file is classified by its name
- * and then by its content. A file that may hold fares is read or rejected. Any other visible file is listed in the notes.
+ * Reads a fare file, a GTFS feed, or a folder of them. A folder may also hold lock files, backups and unrelated documents, so
+ * each file is classified by its name and then by its content. A file that may hold fares is never skipped silently: it is read,
+ * or it causes an error. Any other visible file is listed as ignored in `FareTable.notes`.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, parse, resolve } from 'node:path';
@@ -31,7 +32,10 @@ const OTHER_SPREADSHEET = /\.(xls|xlsb|ods|fods|numbers|et)$/i;
 const ARCHIVE = /\.zip$/i;
 const DOCUMENT = /\.(md|rst|html?|pdf|docx?|odt|rtf|png|jpe?g|gif|svg|gz|ya?ml|json|log|sh|py)$/i;
 
-/** If a file is plausible in several code pages, the currency that it names selects the one of that country. */
+/**
+ * If a file's text is plausible in several encodings (code pages), use the one that is usual in the country of the file's
+ * currency.
+ */
 const PAGE_BY_CURRENCY: readonly (readonly [RegExp, string])[] = [
   [/\b(CNY|RMB)\b/, 'gb18030'],
   [/\b(TWD|HKD)\b/, 'big5'],
@@ -184,8 +188,8 @@ const roughSheet = (bytes: Buffer): Sheet =>
   csvSheet(bytes.toString('latin1', 0, 1 << 16).replaceAll('"', ''), headerScore);
 
 /**
- * True if a sheet has known columns, or numbers laid out as a table. In a file that is not named like a table, prose must not
- * count, so more is required.
+ * True if a sheet has known column headings, or numbers laid out as a table. The test is stricter if the file's name does not
+ * suggest a table (`isTable` is false), so that prose is not mistaken for fares.
  */
 function mayHoldFares(sheet: Sheet, isTable: boolean): boolean {
   const { score } = findHeaderRow(sheet);

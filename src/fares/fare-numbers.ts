@@ -14,7 +14,10 @@ import { homeDecimalMark, splitAmount } from './currency-signs.js';
 import type { Currency } from './fare-currency.js';
 import type { FareSheet } from './fare-sheet.js';
 
-/** In the currency's smallest unit. It exceeds any real fare, and the total of five such fares is still a safe integer. */
+/**
+ * The highest accepted fare, in the currency's smallest unit. It exceeds any real fare, and five such fares still add up to a
+ * safe integer.
+ */
 const FARE_MAX = 1e12;
 
 /** Spreadsheets separate fields with semicolons in the locales that have a decimal comma. */
@@ -26,7 +29,10 @@ export class FareNumbers {
   /** The decimal mark that the field separator suggests. It decides nothing by itself. */
   readonly #suggested: DecimalMark | undefined;
   readonly #home: DecimalMark | undefined;
-  /** The columns that have a whole number other than 0. A column with three fixed decimals has none. */
+  /**
+   * The columns that contain a whole number other than 0. Such a column is not formatted with three fixed decimals, so a value
+   * like 1,748 in it may have a thousands separator.
+   */
   readonly #withWholeNumbers: readonly number[];
 
   constructor(
@@ -84,7 +90,8 @@ export class FareNumbers {
     const thousands = otherMark(separator);
     const isTooFine = /[1-9]/.test(text.slice(-3).slice(digits));
     const signs = [isTooFine, this.#home === thousands, this.#suggested === thousands].filter(Boolean).length;
-    // A currency without decimals needs one sign of thousands. Others need two, because 12.345 may be an unrounded fare.
+    // `signs` counts the indications that the separator marks thousands. One is enough for a currency without decimals. Other
+    // currencies need two, because 12.345 may be an unrounded fare.
     return signs >= (digits === 0 ? 1 : 2) ? thousands : undefined;
   }
 
@@ -119,7 +126,10 @@ export class FareNumbers {
   }
 }
 
-/** Expands a number such as 8.990E+01. It stays as it is if it has fewer than `digits` decimals, because it may be rounded. */
+/**
+ * Converts scientific notation such as 8.990E+01 to a plain number. The text is returned unchanged if the result would have fewer
+ * than `digits` decimals, because the spreadsheet may have rounded the value.
+ */
 function withoutExponent(text: string, digits: number): string {
   const [, first, rest = '', power] = /^(\d)(?:[.,](\d+))?e([-+]?\d\d?)$/i.exec(text) ?? [];
   const decimals = rest.length - Number(power);

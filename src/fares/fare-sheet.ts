@@ -28,7 +28,10 @@ const NUMERIC: readonly Column[] = ['fare', 'per_km', 'from_km', 'rounded_to', '
 export const COLUMNS_WANTED =
   'fares between stations need the columns from, to, class, fare, currency; fares by distance need one table with class, per_km, currency and one with station, km';
 
-/** Matches an amount with an exponent or a footnote mark. Its column is read as fares, so that it is not dropped unnoticed. */
+/**
+ * Matches an amount with an exponent or a footnote mark. A column with such a cell is treated as a column of fares, so that the
+ * column is not ignored silently.
+ */
 const LIKE_AMOUNT = /^\d[\d.,]*(e[-+]\d+| ?[*†?]+)$/i;
 
 /** How many rows are searched for the header. */
@@ -130,7 +133,8 @@ export class FareSheet {
     const missing = (kind: TableKind) => COLUMNS[kind].required.filter((column) => this.index(column) < 0);
     const kinds = ['pairs', 'rates', 'positions'] as const;
     const complete = kinds.find((kind) => missing(kind).length === 0);
-    // A table of stations with fares is a list of fares from one unnamed station, and reading only its distances would drop them.
+    // A table with the columns station, km and fare lists the fares from one unnamed station. Reject it, because reading it as a
+    // table of distances would ignore those fares.
     if (complete !== undefined && (complete === 'pairs' || this.index('fare') < 0)) return complete;
     throw this.#lacks(
       missing((this.index('fare') < 0 && kinds.find((kind) => missing(kind).length === 1)) || 'pairs'),

@@ -44,7 +44,7 @@ export interface Rate {
 /** A distance band: the price of each kilometre from `fromKm` up to the next band. */
 export interface Band {
   readonly fromKm: number;
-  /** It may be fractional. */
+  /** The price of one kilometre, in the currency's smallest unit. It may be fractional. */
   readonly perKm: number;
 }
 

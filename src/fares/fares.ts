@@ -13,23 +13,26 @@ export interface Journey extends FareTrip {
 export type Quote =
   | { readonly kind: 'fare'; readonly amount: number }
   | {
-      /** `conflict` means that the rows allow more than one price. `not-sold` means that a row withholds the journey. */
+      /** `conflict` means that the rows allow more than one price. `not-sold` means that a row marks the journey as not for sale. */
       readonly kind: 'missing' | 'conflict' | 'not-sold';
       /** Names the rows concerned. Empty if no row concerns the journey. */
       readonly why: string;
     };
 
 export class Fares {
-  /** The ids of the lines that the fares cover, or may be meant to cover. */
+  /** The ids of the railway lines that the fares cover, including lines whose name a row may have mistyped (see `linesInDoubt`). */
   readonly lines: ReadonlySet<string>;
   /** The names that the table uses for each station code. */
   readonly #namesOf = new Map<string, string[]>();
-  /** Keyed by line id, station names and class. The next map is keyed by line id and station name. */
+  /** `#pairs` is keyed by line id, both station names and class. `#positions` is keyed by line id and station name. */
   readonly #pairs = new Map<string, PairFare[]>();
   readonly #positions = new Map<string, Position[]>();
   readonly #rates: ReadonlyMap<string, Rate>;
 
-  /** @param isSample True for the sample fares, which are not meant for any line that they do not name. */
+  /**
+   * @param isSample True for railkv's sample fares. An unknown line in them is never taken for a mistyped name of an existing
+   *   line.
+   */
   constructor(
     readonly table: FareTable,
     readonly names: TimetableNames,

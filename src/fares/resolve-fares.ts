@@ -3,8 +3,11 @@ import type { FareTable } from './fare-table.js';
 import type { TimetableNames } from './timetable-names.js';
 
 /**
- * A line is covered if a row names it, or if the rows without a line name two of its stations. One station is not enough, because
- * lines share junctions. A fare whose other station is unknown counts too, so that a typing error cannot make a line free.
+ * Returns the railway lines that have fares. Tickets on all other lines are free.
+ *
+ * A line is covered if a row names it, or if the rows without a line name two of its stations. One station is normally not
+ * enough, because lines share junctions. The exception is a fare between a station of the line and an unknown station. It covers
+ * the line, so that a mistyped station cannot make the line's tickets free.
  */
 export function coveredLines(
   table: Pick<FareTable, 'pairs' | 'positions' | 'feed'>,
@@ -28,8 +31,9 @@ export function coveredLines(
 }
 
 /**
- * Returns the lines that the rows of unknown lines would cover if they named no line. Such rows may be meant for a line that is not
- * imported yet, but they may also mistype the name of one of these lines, which must not make its seats free.
+ * Returns the lines that rows with an unknown line name may be meant for, judging by the rows' stations. Such a row may be for a
+ * line that is not imported yet, but its line name may also be mistyped. The returned lines are treated as having fares, so that
+ * a typing error does not make their tickets free.
  */
 export function linesInDoubt(table: FareTable, names: TimetableNames): ReadonlySet<string> {
   const withoutLine = <Row extends { readonly line: string }>(rows: readonly Row[]): Row[] =>
@@ -37,7 +41,8 @@ export function linesInDoubt(table: FareTable, names: TimetableNames): ReadonlyS
       row.line !== '' && names.lineIds(row.line).length === 0 ? [{ ...row, line: '' }] : [],
     );
   const isKnown = (station: string): boolean => names.station(station).lines.size > 0;
-  // One shared station is no sign of a typing error here, because a future line usually starts at an existing station.
+  // Both stations must be known. One known station does not suggest a typing error, because a future line usually starts at an
+  // existing station.
   const pairs = withoutLine(table.pairs).filter(({ from, to }) => isKnown(from) && isKnown(to));
   return coveredLines({ pairs, positions: withoutLine(table.positions) }, names);
 }

@@ -17,7 +17,7 @@ export interface NamedStations {
   readonly stations: readonly Station[];
   /** The ids of the lines that call at one of `stations`. */
   readonly lines: ReadonlySet<string>;
-  /** True if the name is not the exact name of any station, and differs only in case or accents from several different names. */
+  /** True if no station has exactly this name, and several different station names match it when case and accents are ignored. */
   readonly isAmbiguous: boolean;
   /** If no station matches, the stations with similar names. They are suggestions, and never price anything. */
   readonly near: readonly Station[];
@@ -72,7 +72,10 @@ export class TimetableNames {
     return this.#stations.get(name) ?? UNKNOWN;
   }
 
-  /** Returns the ids of the lines that a text names. An exact id takes precedence over a folded id, and that over a name. */
+  /**
+   * Returns the ids of the lines that a text names. It tries an exact id, then an id that differs only in case or accents, then a
+   * name.
+   */
   lineIds(text: string): readonly string[] {
     let ids = this.#lineIds.get(text);
     if (ids === undefined) {

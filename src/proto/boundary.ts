@@ -43,8 +43,8 @@ export function lineBoundaryOf(key: Uint8Array): LineBoundary | undefined {
 function plainBoundaryOf(key: Uint8Array): PlainBoundary | undefined {
   const [text] = componentsOf(key);
   if (!text || Buffer.byteLength(text) > COMPONENT_BYTES_MAX) return undefined;
-  // An SDK continues a scan at the decoded end of a range, so the text must encode to the same bytes again. It does not if the
-  // key begins with a byte order mark, which decoding drops.
+  // Return the text only if it encodes back to the same bytes, because an SDK continues a scan from this text. The round trip
+  // fails for a key that begins with a byte order mark, which decoding drops.
   return compareKeys(plainKey(text), key) === 0 ? { key: text } : undefined;
 }
 

@@ -1,7 +1,7 @@
 /**
- * The epoch of a group, by which stale routes are detected. Both counters only increase. Commands on keys compare only
- * rangeVersion, and require equality, so a client that is ahead of a lagging replica is rejected too (as in TiKV's
- * `compare_region_epoch`).
+ * The epoch of a Raft group, by which stale routes are detected. It has two counters, which only increase. A command that
+ * accesses keys is accepted only if its rangeVersion equals the replica's, and its confVersion is ignored. A client that is ahead
+ * of a lagging replica is therefore rejected too (as in TiKV's `compare_region_epoch`).
  */
 
 /** The versions of a group's membership and key range. */

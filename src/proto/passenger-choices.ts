@@ -17,6 +17,9 @@ export function parseSeatName(name: string): { coach: number; row: number; lette
 
 export const hasChoice = ({ seat, kind }: pb.Passenger.$Properties): boolean => !!(seat || kind);
 
-/** Whether a purchase names seats or kinds, which nodes and services below the cluster level `lifeCycle` do not know. */
+/**
+ * Whether a purchase asks for particular seats or names a kind of passenger. Nodes and services support these choices only from
+ * the cluster level `lifeCycle` on (see versions.ts).
+ */
 export const hasChoices = ({ passengers }: pb.Purchase.$Properties): boolean =>
   passengers?.some(hasChoice) ?? false;

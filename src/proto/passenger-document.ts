@@ -39,7 +39,7 @@ export function documentEnding(passengerId: string): string | undefined {
 
 const hmac = (key: string | Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
 
-/** The key from which passenger ids are derived. A change of this derivation would give every passenger a second id. */
+/** The HMAC key from which passenger ids are derived. The derivation must never change, or every passenger would get a second id. */
 export class PassengerKey {
   readonly #key: Buffer;
   /** Tells whether two processes have the same key, without revealing it. */
@@ -47,7 +47,7 @@ export class PassengerKey {
 
   /**
    * @param salt The random value that the cluster stores.
-   * @param secret The operator's secret, which the cluster does not store. It may be empty.
+   * @param secret The secret that the cluster's administrator configures. The cluster does not store it. It may be empty.
    */
   constructor(salt: string, secret: string) {
     this.#key = hmac(salt, secret);

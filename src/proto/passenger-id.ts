@@ -1,9 +1,9 @@
 /**
- * Recognises passenger ids that pasting has spoiled. Ids are compared byte for byte, so `P1` and `P1` with a trailing space would
- * be two passengers who could both get a seat on one train.
+ * Detects passenger ids with stray spaces or invisible characters, which usually come from copying and pasting. Ids are compared
+ * byte for byte, so `P1` and `P1` with a trailing space would be two passengers who could both get a seat on one train.
  *
- * Only new purchases are checked, before they are proposed. The state machine never uses this check, because the Unicode categories
- * differ between Node.js versions, and because stored ids must stay valid.
+ * Only new purchases are checked, before they are proposed. The state machine never uses this check, because the Unicode
+ * categories differ between Node.js versions, and because stored ids must stay valid.
  */
 import { RailkvError } from './errors.js';
 import type { pb } from './index.js';
@@ -25,7 +25,7 @@ function faultOf(id: string): string | undefined {
 const codeOf = (character: string): string =>
   `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 
-/** Returns an INVALID_REQUEST error for the first spoiled id, or undefined if there is none. */
+/** Returns an INVALID_REQUEST error for the first id with stray spaces or invisible characters, or undefined if there is none. */
 export function spoiledPassenger(
   passengers: readonly pb.Passenger.$Properties[] | null | undefined,
 ): RailkvError | undefined {

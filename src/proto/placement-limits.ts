@@ -1,6 +1,9 @@
 /** The limits of the placement driver that an import can reach. The importer checks them before it registers any line. */
 
-/** It counts every station that was ever registered for the line, because the catalogue removes none. */
+/**
+ * The maximum number of stations of a railway line. Every station that was ever registered counts, because the catalogue removes
+ * none.
+ */
 export const STATIONS_PER_LINE_MAX = 4_096;
 export const GROUPS_MAX = 131_072;
 /** The longest display name of a line or station, in bytes of UTF-8. */

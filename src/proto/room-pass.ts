@@ -1,8 +1,9 @@
 /**
- * The pass of a waiting room, and the place that it gives its buyer. A pass has the form `ROOM.SERIAL.NUMBER.LOT.SIGNATURE`, where
- * NUMBER counts the joins and LOT is a hash of the buyer's name.
+ * A buyer who joins a waiting room (a virtual queue for a busy sale) gets a pass. This file parses passes and computes the
+ * buyer's place in the queue. A pass has the form `ROOM.SERIAL.NUMBER.LOT.SIGNATURE`. NUMBER is the sequence number of the join,
+ * and LOT is a hash of the buyer's name.
  *
- * These functions do not check the signature, because only the order services have the key (services/rooms/passes.ts).
+ * These functions do not check the signature, because only the order services have the signing key (services/rooms/passes.ts).
  */
 import { createHash } from 'node:crypto';
 import type { pb } from './index.js';
@@ -14,13 +15,13 @@ const POLL_MS_MAX = 30_000;
 
 /** The public state of a waiting room. */
 export interface Room extends RoomSettings {
-  /** The seed of the lottery. Absent until the room has opened. */
+  /** The seed of the lottery that orders the buyers who joined before the room opened. Absent until the room has opened. */
   readonly seed?: string;
   /** Passes with a number up to this one took part in the lottery. */
   readonly drawn: number;
   /** The highest pass number that was given out. */
   readonly joined: number;
-  /** Buyers with a place up to this one may order. It never falls. */
+  /** Buyers whose place in the queue is at most this number may order. The number never decreases. */
   readonly serving: number;
   /** The number of places that are not admitted yet. */
   readonly waiting: number;
@@ -67,8 +68,9 @@ export const lotOf = (buyer: string): string =>
   createHash('sha256').update(buyer).digest('base64url').slice(0, 16);
 
 /**
- * Returns the place of a pass, or undefined before the lottery. An early pass gets a place that depends only on the seed and the
- * buyer, so joining several times gives one chance. A later pass has its own number as its place, which is behind all early ones.
+ * Returns the place of a pass in the queue, or undefined before the lottery. A pass that was issued before the lottery gets a
+ * place that depends only on the seed and the buyer, so joining several times does not improve the buyer's chances. A later pass
+ * has its own number as its place, which is behind all places from the lottery.
  */
 export function placeOf(
   { seed, drawn }: { readonly seed?: string | undefined; readonly drawn: number },

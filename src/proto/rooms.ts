@@ -7,13 +7,13 @@ export const ROOM_RATE_DEFAULT = 400;
 
 /** The settings of a waiting room. Times are milliseconds since the epoch. */
 export interface RoomSettings {
-  /** The name that the operator chose. */
+  /** The name that was given to the room when it was created. */
   readonly id: string;
   /** The room covers the runs that leave their origin on this date (`YYYY-MM-DD`). */
   readonly date: string;
   /** If present, the room covers only the runs of this line. */
   readonly line?: string;
-  /** When the places of the early arrivals are drawn, and admission begins. */
+  /** When the room opens. A lottery then orders the buyers who have joined so far, and admission begins. */
   readonly opensMs: number;
   /** From this time on, the runs are sold without a pass. */
   readonly endsMs: number;

@@ -9,9 +9,15 @@ export const STOP_TIME_S_MAX = 14 * 86_400;
 /** The lower limits that apply to log entries whose format is older than LONG_RUNS_ENTRY_FORMAT. */
 export const SHORT_RUN = { stopsMax: 64, stopTimeSMax: 7 * 86_400 } as const;
 
-/** How long after its last arrival, and after the start of its date, a run can be sealed. Part of the entry format. */
+/**
+ * A run can be sealed (made read-only for archiving) only when this much time has passed since both its last arrival and the
+ * start of its date. Changing the value needs a new entry format.
+ */
 export const SEAL_AFTER_MS = 2 * 24 * 3_600_000;
-/** How long a provider can report a refund as failed after it was issued. Its run cannot be sealed meanwhile. Part of the entry format. */
+/**
+ * For this long after a refund was issued, the payment provider can still report it as failed. The order's run cannot be sealed
+ * (made read-only for archiving) during that time. Changing the value needs a new entry format.
+ */
 export const REFUND_MAY_FAIL_MS = 30 * 24 * 3_600_000;
 /** The longest delay at a stop. A train that is later than that should be retimed or cancelled. */
 export const DELAY_S_MAX = 86_400;

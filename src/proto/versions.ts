@@ -8,7 +8,8 @@
 /**
  * The range of peer protocol versions that this program supports.
  * - 1: Raft messages, heartbeats, digests and group reports.
- * - 2: statistics that nodes send to the leader of group 0 (node_report, figures), and the steps that it sends to them (orders).
+ * - 2: statistics that nodes send to the leader of group 0 (node_report, figures), and the placement steps that this leader sends
+ *   to nodes (the field `orders`, which is unrelated to ticket orders).
  */
 const PROTOCOL_MIN = 1;
 const PROTOCOL_MAX = 2;
@@ -21,7 +22,7 @@ const PROTOCOL_MAX = 2;
  * - 2: splits.
  * - 3: GetOutcome keeps the row of the queried request id for as long as a duplicate of that request may arrive.
  * - 4: Publish can restrict boarding and alighting at a stop, and set its time zone.
- * - 5: an entry can set back a group's time that is ahead of all clocks.
+ * - 5: an entry can set back a group's replicated time if that time is ahead of the clocks of all nodes.
  * - 6: runs of more than 64 stops or 7 days.
  * - 7: the orders of a run share rows.
  * - 8: purchases are encoded in columns.

@@ -25,7 +25,10 @@ const WIDE = ['gb18030', 'big5', 'shift_jis', 'euc-kr'];
 const READINGS_SHOWN = 4;
 /** A Big5 text with at least this many bytes in double-byte characters is expected to have a character whose second byte is below 0x7f. */
 const BIG5_BYTES = 32;
-/** The first byte from which Big5 has only rarely used characters, and the share of them that a real text may have. */
+/**
+ * Big5 characters whose first byte is BIG5_RARE_FROM or higher are rarely used. A text in which they exceed BIG5_RARE_SHARE_MAX
+ * is not taken for Big5.
+ */
 const BIG5_RARE_FROM = 0xc7;
 const BIG5_RARE_SHARE_MAX = 1 / 3;
 
@@ -75,7 +78,10 @@ function read(bytes: string, page: string): string {
   return iconv.decode(Buffer.from(bytes, 'latin1'), page).normalize('NFC');
 }
 
-/** Asks the codec, because each double-byte page has several names, such as gbk, gb2312 and cp936. All of them have 中. */
+/**
+ * Whether a code page is double-byte. A list of names would be unreliable, because one page has several (gbk, gb2312, cp936). The
+ * test therefore encodes 中, which every double-byte page contains.
+ */
 const isWide = (page: string): boolean => iconv.encode('中', page).length > 1;
 
 /** True if the bytes are plausible text in UTF-8. Some double-byte words are valid UTF-8 by chance, such as 泰山 in GBK. */
@@ -84,7 +90,10 @@ function isUnicode(piece: string): boolean {
   return isUtf8(bytes) && !BY_CHANCE.test(bytes.toString('utf8'));
 }
 
-/** Matches two adjacent characters of which one is a phonetic letter, a modifier or a lone accent. */
+/**
+ * Matches text that is probably valid UTF-8 only by chance: a lone accent, or a phonetic letter or modifier next to a non-ASCII
+ * character.
+ */
 const BY_CHANCE =
   /(^|[^\p{L}\p{M}])[\u0300-\u036f]|[\u0180-\u02ff][\u0250-\u07ff]|[\u0080-\u00ff][\u0250-\u0258\u025a-\u02af]/u;
 

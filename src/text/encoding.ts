@@ -75,7 +75,10 @@ export class EncodingDetector {
 }
 
 const LINE_BYTES_MAX = 1 << 20;
-/** The sample limit while the file is still valid UTF-8. It is enough to tell a code page from one stray line in a UTF-8 file. */
+/**
+ * The maximum number of non-ASCII samples to keep while the file is still valid UTF-8. This many are enough to distinguish a file
+ * in another encoding from a UTF-8 file with one wrongly encoded line.
+ */
 const UNICODE_SAMPLES = 100;
 const SAMPLES_MAX = 5_000;
 

@@ -112,6 +112,7 @@ function textOf(value: unknown): string {
         .normalize('NFC')
         .replace(/\p{Zs}+/gu, ' '),
     );
-  // Spreadsheets show 15 digits, which hides floating-point error. A fourth decimal keeps 1.748 from being read as thousands.
+  // Round to the 15 digits that spreadsheets show, which removes floating-point error. Write 1.748 as 1.7480, so that the point
+  // cannot be mistaken for a thousands separator.
   return String(Number(value.toPrecision(15))).replace(/\.\d{3}$/, '$&0');
 }

@@ -1,4 +1,7 @@
-/** Finds the railkv commands in the next step of a problem, such as `start it: railkv serve --node n2; if it is running, read its log`. */
+/**
+ * Finds the railkv commands in the advice that accompanies an error or a problem, such as `start it: railkv serve --node n2; if
+ * it is running, read its log`.
+ */
 import { COMMAND_START, QUOTED_WORD } from './shell-word.js';
 
 export interface Passage {
@@ -13,7 +16,10 @@ const COMMAND = new RegExp(
   `${COMMAND_START.source}${PLAIN_WORD.source}(?: (?:${QUOTED_WORD.source}|${PLAIN_WORD.source}))*${CLAUSE_END.source}`,
   'gu',
 );
-/** A command has at most a group, a name and one argument before its options, so a longer run of words is a sentence about a command. */
+/**
+ * Matches prose that only begins like a command. A real command has at most three plain words between `railkv` and its options: a
+ * command group, a subcommand and one argument.
+ */
 const SENTENCE = /^railkv(?: [a-z][a-z-]*){4}/;
 
 /**

@@ -122,7 +122,8 @@ export async function* readTable(
   source: TableSource,
   { required, onHeader, onOverlong }: TableReading,
 ): AsyncGenerator<CsvRow> {
-  // The encoding comes first, because a stream that fails before it has a reader would crash the process.
+  // Detect the encoding before opening the stream of rows, because a stream that fails while nothing reads it would crash the
+  // process.
   const encoding = await encodingOf(source);
   const text = decoded(source.read(), encoding);
   let start = '';

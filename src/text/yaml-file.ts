@@ -61,7 +61,7 @@ function defaultMessage(issue: z.core.$ZodRawIssue): string | undefined {
   return `must be a mapping such as { key: value }, with the keys ${keys}`;
 }
 
-/** Explains a text that was not meant as a key, or as one value, but that YAML reads so. */
+/** Returns a hint if wrong punctuation, such as a full-width colon or `key:value`, made YAML read a text as a single key or value. */
 function punctuationHint(text: string): string | undefined {
   if (/[：，｛｝]/.test(text)) return 'replace the full-width punctuation, as in { key: value, key: value }';
   return /^[A-Za-z]+(:\S| ?=)/.test(text)

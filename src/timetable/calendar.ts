@@ -193,8 +193,9 @@ class CalendarReader {
   }
 
   /**
-   * Cancelling a service that never runs is only a warning. It is an error if the id looks like a typo of another service's id,
-   * because the intended cancellation would then be missed.
+   * Checks the rows of calendar_dates.txt that cancel a GTFS service which never runs. Such a row normally causes only a warning.
+   * It is an error if its service_id looks like a typo of another service's id, because the intended cancellation would then be
+   * missed.
    */
   #checkCancelled(): void {
     const known = new Map([...this.#services.keys()].map((service) => [normalizeId(service), service]));

@@ -7,8 +7,8 @@ import { TimetableError } from './finding.js';
 /** The files that every feed has, and by which a feed's folder is recognised. */
 const REQUIRED_FILES = ['stops.txt', 'routes.txt', 'trips.txt', 'stop_times.txt'];
 /**
- * Optional files that decide which trains run. A near miss of one of these names is an error, because ignoring the file would
- * sell trains that do not run.
+ * Optional files that decide which trains run. A file whose name only resembles one of these is an error, because ignoring the
+ * misnamed file would put trains on sale that do not run.
  */
 const OPTIONAL_SCHEDULE_FILES = ['calendar.txt', 'calendar_dates.txt', 'frequencies.txt'];
 const PATHS_SHOWN = 5;

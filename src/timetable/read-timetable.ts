@@ -272,7 +272,8 @@ class Planner {
 
   #refuse(trip: FeedTrip, problem: TripProblem, date: string, runs: number): undefined {
     const { line } = trip.route;
-    // A duplicate does not count as left out, because the other trip of the same train is planned.
+    // `#leftOut` records the trains that have no planned run. A rejected duplicate is not added, because its other trip is
+    // planned.
     if (problem.reason !== 'NUMBER_TAKEN')
       for (const number of numbersOf(trip.train))
         this.#leftOut.add(`${publishedId(this.#input.options.railway)(line)}\n${number}`);

@@ -3,8 +3,8 @@
  * trains of a line share a number on one date, each gets its trip_id as a suffix (`SN Express/t2`) and can be found by either
  * part.
  *
- * Two trips with the same number that call at two stations at the same times are one train listed twice, even if they are on
- * different lines. Only the first is kept, because publishing both would sell each seat twice.
+ * Two trips count as one train listed twice if they have the same number, and have the same times at two or more stations. This
+ * applies even if they are on different lines. Only the first trip is kept, because publishing both would sell each seat twice.
  */
 import { numbersOf } from '../proto/train-names.js';
 import type { FeedTrip } from './trips.js';

@@ -113,7 +113,7 @@ export interface TimetablePlan {
   readonly dates: readonly PlannedDate[];
   /** The lines with at least one run, sorted by id. Register them before publishing the runs. */
   readonly lines: readonly PlannedLine[];
-  /** Lines without a run on these dates. An earlier import may have published runs on them, which would now be cancelled. */
+  /** The feed's lines that have no run on these dates. If an earlier import published runs on them, those runs count as cancelled. */
   readonly idleLines: readonly string[];
   readonly runCount: number;
   /** The rejected runs, grouped by reason. Empty if every run of the feed can be published. */
@@ -129,7 +129,7 @@ export interface TimetablePlan {
    * layout share their coaches, which must not be modified.
    */
   runs(): IterableIterator<PlannedRun>;
-  /** Generates the same runs with their trips. */
+  /** Generates the same runs as `runs`, each with the identifiers of its GTFS trip. */
   trips(): IterableIterator<PlannedTrip>;
   /** Returns the code of the station to which a stop_id belongs. */
   stationOf(stopId: string): string | undefined;

@@ -42,7 +42,10 @@ export class TrainLines {
     return Array.from({ length: this.count }, (_, at) => this.#line(at));
   }
 
-  /** Only the first number counts, so a train stays on its line when it gets a second number or a suffix. */
+  /**
+   * Returns the id of the line that a train is assigned to. Only the first number of a name such as C2909/C2912 is hashed, so a
+   * train stays on its line when it gets a second number or a suffix.
+   */
   lineOf(train: string): string {
     const [number = ''] = numbersOf(train);
     return this.#line(createHash('sha256').update(number).digest().readUInt32BE() % this.count);

@@ -20,7 +20,7 @@ import type { Mode } from './transport-mode.js';
 export interface FeedTrip {
   readonly id: string;
   readonly fileLine: number;
-  /** With `--line-by train:N`, this is a copy of the route that has the train's line. */
+  /** The trip's route. With `--line-by train:N`, it is a copy whose `line` is the line that the train number is hashed to. */
   route: FeedRoute;
   /** The train number that passengers know. Several trains on one day may share it. */
   train: string;

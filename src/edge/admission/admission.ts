@@ -65,8 +65,8 @@ export class Admission {
   }
 
   /**
-   * Counts commands as in flight without checking the limit. Check `salesCapacity` first, unless the commands are of the class
-   * `settle` (such as cancel or refund), which is never rejected. Call `release` when each command has finished.
+   * Counts commands as in flight without checking the limit. Check `salesCapacity` first, except for commands of the priority
+   * class `settle` (such as cancel or refund), which are never rejected. Call `release` when each command has finished.
    */
   begin(caller: string, count: number): void {
     this.#node.began(caller, count);

@@ -7,8 +7,8 @@
  * - A caller's in-flight requests may not exceed the capacity that is still free (dynamic thresholds, Choudhury and Hahne 1998).
  *   Heavy callers are therefore rejected first and light callers still get in, without the node knowing how many callers there
  *   are.
- * - When a caller starts a sale, its limit is raised by the number of in-flight requests that the heaviest caller has more than it.
- *   If the node stalls and the heaviest caller's requests pile up, the other callers thus keep their capacity.
+ * - For a sale, a caller's limit is raised by the difference between the heaviest caller's in-flight requests and its own. So if
+ *   the node stalls and the heaviest caller's requests pile up, the other callers keep their capacity.
  */
 
 /**
@@ -65,7 +65,10 @@ export class NodeLimit {
     return Math.max(0, Math.ceil((free - own) / 2));
   }
 
-  /** Records that a request was rejected, so that the next recomputed limit may fall to `min` instead of the higher floor for bursts. */
+  /**
+   * Records that a request was rejected. The next recomputed limit may then fall as low as `min`. Without a rejection it stays at
+   * or above BURST_SHARE of the maximum.
+   */
   refused(): void {
     this.#hasRefused = true;
   }

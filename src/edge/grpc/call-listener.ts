@@ -22,7 +22,7 @@ export interface CallListenerLimits extends ContextLimits {
   readonly clientStreams: number;
   /** The maximum size of one request in bytes. */
   readonly clientMessage: number;
-  /** An idle connection is closed after this time. This limit and the following ones are in milliseconds. */
+  /** An idle connection is closed after this time. `clientIdle` and the limits below it are in milliseconds. */
   readonly clientIdle: number;
   readonly clientPing: number;
   readonly requestRead: number;

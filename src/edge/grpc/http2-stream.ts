@@ -1,7 +1,7 @@
 /**
  * Operations that the grpc-js server does not expose, performed on the HTTP/2 stream underneath a call. In grpc-js 1.14 that
- * stream is the private field `call.call.stream`. If a later version moves it, calls fall back to the default behaviour and tests
- * fail.
+ * stream is the private field `call.call.stream`. If a later version moves the field, calls keep the default behaviour of
+ * grpc-js, and railkv's tests detect this.
  */
 import { constants, type Http2Stream } from 'node:http2';
 

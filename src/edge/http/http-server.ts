@@ -54,7 +54,10 @@ export interface PostResponse {
 export const POSTS_MAX = 256;
 const RETRY_AFTER_S = 1;
 const CONNECTIONS_MAX = 64;
-/** The connection limit of a listener that accepts POSTs. It exceeds POSTS_MAX, so that some connection can always be replaced. */
+/**
+ * The connection limit of a listener that accepts POSTs. It exceeds POSTS_MAX, so that there is always a connection without a
+ * POST in progress that can be closed to make room for a new connection.
+ */
 const CONNECTIONS_WITH_POSTS_MAX = 2 * POSTS_MAX;
 const REQUEST_MS_MAX = 5_000;
 /** The maximum size of a POST body. */
@@ -197,7 +200,7 @@ export class HttpServer {
         );
       }
       this.#posts.add(request);
-      socket.setTimeout(0); // The handler's own calls have deadlines, which add up to more than the limit on silence.
+      socket.setTimeout(0); // Disable the idle timeout, because the handler's calls have deadlines that add up to more than it.
     };
     try {
       const body = await readBody(request, BODY_BYTES_MAX);

@@ -25,7 +25,8 @@ export function actingFor(
   buyer: string | null | undefined,
 ): Principals {
   const { id, role } = caller;
-  // All passengers whose name got lost would otherwise share the shop's own orders.
+  // A shop must name the buyer. Otherwise a request that lost the name would place the order under the shop's own id, where all
+  // passengers with such a request would share their orders.
   if (role === 'shop' && !buyer)
     throw new RailkvError(
       'INVALID_REQUEST',

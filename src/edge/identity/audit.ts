@@ -69,7 +69,8 @@ export function auditedCommand(
   declared?: Pick<pb.Routed.$Properties, 'noPrice' | 'auditReason' | 'auditSeller'> | null,
 ): AuditedAct | undefined {
   const noPrice = declared?.noPrice === true;
-  // Other roles could use the reason to fill the administrative log with routine refunds, or name another seller than themselves.
+  // Only trusted roles may declare a reason or a seller. Another caller could add a reason to routine refunds to flood the
+  // administrative audit log, or could attribute its action to another seller.
   const isTrusted = caller.role === 'service' || caller.role === 'operator';
   const reason = isTrusted && declared?.auditReason;
   const seller = isTrusted && declared?.auditSeller;
@@ -125,9 +126,10 @@ const ORDER_ACTS: ReadonlySet<string> = new Set(
 const STAFF_ACTS: ReadonlySet<string> = new Set(['Tickets/ListOrders', 'checked']);
 
 /**
- * Whether an audit record is for a routine order command that was sent on a buyer's behalf, rather than for an administrative action.
- * A sale without a price and a refund by staff count as administrative, so that routine sales cannot push them out of the log. The
- * staff's daily work counts as routine, because one report reads thousands of pages.
+ * Whether an audit record belongs in the log of routine order commands that were sent on a buyer's behalf, rather than in the log
+ * of administrative actions. A sale without a price and a refund by staff count as administrative, so that the many routine sales
+ * cannot rotate them away. The daily work of staff (STAFF_ACTS) counts as routine, because one report can take thousands of
+ * paginated calls.
  */
 export const isOrderLine = ({ act, buyer, noPrice, reason, result }: AuditLine): boolean =>
   (buyer !== undefined && noPrice === undefined && reason === undefined && ORDER_ACTS.has(act)) ||

@@ -39,11 +39,14 @@ export interface CommandRow extends RpcRow {
 
 const ALL_ROLES: readonly CallerRole[] = ROLES;
 const SALES: readonly CallerRole[] = ['seller', 'buyer', 'operator', 'service'];
-/** The roles that may use the order service. A `shop` is not among SALES, because at a node it could buy without a price. */
+/**
+ * The roles that may use the order service: those in SALES, and `shop`. A shop is not in SALES itself, because it could then buy
+ * directly from a node, where no price is charged.
+ */
 const CUSTOMERS: readonly CallerRole[] = [...SALES, 'shop'];
 /** The roles that may move money or send notifications for any buyer. */
 const SERVICES: readonly CallerRole[] = ['service', 'operator'];
-/** The roles that may sell a ticket without a price where tickets have one. */
+/** The roles that may sell a ticket without a price even in a cluster where tickets have prices. */
 const COUNTER_SELLERS: readonly CallerRole[] = ['seller', 'operator', 'service'];
 /** The roles that may see the orders of all buyers, and check their tickets. */
 const STAFF: readonly CallerRole[] = ['staff', 'operator', 'service'];

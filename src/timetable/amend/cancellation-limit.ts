@@ -1,6 +1,8 @@
 /**
- * The safeguards that keep a wrong feed from refunding passengers, which cannot be undone: a waiting time, and a limit on how many of a
- * day's runs are taken away without a person's confirmation. The static feed and the realtime feed share one limit.
+ * Two safeguards against a wrong timetable feed. Cancelling a run (one train on one date) refunds its passengers, which cannot be
+ * undone. A change is therefore applied only after a waiting time, and only a limited share of a day's runs may be cancelled or
+ * cut short without a person's confirmation. Changes from the static feed and from the realtime feed count towards the same
+ * limit.
  */
 import type { RailkvClient, RunKey, RunSummary } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
@@ -8,7 +10,7 @@ import { isServed } from '../publish/plan-difference.js';
 import { nameOf } from '../publish/published-runs.js';
 import type { RunChange } from './run-changes.js';
 
-/** A follower applies a change only after the feed has had it for this long without interruption. */
+/** A process that keeps importing a feed applies a change only after the feed has contained it for this long without interruption. */
 export const STABLE_FOR_MS = 30 * 60_000;
 export const CANCELLED_SHARE_MAX = 0.05;
 const READS_IN_FLIGHT = 8;
@@ -17,7 +19,10 @@ type Tickets = Pick<RailkvClient['tickets'], 'run'>;
 
 export interface DayLosses {
   readonly date: string;
-  /** The runs that are about to be lost, plus those that were cancelled or lost a stop earlier. */
+  /**
+   * The number of runs that are about to be cancelled or to lose stops or orders, plus those that were cancelled or lost a stop
+   * earlier.
+   */
   readonly lost: number;
   readonly published: number;
 }
@@ -26,9 +31,10 @@ export const exceedsLimit = ({ lost, published }: DayLosses): boolean =>
   lost > CANCELLED_SHARE_MAX * published;
 
 /**
- * Counts a day's losses. Earlier ones are read from the cluster, so that neither a restart, nor a second feed, nor a feed that takes a few
- * trains at a time can add up past the limit.
- * @param published The runs of the feed's lines on that date.
+ * Counts the runs of one date that are cancelled or lose stops or orders. The count includes earlier losses, which are read from
+ * the cluster. Otherwise the limit could be exceeded by a restart, by a second feed, or by a feed that cancels a few trains at a
+ * time.
+ * @param published The runs of the feed's railway lines on that date.
  * @param losing The runs that are about to be cancelled or to lose stops or orders.
  */
 export async function countLosses(
@@ -44,7 +50,10 @@ export async function countLosses(
   return { date, lost: lost.size, published: published.length };
 }
 
-/** The run has to be read, because `closedStops` also counts the stops at which passengers may only board or only alight. */
+/**
+ * Whether an amendment has dropped a stop of the run. The summary's `closedStops` cannot answer this, because it also counts the
+ * stops at which passengers may only board or only alight. The whole run is therefore read.
+ */
 async function hasLostStop(
   tickets: Tickets,
   { run, planVersion, closedStops }: RunSummary,
@@ -53,11 +62,17 @@ async function hasLostStop(
   return !(await tickets.run(run, { read: 'linearizable' })).stops.every(isServed);
 }
 
-/** An amendment that withdraws orders counts like a cancellation, because a truncated feed drops stops as well as trains. */
+/**
+ * Whether a change cancels the run, or amends it so that some orders lose their tickets. Such an amendment counts like a
+ * cancellation, because a feed file that was cut off can lack stops as well as whole trains.
+ */
 export const isIrreversible = ({ amendment, effects }: RunChange): boolean =>
   amendment === undefined || effects.withdrawn.orders > 0;
 
-/** Returns the dates on which the changes of an import exceed the limit. @param published the runs of the feed's lines, by date */
+/**
+ * Returns the dates on which an import would cancel or cut short more runs than CANCELLED_SHARE_MAX allows.
+ * @param published The runs of the feed's railway lines, by date.
+ */
 export async function exceededDays(
   tickets: Tickets,
   changes: readonly RunChange[],

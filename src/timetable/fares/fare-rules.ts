@@ -45,8 +45,9 @@ export interface FareRules {
 const AMOUNT_MAX = 1e12;
 
 /**
- * Reads a file on which prices depend. A missing file has no rows.
- * @throws TimetableError if the file is malformed. A row with too many fields counts, because `12,50` would be read as 12.
+ * Reads a file on which prices depend. A missing file yields no rows.
+ * @throws TimetableError if the file is malformed. A row with too many fields is treated as malformed, because an unquoted price
+ *   `12,50` would otherwise be read as 12.
  */
 export async function* readFareFile(
   feed: FeedSource,

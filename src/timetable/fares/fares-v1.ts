@@ -37,7 +37,8 @@ export async function readFaresV1(feed: FeedSource): Promise<FareRules | undefin
   const fares = await readAttributes(feed);
   if (fares.size === 0) return undefined;
   const { index, ruled } = await readRules(feed);
-  // A fare without rules is a flat fare. If its agency has fares with rules too, it may as well be a pass, so it is not used.
+  // A fare without rules is a flat fare for all journeys of its agency. But if the agency also has fares with rules, the fare
+  // without rules could be the price of a travel pass, so it is not used.
   const agencies = new Set([...ruled].flatMap((id) => (fares.get(id) ?? []).map(({ agency }) => agency)));
   const unused: string[] = [];
   for (const [id, rows] of fares) {

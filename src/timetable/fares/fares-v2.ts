@@ -22,7 +22,7 @@ import {
 
 const KEYS = ['network_id', 'from_area_id', 'to_area_id'] as const;
 const RULE_COLUMNS = [...KEYS, 'leg_group_id', 'fare_product_id', 'rule_priority'];
-/** An order is for one train, so rules about several legs never apply. */
+/** The files with rules for journeys of several legs. These rules never apply, because an order is for one train. */
 const TRANSFER_FILES = ['fare_transfer_rules.txt', 'fare_leg_join_rules.txt'];
 
 interface Rule {
@@ -30,7 +30,10 @@ interface Rule {
   readonly prices: readonly (Price | NoPrice)[];
 }
 
-/** The prices of each fare_product_id for the default rider category. A product only for other riders has none. */
+/**
+ * The prices of each fare_product_id for the default rider category. The list is empty for a product that only other riders can
+ * buy.
+ */
 type Products = ReadonlyMap<string, readonly (Price | NoPrice)[]>;
 
 /** A value, or a list of values, for each of `KEYS`. */

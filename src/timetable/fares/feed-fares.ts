@@ -24,7 +24,7 @@ export interface FeedFares {
   of(journey: Journey): Price | NoPrice | undefined;
 }
 
-/** A near miss of the name of one of these files is an error, because ignoring the file could change prices. */
+/** A file whose name only resembles one of these is an error, because ignoring a misnamed fare file could change prices. */
 const FARE_FILES = [
   'fare_attributes.txt',
   'fare_rules.txt',
@@ -102,7 +102,10 @@ function agreedPrice(found: readonly (Price | NoPrice)[], currency: string): Pri
 
 const describe = ({ amount, currency, at }: Price): string => `${formatAmount(amount, currency)} (${at})`;
 
-/** The order service charges in one currency. A tie goes to the currency that the feed lists first. */
+/**
+ * Returns the currency that most prices use, because the order service charges in only one currency. A tie goes to the currency
+ * that the feed lists first.
+ */
 function commonestCurrency(prices: readonly Price[]): string | undefined {
   const counts = new Map<string, number>();
   for (const { currency } of prices) counts.set(currency, (counts.get(currency) ?? 0) + 1);

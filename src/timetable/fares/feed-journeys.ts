@@ -1,7 +1,9 @@
 /**
- * Finds a published journey in the feed that it came from. GTFS fares depend on the route and the platforms, which the cluster does
- * not store. The search needs none of the options of the import: it tries each trip of the train, or of the line if the line is a
- * route, and keeps the trips that call at both stations.
+ * Finds the GTFS trips that correspond to a journey on a published train. GTFS fares depend on the route and the platforms, which
+ * the cluster does not store, so they must be looked up in the feed.
+ *
+ * The search works without knowing the options with which the feed was imported. It tries each trip with the train's number, or
+ * each trip of the route if the journey's line is a GTFS route. It keeps the trips that call at both stations.
  */
 import { isAlike } from '../../proto/station-names.js';
 import { numbersOf } from '../../proto/train-names.js';
@@ -79,7 +81,7 @@ export class FeedJourneys {
     const legsIn = (patterns: Iterable<Pattern> = []): Leg[] =>
       [...patterns].flatMap((pattern) => legsBetween(pattern, origin.code, destination.code));
     const route = this.#byRoute.has(line) ? line : withoutRailway(line);
-    // Trains that share a number are published as NUMBER/TRIP_ID, so the trips that have every part of the name fit best.
+    // Trains that share a number are published as NUMBER/TRIP_ID. Prefer the trips that match every part of the published name.
     const named = numbersOf(train).flatMap((name) => this.#byTrain.get(name) ?? []);
     const all = named.flatMap((patterns) => [...patterns]);
     const best = all.filter((pattern) => named.every((patterns) => patterns.has(pattern)));

@@ -1,6 +1,7 @@
 /**
- * Keeps a rolling window of dates on sale, by importing a feed again and again. Each round is an ordinary idempotent import and nothing
- * is stored between rounds, so a follower can be restarted at any time, and several can run at once.
+ * Keeps a rolling window of dates on sale, by importing a feed again and again. The object that does this is called a follower,
+ * which is unrelated to the Raft role. Each round is an ordinary idempotent import and nothing is persisted between rounds, so a
+ * follower can be restarted at any time, and several can run concurrently.
  */
 import type { RailkvClient } from '../../client/index.js';
 import { CommandFailed } from '../../text/command-failed.js';
@@ -17,7 +18,7 @@ import { feedStamp } from './feed-stamp.js';
 const RETRY_AFTER_MS = 10_000;
 
 export interface FollowOptions {
-  /** Called in each round, so that it can connect once the cluster is reachable. The caller closes the client. */
+  /** Returns a client. It is called in each round, so it may connect once the cluster is reachable. The caller closes the client. */
   readonly client: () => Promise<RailkvClient>;
   /** Returns the feed and the dates to import at a given time. */
   readonly source: (nowMs: number) => SourceOptions;
@@ -25,7 +26,10 @@ export interface FollowOptions {
   readonly sale?: SaleRules;
   /** Whether to amend and cancel published runs that differ from the feed. Otherwise they are only reported. */
   readonly amends?: boolean;
-  /** The feed is used only if none of its files changes from this long before it is read until it has been read. */
+  /**
+   * How long the feed's files must stay unchanged before they are read. The round fails if a file changes during this wait or the
+   * read.
+   */
   readonly settleMs?: number;
   /** `wait` should reject once the signal of `run` is aborted, which ends the retries of a round in progress. */
   readonly clock: { nowMs(): number; wait(ms: number): Promise<void> };
@@ -42,7 +46,7 @@ export interface Round {
   readonly plan: TimetablePlan;
   readonly tally: Tally;
   readonly warnings: readonly string[];
-  /** Undefined unless the follower amends. */
+  /** The amendments and cancellations of this round. Undefined unless the option `amends` is set. */
   readonly amending: Amending | undefined;
 }
 
@@ -55,7 +59,7 @@ export interface RunOptions {
 
 export class TimetableFollower {
   readonly #options: FollowOptions;
-  /** When each change that the previous round found was first seen, by its key. */
+  /** For each change that the previous round found, the time when it first appeared in the feed. Keyed by `RunChange.key`. */
   #firstSeenMs: ReadonlyMap<string, number> = new Map();
 
   constructor(options: FollowOptions) {
@@ -91,7 +95,7 @@ export class TimetableFollower {
   async round(): Promise<Round> {
     const { values, sale = {}, amends = false, clock } = this.#options;
     const seenBefore = this.#firstSeenMs;
-    this.#firstSeenMs = new Map(); // A failed round confirms no change.
+    this.#firstSeenMs = new Map(); // If this round fails, the waiting time of every change starts again.
     const source = this.#options.source(clock.nowMs());
     const plan = await this.#readSettled(source);
     const { saleOf, warnings } = await saleSchedule(sale, plan, source.encoding);

@@ -1,6 +1,6 @@
 /**
- * Checks a plan against the limits on lines before any line is registered. Registration cannot be undone, because groups are never
- * merged. The limits on a single run are checked while the feed is read.
+ * Checks a timetable against the cluster's limits on railway lines before any line is registered. Registration cannot be undone,
+ * because each line gets a Raft group and groups are never merged. The limits on a single run are checked while the feed is read.
  */
 import type { Line, RailkvClient } from '../../client/index.js';
 import { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../../proto/placement-limits.js';
@@ -12,10 +12,13 @@ import { findStations, ownerOf } from './same-railway.js';
 
 /** An import creates more lines than this only if --line-by is given. */
 export const UNCONFIRMED_LINES_MAX = 1_000;
-/** Group 0 and the first group of plain keys. */
+/** The Raft groups that hold no railway line: group 0 (cluster metadata) and the first group of key-value data. */
 const SYSTEM_GROUPS = 2;
 const SUGGESTED_LINES_MIN = 8;
-/** A suggested grouping leaves room for the stations of other dates and of later feeds. */
+/**
+ * A suggested --line-by value keeps each line below this many stations, which leaves room for those of other dates and later
+ * feeds.
+ */
 const SUGGESTED_STATIONS_MAX = 0.75 * STATIONS_PER_LINE_MAX;
 
 export interface ExceededLimit {

@@ -1,4 +1,7 @@
-/** Compares a published run with the plan that the timetable has for it, and decides whether the timetable or the staff changed it. */
+/**
+ * Compares a published run with its plan (stops, times and coaches) in the timetable that is being imported. If they differ,
+ * decides whether the timetable has changed or staff have amended the run.
+ */
 import {
   type Coach,
   planHash,
@@ -24,8 +27,9 @@ export function compareRun(summary: RunSummary, run: RunDetail, plan: RunPlan): 
   if (run.cancelled) return 'overridden';
   if (hashWithoutNames(run) === hashWithoutNames(plan)) return 'same';
   if (!isAmendedByStaff(run)) return 'differs';
-  // Only the first and the present plan have a hash. After an import has amended the run too, the plan that the staff started from is
-  // unknown, so the timetable is assumed not to have changed since.
+  // Staff have amended the run, so check whether the timetable has also changed since. The cluster stores a hash only for the
+  // first published plan and the current plan. If an import has amended the run too, the plan that the staff started from is
+  // unknown. The timetable is then assumed to be unchanged.
   const wasImportedAgain = run.amendments?.some(({ reason }) => reason === IMPORT_REASON) === true;
   return wasImportedAgain || summary.publishedHash === planHash(plan) ? 'overridden' : 'differs';
 }

@@ -30,7 +30,7 @@ export const LINES_PER_BATCH = 256;
 const RUNS_IN_FLIGHT = 1_024;
 const LISTS_IN_FLIGHT = 32;
 const RETRY_AFTER_MS = 500;
-/** How many request ids of one run are tried before the import counts it as refused. */
+/** The maximum number of request ids that the import tries for one run. After that, it counts the run as rejected. */
 const ATTEMPTS_MAX = 5;
 /** The import gives up after this long without any response. */
 const GIVE_UP_AFTER_MS = 60_000;
@@ -43,8 +43,8 @@ export interface PublishOptions {
   /** Returns the runs to publish. It is called more than once and must yield the same runs each time. */
   readonly runs: () => Iterable<PlannedRun>;
   /**
-   * Present if the timetable is complete for its lines and dates. Other trains on sale there are then reported as cancelled. If
-   * absent, the timetable only adds trains.
+   * Present if the timetable lists every train of its lines and dates. A train that is on sale on those lines and dates but is
+   * missing from the timetable is then reported as cancelled. If absent, the timetable only adds trains.
    */
   readonly whole?: Pick<TimetablePlan, 'dates' | 'idleLines' | 'leavesOut'>;
   /** Runs before anything is changed, and throws if the lines must not be registered. */
@@ -200,7 +200,7 @@ class Publication {
       const there = present.find(plan);
       if (there === undefined) await this.#publish(saleOf ? { ...plan, sale: saleOf(plan) } : plan);
       else {
-        // A through train that another railway has published keeps that railway's plan.
+        // A through train can be in the feeds of two railways. If the other railway has already published it, leave it unchanged.
         const isOwn = present.linesOf(there).includes(plan.run.line);
         const verdict = isOwn ? compareSummary(there, plan) : 'same';
         if (verdict === undefined) unclear.push({ there, plan });
@@ -246,8 +246,8 @@ class Publication {
       this.#tally.published += 1;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      // The request arrived too late, or an outcome query overtook it. In both cases the run was not published and the request id
-      // can never be used again, so retry with a new id.
+      // REQUEST_EXPIRED means that the request arrived too late, and ABANDONED that a GetOutcome query for its id was applied
+      // first. In both cases the run was not published and the request id can never be used again, so retry with a new id.
       const spent = error.reason === 'ABANDONED' || error.reason === 'REQUEST_EXPIRED';
       if (spent && attempt < ATTEMPTS_MAX) await this.#publish(plan, attempt + 1);
       else if (error.reason === 'RUN_EXISTS') this.#tally.otherPlan.push(nameOf(plan.run));

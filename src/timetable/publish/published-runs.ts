@@ -2,8 +2,9 @@
  * Matches the runs of a timetable with those that are already published, because publishing a train twice would sell each seat
  * twice.
  *
- * The keys need not be equal. A train may be published under another name, if the feed was imported with other options or has new
- * trip ids. It may be on another line, if the lines were renumbered. It may have other times, if the timetable changed.
+ * Two runs can match even if their line or train name differs. A train may be published under another name, if the feed was
+ * imported with other options or has new trip ids. It may be on another line, if the lines were renumbered. It may have other
+ * times, if the timetable changed.
  */
 import type { RunKey, RunPlan, RunSummary } from '../../client/index.js';
 import { isAlike } from '../../proto/station-names.js';
@@ -52,8 +53,8 @@ export class PublishedRuns {
       taken.add(own);
       if (own.run.line !== line) addTo(moved, own.run.line, line);
     }
-    // Two railways may both list a through train. A line therefore counts as renumbered only if the timetable has most of its
-    // trains.
+    // One shared train does not show that a published line has a new id, because two railways may both list a through train. A
+    // line therefore counts as renumbered only if the timetable has most of its trains.
     const majority = new Map<string, number>();
     for (const each of this.#byName.values()) {
       const { line, date } = each.run;
@@ -98,7 +99,10 @@ export class PublishedRuns {
     return [line, ...(this.#renumbered.get(line) ?? [])];
   }
 
-  /** Finds the run with the same key. Failing that, it finds one with the same number and times, preferably on the same line. */
+  /**
+   * Finds the published run with the same line, train name and date. If there is none, finds a run with the same train number and
+   * times, preferably on the same line.
+   */
   #exactMatch(plan: PlannedRun): RunSummary | undefined {
     const there = this.#byName.get(nameOf(plan.run));
     if (there !== undefined) return there;

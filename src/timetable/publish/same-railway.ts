@@ -31,9 +31,15 @@ export interface RailwayOptions {
 
 /** The earlier line ids and station names under which the cluster may know this railway. */
 export interface FormerNames {
-  /** Lines in the cluster that are not in the timetable but call at its stations. Some may be its lines under earlier ids. */
+  /**
+   * Lines in the cluster that are not in the timetable but call at its stations. They may be the timetable's own lines under
+   * earlier ids.
+   */
   readonly lines: readonly string[];
-  /** The current name of each station that the timetable renames, by code. It is kept as an alias, because people still type it. */
+  /**
+   * For each station that the timetable renames, the name that it has in the cluster, by station code. That name is kept as an
+   * alias, because people still type it.
+   */
   readonly names: ReadonlyMap<string, string>;
 }
 
@@ -100,8 +106,9 @@ export const ownerOf = (found: Found, code: string): StationLines | undefined =>
   found.get(code)?.find(({ station }) => station?.code === code);
 
 /**
- * Returns the station codes that have a different name in the cluster than in the feed. If most names agree, a mismatch counts as a
- * renamed station and not as a conflict, provided that the same line calls at that code in both.
+ * Returns the station codes that conflict, because they have a different name in the cluster than in the feed. A station counts
+ * as renamed, and not as a conflict, if two conditions hold: most other stations have the same name in both, and the same line
+ * calls at this code in both.
  */
 function takenStations(
   lines: readonly LineRegistration[],

@@ -23,7 +23,10 @@ export interface Tally {
   readonly differing: { readonly run: RunKey; readonly plan: RunPlan }[];
   /** Runs of the timetable that are cancelled, or that staff have amended. They are left unchanged. */
   readonly overridden: string[];
-  /** The number of runs that were not published again, because they have been archived and retired. */
+  /**
+   * The number of runs that were not published again, because they have been archived and then deleted from the cluster
+   * (retired).
+   */
   retired: number;
   /** The runs that the timetable's lines had before the import, by date. */
   readonly days: Map<string, RunSummary[]>;

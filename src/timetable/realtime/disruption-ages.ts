@@ -5,10 +5,16 @@
 import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import type { RunState } from './run-states.js';
 
-/** After a longer time without a usable snapshot the wait begins again, because the feed may have changed back and forth meanwhile. */
+/**
+ * The longest allowed gap between two usable snapshots of the feed. After a longer gap every waiting time starts again, because
+ * the feed may have changed back and forth during the gap.
+ */
 const GAP_MS_MAX = 5 * 60_000;
 
-/** The time of a snapshot. The wait must pass on both clocks, so neither a frozen feed nor a jump of its clock can shorten it. */
+/**
+ * The time of a feed snapshot, by the feed's own timestamp and by this process's monotonic clock. The waiting time must pass on
+ * both clocks, so neither a frozen feed nor a jump of the feed's clock can shorten it.
+ */
 export interface SnapshotTime {
   readonly feedMs: number;
   readonly monotonicMs: number;

@@ -6,7 +6,7 @@ import { formatDuration, formatSize } from '../../text/quantities.js';
 import { TimetableError } from '../finding.js';
 
 export interface FeedLimits {
-  /** Counted after decompression. */
+  /** The maximum size of the feed, measured after decompression. */
   readonly bytesMax: number;
   readonly timeoutMs: number;
 }
@@ -40,7 +40,7 @@ export async function readFeedBytes(location: string, limits = LIMITS): Promise<
 async function download(location: string, signal: AbortSignal): Promise<AsyncIterable<Uint8Array>> {
   if (!URL.canParse(location)) throw new Error('its URL is invalid');
   const url = new URL(location);
-  // fetch rejects a URL that contains credentials, with a message that repeats them.
+  // Move the URL's credentials into a header, because fetch rejects such a URL with an error message that reveals them.
   const credentials = Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64');
   const headers = url.username || url.password ? { authorization: `Basic ${credentials}` } : {};
   url.username = '';

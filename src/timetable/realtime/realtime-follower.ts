@@ -1,6 +1,7 @@
 /**
  * Applies the snapshots of a GTFS-Realtime feed to the cluster. Delays are applied immediately, because they can be corrected. A
- * cancellation or a skipped stop refunds passengers, so it is applied only after a waiting time and within the daily limit of imports.
+ * cancellation or a skipped stop refunds passengers, so it is applied only after a waiting time. It is also subject to the limit
+ * on cancelled runs per day that applies to timetable imports (amend/cancellation-limit.ts).
  */
 import type { RunKey, RunSummary } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
@@ -46,7 +47,10 @@ export interface RealtimeRound {
 
 export class RealtimeFollower {
   readonly #ages = new DisruptionAges();
-  /** The delays that the cluster has received, by run. A run is written only when they change, which preserves a correction by staff. */
+  /**
+   * The delays that were last sent to the cluster, by run. They are sent again only when the feed reports different delays, so
+   * that an unchanged feed does not overwrite a correction by staff.
+   */
   #sent = new Map<string, string>();
   #latestMs = 0;
 
@@ -86,7 +90,8 @@ export class RealtimeFollower {
       new TimetableError(`the realtime feed is ignored, because its timestamp is ${why}`);
     if (atMs < nowMs - AGE_MS_MAX) throw ignored(`${formatElapsed(nowMs - atMs)} old`);
     if (atMs > nowMs + AHEAD_MS_MAX) throw ignored(`${formatElapsed(atMs - nowMs)} in the future`);
-    // The latest timestamp can be too far ahead only if this machine's clock was set back.
+    // Ignore a snapshot that is older than the previous one. The exception is a previous timestamp far in the future, which can
+    // only mean that this machine's clock was set back.
     if (atMs < this.#latestMs && this.#latestMs <= nowMs + AHEAD_MS_MAX)
       throw ignored('older than the previous one');
     this.#latestMs = atMs;
@@ -128,7 +133,10 @@ interface Day {
   readonly amends: boolean;
 }
 
-/** Applies all due changes of a date, or none of them if the date exceeds the limit. */
+/**
+ * Applies the cancellations and skipped stops of one date whose waiting time is over. Applies none of them if the date exceeds
+ * the limit on cancelled runs.
+ */
 async function changeDay(day: Day, tickets: Tickets, round: RealtimeRound): Promise<void> {
   const changes: { state: RunState; make: () => Promise<unknown> }[] = [];
   await inParallel(day.disrupted, CONCURRENCY, (state) =>
@@ -152,7 +160,10 @@ async function changeDay(day: Day, tickets: Tickets, round: RealtimeRound): Prom
   );
 }
 
-/** Counts the runs whose waiting time is not over too, so that the first few of a mass cancellation are not applied. */
+/**
+ * Counts the date's runs that are cancelled or lose a stop. Runs whose waiting time is not over are included, so that the limit
+ * also blocks the first few runs of a mass cancellation.
+ */
 async function countRuns({ date, disrupted, index }: Day, tickets: Tickets): Promise<DayLosses> {
   const published: RunSummary[] = [];
   await inParallel(index.timetable.lines, CONCURRENCY, async ({ line }) => {

@@ -19,7 +19,10 @@ export interface RunState {
   readonly delaysS: readonly (number | undefined)[];
 }
 
-/** An update without a start_date refers to the run that is on its way, or at most this far from its departure or arrival. */
+/**
+ * An update without a start_date refers to the run that is travelling now, departs within this time, or arrived at most this long
+ * ago.
+ */
 const UNDATED_MARGIN_MS = 6 * 3_600_000;
 
 export const nameOf = ({ line, train, date }: RunKey): string => `${line}/${train}/${date}`;
@@ -102,8 +105,8 @@ const delayOf = (event: StopEvent | undefined, plannedMs: number): number | unde
   event?.atMs === undefined ? event?.delayS : (event.atMs - plannedMs) / 1000;
 
 /**
- * Rounds down, so that predictions that move by seconds cause few commands. An early train is on time. A deviation of a day or more is
- * unknown, because the feed probably means another date.
+ * Rounds a delay down to whole minutes, so that predictions that move by seconds cause few commands. An early train counts as on
+ * time. A deviation of a day or more gives undefined (unknown), because the feed probably refers to the run of another date.
  */
 const inWholeMinutes = (delayS: number | undefined): number | undefined =>
   delayS === undefined || Math.abs(delayS) >= DELAY_S_MAX

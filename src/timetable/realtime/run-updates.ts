@@ -26,9 +26,11 @@ function checkStations(run: RunDetail, planned: RunPlan): void {
 }
 
 /**
- * Sets the delays of a run, and keeps those about which the feed says nothing. The feed counts from the static feed's times and the cluster
- * from the run's present plan, so the delay of a retimed run is converted.
- * @returns whether a report was sent
+ * Sets the delays of a run. Delays for which the feed has no value stay as they are.
+ *
+ * The feed measures a delay from the times in the static feed, but the cluster measures it from the run's current times. If an
+ * amendment has changed those times, the delay is converted.
+ * @returns whether new delays were sent to the cluster
  */
 export async function updateDelays(
   tickets: Tickets,
@@ -60,9 +62,9 @@ export async function updateDelays(
 }
 
 /**
- * Prepares the cancellation of a run, or the amendment that drops its skipped stops. The change takes effect from when the feed
- * first reported it, because passengers who were due to arrive during the waiting time have not arrived.
- * @returns the call that makes the change, or undefined if the run has it already
+ * Prepares the cancellation of a run, or the amendment that drops its skipped stops. The change is backdated to the time when the
+ * feed first reported it. Otherwise passengers whose scheduled arrival fell into the waiting time would count as having arrived.
+ * @returns the call that makes the change, or undefined if the change has already been made
  */
 export async function prepareChange(
   tickets: Tickets,
@@ -82,7 +84,8 @@ export async function prepareChange(
     (stop, at): StopTime =>
       isNewlySkipped(stop, at) ? { ...stop, boarding: 'none', alighting: 'none' } : stop,
   );
-  // No passenger has boarded or alighted at a skipped stop, even if the feed reported it only after the train was due there.
+  // Backdate the change to before the train was due at the first skipped stop, even if the feed reported it later, because no
+  // passenger can have boarded or alighted there.
   const dueMs = run.stops.filter(isNewlySkipped).map(({ arrivalS }) => run.dayStartMs + 1_000 * arrivalS);
   const sinceMs = Math.min(...disruptions.values(), Math.min(...dueMs) - 1);
   return () => tickets.amend({ ...change, reason: SKIPPED_REASON, stops, sinceMs });

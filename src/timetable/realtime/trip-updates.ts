@@ -41,7 +41,10 @@ export interface FeedSnapshot {
   readonly trips: readonly TripUpdate[];
 }
 
-/** By ScheduleRelationship. The bindings for Node.js 20 decode DELETED (7) but have no name for it. */
+/**
+ * The status for each value of the GTFS-Realtime enum ScheduleRelationship. The keys are numbers, because the bindings for
+ * Node.js 20 decode DELETED (7) but have no name for it.
+ */
 const TRIP_STATUS: Readonly<Record<number, TripUpdate['status']>> = {
   0: 'scheduled',
   3: 'cancelled',
