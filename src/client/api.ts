@@ -228,8 +228,9 @@ export interface TicketsApi {
   ): Promise<readonly Station[]>;
 
   /**
-   * Returns journeys on which trains will run, for a visitor who knows no station. They are the most frequent pairs of end stations
-   * among the first 1,000 runs of each of the 8 largest lines. Cache the result, because the call lists all those runs.
+   * Returns example journeys, for a visitor who knows no station name. A journey is the first and last station of a train that
+   * will run. The call lists the first 1,000 runs of each of the 8 largest lines and returns the most frequent journeys. That is
+   * expensive, so cache the result.
    * @param options.limit The number of journeys, from 1 to 32. Defaults to 6.
    */
   sampleJourneys(options?: CallOptions & { readonly limit?: number }): Promise<readonly SampleJourney[]>;

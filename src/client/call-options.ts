@@ -60,9 +60,9 @@ export interface CommandOptions extends CallOptions {
 /** Options of `tickets.settle` and `kv.settle`. */
 export interface SettleOptions extends CallOptions {
   /**
-   * The error's `metadata.notAfterMs`: when the command expires, in milliseconds since the epoch. Pass it if you chose the
-   * request id of a command other than a purchase. The results of such commands are deleted after they expire, so without it a
-   * late `settle` would wrongly report `never`.
+   * The `metadata.notAfterMs` of the UNKNOWN error: when the command expires, in milliseconds since the epoch. Pass it if you
+   * chose the command's request id yourself. A purchase does not need it. The result of any other command is deleted after the
+   * command expires. Without this time, a later `settle` would find no result and wrongly report that the command never ran.
    */
   readonly notAfterMs?: number;
 }
@@ -90,11 +90,12 @@ export interface Position {
 /** Options for a `ledger.hold` whose `requestId` the caller chose. */
 export interface HoldOptions {
   /**
-   * Declares that no other attempt with this id is in progress. The leader may then return SOLD_OUT from memory, without a log entry,
-   * so the id can still be used for a later attempt. If an order with this id already exists, the leader never takes that shortcut.
+   * Declares that no other attempt with this request id is in progress. The leader may then return SOLD_OUT from memory, without
+   * writing it to the Raft log. Because that rejection is not stored, a later attempt can use the same id. If an order with this
+   * id already exists, the leader never returns SOLD_OUT from memory.
    */
   readonly soleAttempt?: boolean;
-  /** Rejects with REQUEST_ID_REUSED if the id has an order already, instead of returning the result of the original request. */
+  /** If an order with this request id already exists, rejects with REQUEST_ID_REUSED instead of returning the original result. */
   readonly failIfRepeated?: boolean;
   /** The `serial` of the waiting room that admitted the buyer. Nodes accept it only from the roles `service` and `operator`. */
   readonly room?: number;

@@ -7,7 +7,7 @@ import type { Method } from '../proto/services.js';
 
 /** The metadata that is sent with each call. */
 export interface CallMetadata {
-  /** The identity that scopes request ids. A client certificate overrides it. */
+  /** The caller's id. Request ids need to be unique only per caller. The identity in a client certificate overrides this id. */
   readonly caller: string;
   /** The expected cluster id. A node of another cluster rejects the call with WRONG_CLUSTER. */
   readonly cluster?: string;

@@ -6,7 +6,10 @@ import type { Order } from './types/ticket-types.js';
 /** Matches the ISO 4217 entries that are not currencies, such as precious metals and test codes. */
 const NO_MONEY = /^zz/i;
 
-/** Units of account. The ISO 4217 list gives them no decimal places, because they have no smallest unit. */
+/**
+ * Accounting units, such as the IMF's special drawing right (XDR). They have no smallest unit, so ISO 4217 gives them no decimal
+ * places.
+ */
 const UNITS_OF_ACCOUNT: ReadonlySet<string> = new Set(['XDR', 'XSU', 'XUA']);
 /** The decimal places of currencies that ISO 4217 has added since `CURRENCY_LIST_DATE`. */
 const ADDED: ReadonlyMap<string, number> = new Map([['XCG', 2]]);

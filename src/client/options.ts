@@ -10,8 +10,8 @@ export interface ConnectOptions {
    */
   readonly seeds: readonly string[];
   /**
-   * The caller's id (1 to 64 printable ASCII characters), which scopes request ids and orders. A client certificate or token
-   * overrides it.
+   * The caller's id (1 to 64 printable ASCII characters). Orders belong to their caller, and request ids need to be unique only
+   * per caller. The identity in a client certificate or token overrides this id.
    */
   readonly caller: string;
   /**

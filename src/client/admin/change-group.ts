@@ -90,8 +90,8 @@ function callLeader(
 }
 
 /**
- * Returns true if another node, or the same node later, may succeed. All other errors go to the caller, which may then want to
- * request a different change.
+ * Returns true if a retry may succeed, either at another node or later at the same node. Any other error is thrown to the caller,
+ * which may then want to request a different change.
  */
 function isRetryable(error: unknown): boolean {
   if (!(error instanceof RailkvError)) return false;

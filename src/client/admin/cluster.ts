@@ -54,7 +54,7 @@ export class ClusterCalls implements ClusterApi {
     if (!all && named === 0) return []; // An empty list selects nothing.
     const routes = await this.placement.routes(request, () => this.context.readDeadline(options));
     if (all || groups === undefined || lines !== undefined || keys !== undefined) return routes;
-    return routes.filter(({ group }) => groups.includes(group)); // Older versions ignore the filter.
+    return routes.filter(({ group }) => groups.includes(group)); // Older nodes ignore the filter in the request.
   }
 
   async nodeStatus(

@@ -6,8 +6,9 @@ import type { Deadline } from '../retry/deadline.js';
 import type { ServiceStatus } from '../routing/cluster-types.js';
 
 /**
- * A process of an older version lacks the status call. It is probed instead with one request per service that reads and changes nothing.
- * The response is NOT_IMPLEMENTED only if the process does not run that service.
+ * Returns the status of one service process. If the process is too old to have the status call, this function sends it one probe
+ * request per service instead. A probe reads and changes no data. Its response is NOT_IMPLEMENTED only if the process does not
+ * run that service.
  */
 export async function serviceStatus(
   { transport, metadata }: ClientContext,

@@ -21,8 +21,8 @@ import { refusalError, unknownError } from './unknown-outcome.js';
 /** A leader that does not respond within this time is presumed dead, and the same bytes are sent to the next leader. */
 const ATTEMPT_MS = 3_000;
 /**
- * The fraction of a call's timeout that is reserved for asking whether an unanswered command ran (GetOutcome), and the upper limit of
- * that reserve.
+ * The last part of a call's timeout is reserved for a GetOutcome request, which asks whether an unanswered command ran. These
+ * constants are the reserved fraction of the timeout, and the maximum reserved time.
  */
 const SETTLE_SHARE = 0.2;
 const SETTLE_MS_MAX = 2_000;

@@ -51,7 +51,7 @@ export class Command implements CommandIdentity {
      * earlier attempt cannot succeed afterwards.
      */
     readonly needsRecord: boolean,
-    /** What the caller declares to the node, for its audit log or for a waiting room. Undefined for a routine command. */
+    /** Extra facts that the caller sends with the command, for the node's audit log or its waiting room check. Usually undefined. */
     readonly declared:
       | Required<Pick<Identity, 'noPrice' | 'auditReason' | 'auditSeller' | 'room'>>
       | undefined,

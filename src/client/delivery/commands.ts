@@ -50,8 +50,9 @@ export class Commands {
     let answer = await this.#delivery.deliver(command, deadline);
     const isLate = ({ refusal }: Answer): boolean => refusal?.reason === 'REQUEST_EXPIRED';
     if (isLate(answer) && !command.repeated && !command.maybeDone) {
-      // Either the group's time was set back, so that it cannot tell whether this id has already run, or this machine's clock is
-      // behind. The id is new and has certainly not run, so the command is sent once more with a later expiry.
+      // The node rejected the command as expired. Either this machine's clock is behind, or the Raft group's clock was set back,
+      // so that the group cannot tell whether a command with this expiry has already run. The client generated this request id,
+      // so the command has certainly not run. It is therefore sent once more, with a later expiry.
       const laterThanMs = answer.refusal?.metadata?.laterThanMs ?? env.clock.wallMs() + NOT_AFTER_MS_MAX;
       command = command.renewed(env, deadline.timeoutMs, Number(laterThanMs) + 1);
       answer = await this.#delivery.deliver(command, deadline);

@@ -1,7 +1,9 @@
 /**
- * The requests that were written to one stream and have no response yet, stored in array slots indexed by sequence number. A Map
- * would be the largest cost on this path: V8 links a Map's old hash tables to their successors, so one table in the old
- * generation keeps all later tables, and their long-completed requests, from being collected.
+ * The requests that were written to one stream and have no response yet, stored in array slots indexed by sequence number.
+ *
+ * They are not stored in a Map, because its garbage collection would be the largest cost on this path. V8 links each discarded
+ * hash table of a Map to its successor. Once one table is in the old generation, it keeps all later tables alive, together with
+ * requests that completed long ago.
  */
 
 /**

@@ -39,7 +39,10 @@ export class Queries {
     return this.transport.unary(address, method, request, { ...attempt, timeoutMs });
   }
 
-  /** A stream belongs to the caller that opened it, so caller-specific queries cannot use it if the token may change. */
+  /**
+   * Returns true if this query may use the shared stream. A stream is authenticated as the caller that opened it. If the token
+   * may change between calls, a query whose result depends on the caller therefore cannot use the stream.
+   */
   #mayShare(path: string): boolean {
     return QUERIES.has(path) && !(this.transport.callersVary === true && PERSONAL_QUERIES.has(path));
   }

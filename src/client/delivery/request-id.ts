@@ -1,8 +1,9 @@
 /**
  * Generates request ids. They are random, and short enough to be readable in an order reference.
  *
- * An order keeps its id for its whole life. The result of any other command is stored only until the command expires (notAfter),
- * and a later `settle` must not report that it never ran. The ids of those commands therefore embed their expiry time.
+ * The request id of a purchase is stored for as long as its order exists. The result of any other command is deleted after the
+ * command expires (notAfter). The ids of those commands embed the expiry time, so that a late `settle` can recognise that the
+ * result may have been deleted, and does not report that the command never ran.
  */
 import type { Random } from '../../env/env.js';
 

@@ -1,6 +1,7 @@
 /**
- * A token bucket that limits the retries of one client, so that they do not amplify an overload. A retry costs one token and each
- * call earns a quarter. Tokens also accrue over time, so that a client that makes few calls still gets through a failover.
+ * A token bucket that limits the retries of one client, so that they do not amplify an overload. A retry costs one token, and
+ * each new call adds a quarter of a token. Tokens also accrue over time, so that a client that makes few calls still has enough
+ * retries to get through a failover.
  */
 import type { Clock } from '../../env/env.js';
 

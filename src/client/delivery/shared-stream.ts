@@ -15,7 +15,10 @@ import { IN_FLIGHT_MAX, InFlight, type Written, type WrittenBatch } from './in-f
 /** The limits of one message. A single request that is larger is sent alone. */
 export const BATCH_REQUESTS_MAX = 512;
 export const BATCH_BYTES_MAX = 64 * 1_024;
-/** A stream counts as dead if a request expires and no response at all has arrived for this long since it was written. */
+/**
+ * When a request times out, its stream counts as dead if no response to any request has arrived for this long since it was
+ * written.
+ */
 const UNRESPONSIVE_MS = 2_000;
 /**
  * An idle stream is closed after this time, because an open stream keeps its connection active and prevents the application from
@@ -54,9 +57,9 @@ type State<Request> =
 const CLOSED = { name: 'closed' } as const;
 
 /**
- * A stream that ends with one of these reasons was rejected before the node read any request. Authentication failures are not
- * listed, because they also end established streams when a token or certificate stops being valid. For those, the error's
- * metadata says whether the node read anything.
+ * If a stream ends with one of these error reasons, the node rejected it before reading any request. Authentication failures are
+ * not listed, because they can also end an established stream, when its token or certificate stops being valid. The metadata of
+ * an authentication error says whether the node read any request.
  */
 const REJECTED_ON_OPEN: ReadonlySet<Reason> = new Set<Reason>([
   'WRONG_CLUSTER',
@@ -246,8 +249,8 @@ export abstract class SharedStream<Request extends SharedRequest, Answer extends
   }
 
   /**
-   * Identifies the message that the node rejected as too large, none of whose requests ran. It picks the largest message in flight,
-   * because that message exceeds the limit if any does.
+   * Returns the batch that the node rejected as too large. None of the requests in that batch ran. The method picks the largest
+   * batch in flight, because if any batch exceeds the limit, the largest one does.
    */
   #tooLarge(inFlight: readonly Written<Request>[], error: RailkvError): WrittenBatch | undefined {
     if (error.reason !== 'MESSAGE_TOO_LARGE') return undefined;

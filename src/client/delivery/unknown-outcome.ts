@@ -43,8 +43,8 @@ export function refusalError(refusal: pb.Refusal.$Properties, requestId: string)
 }
 
 /**
- * Builds the error for a `settle` that came after the result was deleted, when it is no longer possible to determine whether the
- * command ran.
+ * Builds the error for a `settle` call that came too late: the command's stored result, if it had one, has been deleted. The
+ * cluster therefore cannot determine whether the command ran.
  */
 export function expiredError(what: string): RailkvError {
   return new RailkvError(

@@ -1,6 +1,6 @@
 /**
- * A bidirectional gRPC stream that starts only once its channel is connected. The writer therefore knows which messages cannot
- * have been sent yet and which may have arrived.
+ * A bidirectional gRPC stream that starts only once its channel is connected. If connecting fails, the writer therefore knows
+ * that no message was sent. Only messages that are written after the stream has started may have reached the node.
  */
 import {
   type Client,

@@ -6,7 +6,7 @@ import type { ClientEnv } from '../options.js';
 /** Random numbers are generated in batches, to make fewer system calls. */
 const POOL_NUMBERS = 256;
 
-/** About 24 days. setTimeout turns a longer delay into 1 ms, so a delay of Infinity would fire immediately. */
+/** The longest delay that setTimeout supports, about 24 days. It turns a longer delay, including Infinity, into 1 ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export function nodeEnv(): ClientEnv {

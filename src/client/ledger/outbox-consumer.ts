@@ -1,7 +1,7 @@
 /**
- * Consumes the outbox (the pending payment, refund and notification tasks of orders) of every node and passes the tasks to the
- * application's handler, with bounded concurrency and never the same task twice concurrently. Almost nothing is buffered here,
- * because a task that waits on its node can go to another consumer.
+ * Consumes the outbox (the pending payment, refund and notification tasks of orders) of every node, and passes the tasks to the
+ * application's handler. The number of concurrent handler calls is limited, and no task is handled twice concurrently. Almost no
+ * tasks are buffered here, because a task that stays on its node can still be dispatched to another consumer.
  */
 
 import { describe } from '../../env/describe.js';
@@ -18,7 +18,7 @@ import { type Delivery, OutboxStream, type StreamConsumer } from './outbox-strea
 
 /** How often the open streams are compared with the list of known nodes. */
 const NODE_CHECK_INTERVAL_MS = 1_000;
-/** A task that has waited here this long is skipped, because the node might redeliver it to another consumer before it finishes. */
+/** A task that has waited here this long is not started, because its node might redeliver it to another consumer while it runs. */
 const WAIT_MS_MAX = 20_000;
 
 interface LocalTask {
@@ -112,7 +112,7 @@ export class OutboxConsumer implements Subscription, StreamConsumer {
       owed = outboxTaskFrom(order);
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      this.failed(delivery.stream.node, error, false); // A newer node sent a state that is unknown here.
+      this.failed(delivery.stream.node, error, false); // A newer node sent a state that this SDK cannot decode.
       delivery.stream.acknowledge(delivery);
       return;
     }

@@ -41,7 +41,10 @@ export class Messages implements MessagesApi {
       }
   }
 
-  /** Yields each order with a given-up notification once, in pages. Orders that fail again stay listed, so the pages overlap. */
+  /**
+   * Yields, page by page, the orders that have a notification whose delivery was given up. An order whose resend fails stays in
+   * the outbox, so it can appear in a later page too. Each order is nevertheless yielded only once.
+   */
   async *#givenUp(options: CallOptions): AsyncGenerator<readonly OutboxTask[], void, undefined> {
     const seen = new Set<string>();
     const nameOf = ({ buyer, order }: OutboxTask): string => `${buyer} ${order.reference}`;

@@ -1,6 +1,7 @@
 /**
- * Tracks earlier attempts with an order's idempotency key. The service may return SOLD_OUT without a log entry only if no earlier
- * attempt can still take a seat (see KeyUse in orders.proto).
+ * Tracks the attempts that this client has made with each idempotency key of `orders.place`. The order service needs to know
+ * whether an earlier attempt with the key can still take a seat. Only if none can may it return SOLD_OUT without writing that
+ * rejection to the Raft log (see KeyUse in orders.proto).
  */
 import { pb } from '../../proto/index.js';
 import { isOrderId } from '../delivery/request-id.js';
@@ -16,9 +17,9 @@ export class OrderKeys {
   readonly #open = new Map<string, number>();
 
   /**
-   * Registers a call with a key that the application passed, and returns KEY_USE_OPEN if an earlier attempt with that key may still
-   * run. A key in the format that the SDK generates always counts as open, because it can only come from an earlier call, usually
-   * from its UNKNOWN error and perhaps in another process.
+   * Registers a call whose idempotency key the application chose. Returns KEY_USE_OPEN if an earlier attempt with that key may
+   * still run. This is always assumed for a key in the format that the SDK generates, because the application can only have got
+   * such a key from an earlier call: usually from an UNKNOWN error, and perhaps in another process.
    * @param isRetry True if the application declared the call a retry.
    */
   begin(key: string, isRetry: boolean): pb.KeyUse {

@@ -153,9 +153,9 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
    */
   readonly key?: string;
   /**
-   * Set it when you reuse your own `key` and another client's attempt with that key may still be in progress, for example after a
-   * crash. SOLD_OUT is then final for the key: the earlier attempt cannot take a seat that is freed later. A client recognises its
-   * own retries without it.
+   * Declares the call a retry. Set it when you reuse your own `key` while another client's attempt with that key may still be in
+   * progress, for example after a crash. A SOLD_OUT rejection is then stored for the key, so the earlier attempt cannot take a
+   * seat that is freed later. The option is not needed when the same client made the earlier attempt.
    */
   readonly retry?: boolean;
   /** The total price that the buyer was shown. If the current price differs, the call fails with PRICE_CHANGED. */
@@ -172,9 +172,9 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
 /** Options of `orders.pay`. */
 export interface PayOptions extends CallOptions, BuyerOption {
   /**
-   * The http or https URL (up to 1,000 characters) to which the provider sends the buyer after paying or giving up. It defaults to
-   * `services.payments.returnUrl`, and the role `buyer` may not set it. An order has only one payment, so at Stripe and the sandbox
-   * bank the first call decides the address.
+   * The http or https URL (at most 1,000 characters) to which the provider sends the buyer after paying or giving up. It defaults
+   * to `services.payments.returnUrl`, and the role `buyer` may not set it. Stripe and the sandbox bank store the URL with the
+   * payment, and an order has only one payment. With these providers, later calls therefore cannot change the URL.
    */
   readonly returnUrl?: string;
 }
@@ -187,7 +187,10 @@ export interface PlacedOrder {
   readonly price: number;
   /** The payment deadline, in milliseconds since the epoch. Absent if there is nothing left to pay. */
   readonly payByMs?: number;
-  /** The signed barcode of each sold ticket, if `get` was asked for them. Absent if there is none, or the service has no barcode key. */
+  /**
+   * The signed barcode of each sold ticket, if the `barcodes` option of `get` was set. Absent if no ticket is sold, or if the
+   * service has no key with which to sign barcodes.
+   */
   readonly barcodes?: readonly { readonly passengerId: string; readonly code: string }[];
 }
 

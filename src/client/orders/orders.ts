@@ -113,7 +113,8 @@ export class Orders implements OrdersApi {
       if (isGiven) this.#keys.settle(key);
       return placed;
     } catch (error) {
-      // A service that is too old rejects the purchase, but an earlier attempt at another service may still have placed the order.
+      // An old service process rejects a purchase with chosen seats or passenger kinds. An earlier attempt at a newer process may
+      // still have placed the order.
       const isTooOld = hasChoices(purchase) && foundNoPurchase(error);
       if (error instanceof RailkvError && (isTooOld ? !maybeDone : isCertain(error, maybeDone))) {
         if (isTooOld) throw serviceTooOld(error);
@@ -231,8 +232,8 @@ export class Orders implements OrdersApi {
   }
 
   /**
-   * Reads the stored contact first and sends its values for the omitted fields, because a service of release 1eea501 ignores `keepEmail`
-   * and `keepWebhook` and stores the values that it receives.
+   * Reads the stored contact first, and sends the stored values for the fields that the caller omitted. A service of release
+   * 1eea501 needs this, because it ignores `keepEmail` and `keepWebhook` and stores whichever values it receives.
    */
   async updateContact(
     { email, webhook, secret = '', language = '' }: OrderContact,
@@ -290,7 +291,10 @@ export class Orders implements OrdersApi {
   }
 }
 
-/** Whether the error says that the request had no purchase. A service that does not know `purchase_with_choices` responds that way. */
+/**
+ * Returns true if the service rejected the request for containing no purchase. An old service does so when the purchase is in the
+ * field `purchase_with_choices`, which it does not know.
+ */
 const foundNoPurchase = (error: unknown): boolean =>
   error instanceof RailkvError &&
   error.reason === 'INVALID_REQUEST' &&

@@ -33,8 +33,9 @@ export interface RoomsApi {
   end(id: string, options?: CallOptions): Promise<RoomSettings | undefined>;
 
   /**
-   * Returns the settings of all rooms from a node, so it needs no order service. Rooms whose end time has passed may be included.
-   * @param options.minRevision Skips the nodes that are behind this `revision` of an earlier result.
+   * Returns the settings of all rooms. They are read from a node, so the call needs no order service. Rooms whose end time has
+   * passed may be included.
+   * @param options.minRevision The `revision` of an earlier result. Nodes that have not reached this revision are skipped.
    */
   settings(options?: CallOptions & { readonly minRevision?: number }): Promise<RoomSettingsList>;
 
@@ -54,7 +55,8 @@ export interface RoomsApi {
   join(id: string, options?: CallOptions & BuyerOption): Promise<JoinedRoom>;
 
   /**
-   * Resolves when the pass is admitted or its room has ended. It has no time limit, and outlasts outages of the services.
+   * Resolves when the holder of the pass is admitted, or when the room has ended. The call has no time limit, and keeps waiting
+   * while the services are unavailable.
    * @throws RailkvError PASS_REQUIRED if the pass is malformed, or belongs to an earlier room with the same id.
    */
   waitForTurn(pass: string, options?: WaitForTurnOptions): Promise<void>;
@@ -68,25 +70,28 @@ export interface NewRoom {
   readonly date: string;
   /** Restricts the room to the runs of one line. */
   readonly line?: string;
-  /** When the places of the early arrivals are drawn, and admission begins. */
+  /** When admission begins. The buyers who joined before this time get their places in the queue by a random draw. */
   readonly opensMs: number;
   /** From this time on, the runs are sold without a pass. */
   readonly endsMs: number;
   /** The most buyers that are admitted per second. Defaults to 400. */
   readonly rateMax?: number;
-  /** The sellers that may join and order for the buyers whom they name. By default no seller may. */
+  /** The sellers that may join the room and place orders on behalf of buyers (with the `buyer` option). By default no seller may. */
   readonly sellers?: readonly string[];
 }
 
 /** The result of `rooms.create`. */
 export interface CreatedRoom extends RoomSettings {
-  /** The nodes that did not confirm the room. Such a node could sell the room's runs until it reaches group 0 again. */
+  /**
+   * The nodes that did not confirm that they know of the room. Such a node could sell the room's runs without a pass until it
+   * learns of the room from the placement driver (group 0).
+   */
   readonly unconfirmed: readonly string[];
 }
 
 /** The result of `rooms.settings`. */
 export interface RoomSettingsList {
-  /** The revision of group 0 that the list reflects. */
+  /** The revision of the placement driver's state (group 0) that the list reflects. */
   readonly revision: number;
   /** The rooms, oldest first. */
   readonly rooms: readonly RoomSettings[];

@@ -1,4 +1,7 @@
-/** Implements `RoomsApi`. The settings of rooms are changed at group 0, and their queues are served by the order services. */
+/**
+ * Implements `RoomsApi`. The placement driver (group 0) stores the settings of waiting rooms, and the order services run their
+ * queues.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { parsePass, passStanding, roomFromWire } from '../../proto/room-pass.js';
@@ -128,7 +131,7 @@ export class Rooms implements RoomsApi {
     return await this.placement.write(PLACEMENT.changeRoom, change, deadline);
   }
 
-  /** Whether the node at this address reaches a revision of group 0 in time. */
+  /** Returns true if the node at this address learns the given revision of the placement driver's state within CONFIRM_MS. */
   async #reaches(address: string, revision: number, options: CallOptions): Promise<boolean> {
     const { transport, metadata } = this.context;
     const deadline = this.context.readDeadline({ ...options, timeoutMs: CONFIRM_MS });

@@ -113,8 +113,10 @@ export class ServiceCalls {
 
   /**
    * Sends one attempt, over the shared stream if possible. A client whose token may change makes unary calls instead, because a
-   * stream is authenticated as the caller that opened it. This method falls back to a unary call only after NOT_IMPLEMENTED, because
-   * `ask` must see every attempt that may have had an effect.
+   * stream is authenticated as the caller that opened it.
+   *
+   * If the stream fails with NOT_IMPLEMENTED, the attempt had no effect and is repeated here as a unary call. Any other error is
+   * thrown, because `ask` must see every attempt that may have had an effect.
    */
   async #call<Q, DQ extends Q, R, DR extends R>(
     address: string,

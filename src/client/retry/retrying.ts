@@ -78,8 +78,8 @@ async function changedBeforeDeadline(
 }
 
 /**
- * Converts an attempt's timeout to UNREACHABLE, because it only shows that this node does not respond and the call may have time
- * left.
+ * Converts the timeout of one attempt to the retryable error UNREACHABLE. Such a timeout shows only that this node does not
+ * respond, and the call as a whole may still have time to try another node.
  */
 function attemptError(error: RailkvError, address: string): RailkvError {
   if (error.reason !== 'DEADLINE_EXCEEDED') return error;
@@ -89,7 +89,10 @@ function attemptError(error: RailkvError, address: string): RailkvError {
 /** Tracks the rounds of one call and the backoff between them. */
 class Rounds {
   readonly #tried = new Set<string>();
-  /** The timeout multiplier of each address that timed out. The node may only be slow, and would miss the same timeout again. */
+  /**
+   * For each address that timed out, the factor by which its next timeout is extended. A slow node would miss the same timeout
+   * again.
+   */
   #timeoutFactors: Map<string, number> | undefined;
   #backoff: Backoff | undefined;
   #last: RailkvError | undefined;

@@ -226,8 +226,8 @@ export interface NodeStatus {
   /** The node's wall clock when it responded, in milliseconds since the epoch. */
   readonly wallClockMs: number;
   /**
-   * When the first of the node's certificates expires, in milliseconds since the epoch by the clock of the machine that signed it. It
-   * is 0 if the node has no certificate.
+   * The earliest expiry time among the node's certificates, in milliseconds since the epoch. The time comes from the clock of the
+   * machine that signed the certificate. It is 0 if the node has no certificate.
    */
   readonly certificateUntilMs: number;
   /** The epoch of the latest recovery from lost quorum in which the node took part, or 0 if there was none. */
@@ -330,7 +330,10 @@ export interface RecoveryRequest {
   readonly recoveryId: string;
   /** The nodes that are declared permanently lost. The node rejects their connections from now on. */
   readonly lostNodes: readonly string[];
-  /** The action for each of the node's affected replicas. The request fails if a replica's id or last entry differs from the plan. */
+  /**
+   * The action for each of the node's affected replicas. The request fails if a replica's id or last log entry differs from the
+   * plan.
+   */
   readonly replicas: readonly {
     readonly group: number;
     readonly replicaId: number;

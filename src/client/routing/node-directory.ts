@@ -37,10 +37,11 @@ export class NodeDirectory {
   }
 
   /**
-   * Replaces the known nodes. A list with an older revision, from a lagging or partitioned node, only adds unknown nodes. Such a list
-   * is not ignored, because a wrong address costs one attempt, whereas a missing one may leave the cluster unreachable.
-   * @param revision The revision of the placement driver's state that the list reflects, which never decreases, even after a
-   *   recovery.
+   * Replaces the known nodes with a new list. If the list has an older revision, because it comes from a lagging or partitioned
+   * node, its unknown nodes are added and no known node is changed. An older list is still used, because a wrong address costs
+   * only one attempt, whereas a missing address may leave the cluster unreachable.
+   * @param revision The revision of the placement driver's state that the list reflects. The driver's revision never decreases,
+   *   even after a recovery.
    */
   learnNodes(nodes: readonly KnownNode[], revision: number): void {
     const addressable = nodes.filter(({ clientAddress }) => clientAddress !== '');
@@ -121,8 +122,8 @@ export class NodeDirectory {
   }
 
   /**
-   * Picks one of `candidates` while any of them is available. Otherwise they may all have been removed, so it picks any other
-   * node, which can report their replacements.
+   * Picks one of `candidates` if any of them is available. If none is, they may all have been removed from the cluster. The
+   * method then picks any other node, because that node can report which nodes replaced them.
    */
   pickAmong(candidates: readonly string[], tried: ReadonlySet<string>): string {
     const answering = candidates.some((address) => !this.isUnavailable(address));

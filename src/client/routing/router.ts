@@ -128,9 +128,9 @@ export class Router {
   }
 
   /**
-   * Checks whether a leader that cannot reach its ack quorum has been replaced. It may be partitioned from the other replicas,
-   * which may have elected a new leader, so one of them is asked for the route. The command itself is not sent there, because a
-   * lost response would turn a certain failure into an unknown outcome.
+   * Checks whether a leader that cannot reach its ack quorum has been replaced. The leader may be partitioned from the other
+   * replicas, and they may have elected a new leader, so this method asks one of them for the route. It does not simply send the
+   * command to that replica. The command has certainly not run so far, and a lost response would make its outcome unknown.
    */
   #isReplaced(route: Route, address: string): Promise<boolean> {
     const nowMs = this.context.env.clock.monotonicMs();

@@ -24,9 +24,9 @@ export class Session {
   }
 
   /**
-   * Records that keys of group `from` now belong to group `to`. After a split, the log of the new group (`to`) begins at the index of
-   * the split entry, and no response under the old epoch has a higher index. The highest index seen in `from` is therefore a valid
-   * minimum for reads from `to` as well.
+   * Records that keys of group `from` now belong to group `to`, and carries the highest seen log index over from `from` to `to`.
+   * That index is a valid minimum for reads from `to`, for two reasons. The log of the new group (`to`) begins at the index of
+   * the split entry, and no response that `from` sent before the split has a higher index.
    */
   inherit(from: number, to: number): void {
     this.saw(to, this.seen(from));
@@ -40,11 +40,12 @@ export class Session {
 
   /**
    * Returns true if `route` predates a split, and this client has already seen a newer group that holds part of its range. The
-   * whole range counts, because a scan returns more than the key by which it is routed.
+   * whole range is compared, because a scan returns more than the key by which it is routed.
    *
-   * A replica on the old route may not have applied the split yet, and no log index of its own group can reveal that. Nodes that
-   * learn of new ranges late return such routes. The old route cannot simply be discarded, because it may be correct again after
-   * a recovery from lost quorum. The caller therefore makes a linearizable read instead.
+   * The client gets such an old route from a node that learns of the split late. A replica on that route may not have applied the
+   * split yet, so it could return older data than the client has seen in the new group. A minimum log index cannot prevent this,
+   * because the client saw that data in another group's log. The old route cannot simply be discarded either, because it may be
+   * correct again after a recovery from lost quorum. The caller therefore makes a linearizable read instead of a session read.
    */
   predatesSeenSplit(route: Route): boolean {
     for (const { group, range, epoch } of this.#splitRoutes.values()) {

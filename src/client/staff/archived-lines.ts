@@ -6,7 +6,10 @@ import type { TicketsApi } from '../api.js';
 import type { ReadCallOptions } from '../call-options.js';
 
 const CONCURRENCY = 16;
-/** A read of any train that the store does not have fails with RUN_RETIRED, up to the latest retired date of the line. */
+/**
+ * A train name that does not exist, used as a probe. Reading a nonexistent train fails with RUN_RETIRED if the requested date is
+ * not later than the latest date on which the railway line has a retired run.
+ */
 const NO_TRAIN = 'no-such-train';
 
 /** Returns, sorted, those of the lines that have a retired run on `date` or a later date. */

@@ -9,12 +9,12 @@ interface Movement {
   readonly atMs: number;
   readonly currency: string;
   readonly received: number;
-  /** Negative if a refund that had been sent came back. */
+  /** The amount refunded. It is negative if a refund was sent and failed afterwards, so that the money returned to the railway. */
   readonly refunded: number;
 }
 
 export class CashTally {
-  /** The number of orders with money that their history does not account for. */
+  /** The number of orders with a payment or refund that is missing from their change history, so that its time is unknown. */
   undated = 0;
   readonly #sums = new Map<string, { received: number; refunded: number }>();
 
@@ -52,8 +52,9 @@ function movementsOf(order: Order): Movement[] {
 }
 
 /**
- * Returns the failures of refunds that had been sent before, because only those move money. A change does not name its refund record,
- * so refunds are matched by amount: if an amount was sent more often than it is paid out now, the difference came back.
+ * Returns the refund failures that reversed a refund which had already been sent. Other failures move no money. An entry in the
+ * change history does not identify its refund record, so refunds are matched by amount. For example, if the history shows two
+ * refunds of 100 as sent but only one refund record of 100 is paid out now, one refund was reversed.
  */
 function reversalsOf(changes: readonly OrderChange[], records: readonly RefundRecord[]): Set<OrderChange> {
   const reversed = new Set<OrderChange>();
@@ -69,7 +70,10 @@ function reversalsOf(changes: readonly OrderChange[], records: readonly RefundRe
   return reversed;
 }
 
-/** False if changes were not recorded, as in the sales mode `open` or after the history has reached its limit. */
+/**
+ * Returns true if the movements add up to the order's payments and refunds. They do not if some changes were not recorded, as in
+ * the sales mode `open` or after the change history has reached its size limit.
+ */
 function accountFor(movements: readonly Movement[], { money }: Order): boolean {
   if (money === undefined) return true;
   // `money.paid` omits a payment in another currency. Such a payment has a refund record of the same amount.

@@ -1,4 +1,4 @@
-/** Converts the response to the command Checked into a verdict. */
+/** Converts the response to a `Checked` command, which records that staff inspected a ticket, into the result of `staff.check`. */
 import type { SignedTicket } from '../../proto/barcode.js';
 import type { pb } from '../../proto/index.js';
 import { orderFrom } from '../tickets/ticket-results.js';

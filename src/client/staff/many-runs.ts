@@ -88,7 +88,10 @@ export class ManyRuns {
     };
   }
 
-  /** Reads all orders before any is counted, so that a run that is retired meanwhile is not counted in part. */
+  /**
+   * Reads all orders of a run before any is counted. A run that is retired during the read is then left out entirely, not half
+   * counted.
+   */
   async #orders(run: RunKey, read: ReadCallOptions): Promise<Order[]> {
     const orders: Order[] = [];
     for await (const order of this.staff.orders(run, read)) orders.push(order);
@@ -149,7 +152,8 @@ function selectionOf(period: ReportPeriod): Selection {
   return {
     date: undefined,
     firstDate: firstDateOnSale(placedFromMs),
-    // Nothing is sold after a run has arrived. An amended run may have had a later arrival time when it was sold.
+    // No order is placed after a run has arrived, so a run that arrived before the period can be skipped. An amended run is
+    // always read, because its arrival time may have been later when its orders were placed.
     mayHaveOrders: ({ arrivalMs, planVersion }) => arrivalMs >= placedFromMs || planVersion !== undefined,
     includes: ({ createdMs }) => createdMs >= placedFromMs && createdMs < placedUntilMs,
   };

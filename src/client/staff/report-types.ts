@@ -18,7 +18,7 @@ export type ReportPeriod =
   | { readonly date: string }
   | { readonly placedFromMs: number; readonly placedUntilMs: number };
 
-/** The money of some orders in one currency. `paid` always equals `revenue` + `refunds`. */
+/** The payments and refunds of a set of orders, summed for one currency. `paid` always equals `revenue` + `refunds`. */
 export interface MoneyTotals {
   /** The ISO 4217 currency code. */
   readonly currency: string;
@@ -126,7 +126,7 @@ export interface CashReport {
   readonly runs: readonly { readonly run: RunKey; readonly money: readonly CashTotals[] }[];
   /** The sums over all runs, sorted by currency. */
   readonly money: readonly CashTotals[];
-  /** The number of orders with money that is in no cash report, because the orders have no change history for it. */
+  /** The number of orders with a payment or refund that appears in no cash report, because no change history records its time. */
   readonly undatedOrders: number;
   /** The lines on which runs that were on sale in the period have been archived. The report is incomplete unless this is empty. */
   readonly archivedLines: readonly string[];

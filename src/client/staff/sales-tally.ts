@@ -74,7 +74,8 @@ export function segmentsOf({ stops, inventory }: Pick<RunDetail, 'stops' | 'inve
 
 /** @returns a `load` field, or no field if the segments have no seats */
 export function loadOf(segments: readonly SegmentLoad[]): { readonly load?: Load } {
-  // Timetables that are rounded to minutes have segments without running time, which must still count.
+  // In a timetable that is rounded to minutes, a segment can have a running time of 0. It must still count towards the load
+  // factor.
   const weighted = (field: 'seats' | 'sold'): number =>
     sum(segments.map((segment) => segment[field] * Math.max(1, segment.runningS)));
   const offered = weighted('seats');

@@ -47,8 +47,9 @@ export class OrderCommands {
     price: Pick<pb.Purchase.$Properties, 'fares' | 'currency' | 'refundTerms'> = {},
   ): Promise<Order> {
     const passengers = request.passengers.map(passengerOf);
-    // Reject passenger ids with pasting artefacts, such as invisible characters. With a request id, leave the check to the leader, because
-    // the call may be the retry of a stored order, whose passenger ids stay valid.
+    // Reject passenger ids that contain copy-and-paste artefacts, such as invisible characters. If the caller supplied a request
+    // id, leave this check to the leader. The call may then be the retry of an existing order, whose passenger ids must still be
+    // accepted.
     const spoiled = request.requestId === undefined ? spoiledPassenger(passengers) : undefined;
     if (spoiled !== undefined) throw spoiled;
     const deadline = this.context.commandDeadline(request);

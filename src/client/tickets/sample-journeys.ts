@@ -1,4 +1,7 @@
-/** Finds journeys that a visitor who knows no station can try: the pairs of end stations between which the most trains will run. */
+/**
+ * Finds example journeys for a visitor who knows no station name: the pairs of first and last stations that the most trains will
+ * serve.
+ */
 import { RailkvError } from '../../proto/errors.js';
 import type { TicketsApi } from '../api.js';
 import type { CallOptions } from '../call-options.js';
