@@ -20,9 +20,9 @@ const SECRET_BYTES = 32;
 const SECRET_BYTES_MIN = 24;
 const SECRET_BYTES_MAX = 64;
 const SECRET_PREFIX = 'whsec_';
-/** A replaced secret signs webhooks for this long beside the new one, so that the receiver can switch without losing any. */
+/** For this long after a secret is replaced, webhooks are signed with both secrets, so that the receiver has time to switch. */
 const OLD_SECRET_MS = DAY_MS;
-/** How often a change is applied again after a concurrent change of the same contact. */
+/** The maximum number of compare-and-set attempts when the same contact is being changed concurrently. */
 const TRIES_MAX = 10;
 
 /**
@@ -65,7 +65,10 @@ const contactSchema = z.object({
 
 export type Contact = Readonly<z.output<typeof contactSchema>>;
 
-/** Only new addresses are checked for invisible characters, because a stored one must not make the whole contact unreadable. */
+/**
+ * Validates an update. Only new addresses are checked for invisible characters. If stored addresses were checked too, one such
+ * address would make the whole contact unreadable.
+ */
 const updateSchema = contactSchema.pick({ webhook: true, secret: true }).extend({
   email: email
     .refine((text) => !INVISIBLE.test(text), 'contains an invisible character: type the address again')

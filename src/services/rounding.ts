@@ -3,7 +3,10 @@
  * provider, because a ticket may be refunded through a provider that has been replaced since.
  */
 
-/** Stripe cannot charge or refund the third decimal of the dinars and the rial, or any decimal of the ariary (docs.stripe.com/currencies). */
+/**
+ * The currencies whose amounts are rounded to a coarser step than their smallest unit. Stripe cannot charge or refund the third
+ * decimal of the dinars and the rial, or any decimal of the ariary (docs.stripe.com/currencies).
+ */
 const STEPS: ReadonlyMap<string, number> = new Map([
   ...['BHD', 'JOD', 'KWD', 'OMR', 'TND'].map((currency) => [currency, 10] as const),
   ['MGA', 100],

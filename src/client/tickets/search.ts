@@ -70,7 +70,10 @@ export class Search {
     return response.stations.map(stationLinesFrom);
   }
 
-  /** An older node ignores `suggestions`. Its matches by whole words, or its five similar names, are returned instead. */
+  /**
+   * Returns station suggestions for the text. An older node ignores the `suggestions` field of the request. The result is then
+   * the stations that it matched by whole words, or else the five similar names that it returned.
+   */
   async suggest(text: string, limit: number, deadline: Deadline): Promise<readonly Station[]> {
     if (!Number.isInteger(limit) || limit < 1 || limit > SUGGESTIONS_MAX)
       throw new RailkvError('INVALID_REQUEST', `the limit ${limit} is invalid: use 1 to ${SUGGESTIONS_MAX}`);

@@ -1,9 +1,15 @@
-/** Chooses the name of a station for a language. The catalogue stores translations without their language, so the script decides. */
+/**
+ * Chooses the name of a station for a language. The station catalogue does not record the language of a translation, so a name is
+ * chosen by its writing system (Latin or Chinese).
+ */
 import type { Station } from '../types/ticket-types.js';
 
 const HAN = /\p{Script=Han}/u;
 const NOT_LATIN = /(?![\p{Script=Latin}\p{Script=Common}])\p{L}/u;
-/** Tells a name such as `Xi'an North` from the ids and platform codes that are aliases too, such as `EAY`, `xian_n` and `Stop7`. */
+/**
+ * Matches a readable name such as `Xi'an North`, but not an alias that is an id or platform code, such as `EAY`, `xian_n` or
+ * `Stop7`.
+ */
 const CAPITALISED_WORDS = /^\p{Lu}(?=.*\p{Ll})[^\d_:]*$/u;
 
 /**

@@ -35,7 +35,10 @@ function runKeyFrom(run: Maybe<pb.RunKey.$Properties>): RunKey {
   return { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' };
 }
 
-/** @param nowMs The client's clock. Nodes cache offers and do not compare the sale times with their own clock. */
+/**
+ * @param nowMs The client's current time, which decides whether the offer is on sale. Nodes do not compare the sale times with
+ *   their own clock, because they cache offers.
+ */
 export function offerFrom(offer: pb.TrainOffer.$Properties, asOf: AsOf, nowMs: number): Offer {
   const { opensMs, closesMs, planVersion } = offer;
   return {

@@ -95,7 +95,10 @@ export class Tickets implements TicketsApi {
     );
   }
 
-  /** An older node would ignore `noPrice`, and sell without checking the role or writing the audit record. */
+  /**
+   * Runs `send`. If `noPrice` is set, it first checks that all nodes support that option. An older node would ignore it, and
+   * would sell without checking the caller's role or writing the audit record.
+   */
   #sell(options: CallOptions & NoPriceOption, send: () => Promise<Order>): Promise<Order> {
     if (options.noPrice !== true) return send();
     const what = 'a sale without a price needs an audit record';

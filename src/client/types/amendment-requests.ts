@@ -22,8 +22,8 @@ export interface Amendment {
    */
   readonly addCoaches?: readonly Coach[];
   /**
-   * When the change took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by then stay as they
-   * are, so give it if you enter a change late.
+   * When the change took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by that time
+   * are not changed. Set it if you enter a change some time after it happened.
    */
   readonly sinceMs?: number;
 }
@@ -37,8 +37,8 @@ export interface Cancellation {
   /** If given, the cancellation is rejected unless the run's plan has this version. */
   readonly baseVersion?: number;
   /**
-   * When the change took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by then stay as they
-   * are, so give it if you enter a change late.
+   * When the cancellation took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by that
+   * time are not changed. Set it if you enter a cancellation some time after it happened.
    */
   readonly sinceMs?: number;
 }

@@ -31,9 +31,12 @@ export interface RefundTerms {
    * fee whose `beforeMs` is at most the time until departure applies.
    */
   readonly fees: readonly { readonly beforeMs: number; readonly percent: number }[];
-  /** A refund is free within `afterPayingMs` of the payment and at least `beforeMs` before departure, up to `perDay` times a day. */
+  /**
+   * A refund has no fee if it is made within `afterPayingMs` of the payment and at least `beforeMs` before departure. A buyer
+   * gets at most `perDay` such refunds a day.
+   */
   readonly free: { readonly afterPayingMs: number; readonly beforeMs: number; readonly perDay: number };
-  /** A refund is free while the journey is at least this late, until the expected departure. Absent if a delay gives no such right. */
+  /** If the journey is at least this late, a refund has no fee until the expected departure. Absent if no delay waives the fee. */
   readonly freeFromDelayMs?: number;
 }
 

@@ -330,8 +330,9 @@ export interface ClassInventory {
   /** The number of seats of blocks and quotas on each segment. Absent if there are none. */
   readonly blocked?: readonly number[];
   /**
-   * The number of held and sold tickets on each segment whose seats an amendment has removed. They count in addition to `published` until
-   * they get other seats or the amendment ends their orders. A journey that had ended keeps its seat. Absent if there are none.
+   * The number of held and sold tickets on each segment whose seats an amendment has removed. These tickets are counted in
+   * addition to `published` until they get other seats or the amendment ends their orders. A ticket whose journey had already
+   * ended keeps its removed seat. Absent if there are no such tickets.
    */
   readonly displaced?: readonly number[];
 }
@@ -459,7 +460,10 @@ export interface Line {
 
 /** A change to the cluster's record of which lines have fares. Lines that are not registered are ignored. */
 export interface FareRecordChange {
-  /** The lines that a set of fares covers. It replaces the previous report, except that recorded lines stay recorded. */
+  /**
+   * Which lines the configured fares cover. It replaces the previous report, but a line already recorded as having fares stays
+   * so.
+   */
   readonly report?: {
     /** The ids of the lines that have fares. */
     readonly withFares: readonly string[];

@@ -62,7 +62,8 @@ export class ServicesServer {
     const listener = new CallListener(parts, names, () => this.#streams.sweep());
     this.#listener = listener;
     if (orders) listener.add(ORDERS, this.#ordersHandlers(orders));
-    // Joins have the class 'sale', because a gateway sends those of all its buyers and would exceed its query rate.
+    // `Join` has the admission class 'sale', not 'query'. A gateway sends the joins of all its buyers, and would exceed its rate
+    // limit for queries.
     if (orders && rooms)
       listener.add(ROOMS, {
         list: this.#serve(ROOMS.list, 'query', (caller, request) => rooms.list(caller, request)),
@@ -73,7 +74,7 @@ export class ServicesServer {
     const services = Object.entries({ orders, payments, notifications }).flatMap(([name, service]) =>
       service ? [name] : [],
     );
-    // The class 'settle' is exempt from load shedding, so an overloaded process still reports its status.
+    // The admission class 'settle' is exempt from load shedding, so an overloaded process still reports its status.
     listener.add(MONITORING, {
       serviceStatus: this.#serve(MONITORING.serviceStatus, 'settle', async () => ({
         services,

@@ -7,9 +7,9 @@ import { exchange, IDLE_MS_MAX } from './exchange.js';
 
 const TIMEOUT_MS = 10_000;
 /**
- * The maximum number of connections to each server. Further requests wait for a free connection. More would not help, because a
- * Node.js server accepts one connection in each turn of its event loop: on a busy server, a burst of new connections delays its own
- * requests and the health checks behind it.
+ * The maximum number of connections to each server. Further requests wait for a free connection. More connections would not help,
+ * because a Node.js server accepts only one connection in each turn of its event loop. On a busy server, a burst of new
+ * connections therefore delays both the requests on those connections and any health checks that connect after them.
  */
 export const CONNECTIONS_MAX = 64;
 const RESPONSE_BYTES_MAX = 16 * 2 ** 20;

@@ -15,7 +15,7 @@ import { makeNotifications, type NotificationsOptions } from './make-notificatio
 import type { ServiceFactories } from './run-services.js';
 
 export interface ServicesSettings {
-  /** The ids of the clusters that this one replaces, for example after a restore. Their payments count as its own. */
+  /** The ids of the clusters that this cluster replaces, for example after a restore. It treats their payments as its own. */
   readonly formerly: readonly string[];
   /** Returns the current fares and rules. Undefined if this process does not serve orders. */
   readonly tariff: (() => Tariff) | undefined;
@@ -28,7 +28,10 @@ export interface ServicesSettings {
   readonly notifications: NotificationsOptions;
   /** Undefined if tickets get no barcodes. */
   readonly barcodes?: BarcodeSigner | undefined;
-  /** The operator's part of the key from which passenger ids are derived. */
+  /**
+   * The secret that the administrator configures. It is part of the key with which passenger ids are derived from document
+   * numbers.
+   */
   readonly passengerSecret?: string | undefined;
 }
 

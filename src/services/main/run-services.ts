@@ -103,7 +103,10 @@ const hostOf = (address: string): string => parseAddress(address)?.host ?? '';
 /** Whether the address is reachable only from this machine. */
 const isHere = (address: string): boolean => isLoopback(hostOf(address));
 
-/** Makes a bound address usable by other machines: a wildcard host is replaced by the host of `reached`, the advertised address. */
+/**
+ * Makes a bound address usable by other machines. If its host is a wildcard, such as 0.0.0.0, the host is replaced by that of
+ * `reached`, which is the advertised address.
+ */
 function reachable(bound: string, reached: string): string {
   const { host, port } = parseAddress(bound) ?? { host: '', port: 0 };
   return isWildcardHost(host) ? formatAddress({ host: hostOf(reached), port }) : bound;
@@ -177,7 +180,8 @@ class ServicesRun {
     const surroundings = { railkv, clusterId, env, http: reachable(http, advertise) };
     this.#made = await this.#make(surroundings);
     const { orders, payments, notifications, rooms } = this.#made;
-    // The lines with fares are recorded before the first order, so that the record exists whenever this process goes down.
+    // Record in the cluster which lines have fares before serving the first order. Clients need that record when this process is
+    // down, which can happen at any time.
     const recorder = orders && this.makers.fareRecorder?.(surroundings);
     await recorder?.record();
     const auditLog = env.log.child({}, { level: 'info' }); // audit records are written at every log level

@@ -74,7 +74,10 @@ export class TariffFiles {
     this.#timer = undefined;
   }
 
-  /** Reloads the files that have changed, and have stayed the same since the previous call. The timer calls this method. */
+  /**
+   * Reloads each file that has changed since it was loaded, provided that the previous call saw the same change. The timer calls
+   * this.
+   */
   async reloadIfChanged(): Promise<void> {
     const { log } = this.env;
     const changed = [await this.fares.reload(log), await this.rules.reload(log)];
@@ -115,7 +118,8 @@ class Reloaded<T> {
   }
 
   /**
-   * Waits until two polls see the same files, because a file that is still being written can be valid with half of its rows.
+   * Reloads changed files, but only once two consecutive polls have seen them in the same state. A file that is still being
+   * written could otherwise be accepted as valid with only half of its rows.
    * @returns whether a new value is in force
    */
   async reload(log: Logger): Promise<boolean> {

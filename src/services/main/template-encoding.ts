@@ -1,6 +1,7 @@
 /**
- * Decodes a message template. The general detection of code pages is made for short names in any language, and misjudges sentences
- * with fields in them. A template's language is known, so only the code pages in which Windows saves that language are considered.
+ * Decodes a message template file to text. railkv's general encoding detection is not used, because it is designed for short
+ * names in any language and misjudges sentences that contain template fields. A template's language is known, so the only code
+ * pages considered are those in which Windows saves that language.
  */
 import { isAscii, isUtf8 } from 'node:buffer';
 import { decodeText, EncodingError } from '../../text/encoding.js';
@@ -11,9 +12,12 @@ const WIDE_UNICODE = /^(\xff\xfe|\xfe\xff)/;
 const DOUBLE_BYTE = /[\x80-\xff][^\r\n]?/g;
 /** The punctuation and the common characters of simplified Chinese, which GBK takes over from GB 2312. */
 const COMMON_IN_GBK = /^[\xa1-\xa3\xb0-\xf7][\xa1-\xfe]$/;
-/** The share of common characters in a GBK text. In Big5, about a third of all characters lie outside of that range. */
+/** A text counts as GBK only if at least this fraction of its characters match COMMON_IN_GBK. In Big5, only about two thirds do. */
 const COMMON_SHARE_MIN = 0.9;
-/** A byte of windows-1252 that is none of the quotes, dashes, currency signs and accented letters of an English text. */
+/**
+ * Matches a windows-1252 byte that is unusual in English text. Quotes, dashes, currency signs and accented letters count as
+ * usual.
+ */
 const UNUSUAL_IN_ENGLISH =
   /(?![\x80\x85\x91-\x97\x99\xa0\xa3\xa5\xa9\xae\xb0\xb7\xe0-\xfc])[\x80-\xff]|[\xe0-\xfc]{3}/;
 

@@ -129,9 +129,10 @@ function optionsOf({ address, password }: NatsAddress): ConnectionOptions {
 }
 
 /**
- * Publishes once to each kind of subject that the services need, so that a missing permission shows before a buyer depends on it.
- * None of the messages has an effect: the event expects another stream, the fetch has no reply subject, and the acknowledgement names
- * no event. The server reports a violation before it responds to the flush.
+ * Publishes one test message to each kind of subject that the services need, so that a missing permission is found before a
+ * notification depends on it. None of the messages has an effect: the event is marked for a different stream, the fetch request
+ * has no reply subject, and the acknowledgement refers to no event. The server reports any permission violation before it
+ * responds to the flush.
  */
 async function probePermissions(connection: NatsConnection, stream: string, subject: string): Promise<void> {
   const expectsOtherStream = headers();
@@ -142,7 +143,7 @@ async function probePermissions(connection: NatsConnection, stream: string, subj
   await connection.flush();
 }
 
-/** Creates the stream. While the server's limits reject it, its size is halved, or its duplicate window left to the server. */
+/** Creates the stream. If the server's limits reject it, retries with half the size or with the server's default duplicate window. */
 async function addStream(
   manager: JetStreamManager,
   config: ReturnType<typeof streamConfig>,
@@ -172,8 +173,9 @@ const streamConfig = (name: string, subject: string) =>
   }) satisfies Partial<StreamConfig>;
 
 /**
- * Checks that an existing stream is compatible. A longer duplicate window is rejected, because it would suppress events that are
- * republished on purpose, after the stream lost them or to retry their delivery.
+ * Checks that an existing stream is compatible. A duplicate window longer than DUPLICATE_WINDOW_MS is rejected, because the
+ * stream would then drop events that are republished on purpose. An event is republished if the stream lost it, or to retry its
+ * delivery.
  */
 function checkStream(
   found: StreamConfig,

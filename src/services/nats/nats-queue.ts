@@ -148,7 +148,7 @@ class Consumption implements Following {
       try {
         await this.#fetch();
       } catch {
-        // The failure has been recorded as one of connecting or of fetching.
+        // The error has already been recorded, as a failure to connect or to fetch. Wait before the next attempt.
         await new Promise<void>((resolve) => this.env.clock.after(RETRY_MS, resolve));
       }
     }

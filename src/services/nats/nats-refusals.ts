@@ -1,4 +1,4 @@
-/** Tells the errors of a NATS server that only an operator can resolve from those that end by themselves. */
+/** Classifies the errors of a NATS server as permanent (an operator must fix the cause) or transient. */
 import { JetStreamApiCodes, JetStreamApiError } from '@nats-io/jetstream';
 import { errors, type NatsConnection } from '@nats-io/transport-node';
 import { describe } from '../../env/describe.js';
@@ -17,8 +17,9 @@ export class QueueRefused extends Error {
 }
 
 /**
- * JetStream reports limits with status 500, and a cluster that is starting or has no leader with 503. These codes have another status,
- * but also end by themselves: no peers to place the stream on, no leader, an offline stream and an offline consumer.
+ * The JetStream error codes that are transient although their status is not 503: no peers to place the stream on, no leader, an
+ * offline stream and an offline consumer. Otherwise the status decides. JetStream uses 503 for a NATS cluster that is starting or
+ * has no leader, and 500 for an exceeded limit.
  */
 const TRANSIENT_CODES: readonly number[] = [10_005, 10_009, 10_118, 10_119];
 const UNAVAILABLE = 503;
@@ -27,8 +28,8 @@ const UNAVAILABLE = 503;
 const TLS_FAULT = /'tls'|certificate|altnames/i;
 
 /**
- * Returns a function that reports the first permission violation on the connection. The server reports a violation apart from the
- * request that caused it, which then only times out.
+ * Returns a function that reports the first permission violation on the connection. This is needed because the server reports a
+ * violation as a connection event. The request that caused it gets no error, and only times out.
  */
 export function watchPermissions(connection: NatsConnection): () => Error | undefined {
   let violation: Error | undefined;

@@ -22,7 +22,7 @@ export class QueueHealth implements HasFaults {
     this.#failing.set(operation, fault);
   }
 
-  /** Without a connection, the other failures are only its consequences. */
+  /** Returns the current faults. If connecting fails, only that fault is returned, because it causes all the other failures. */
   faults(): readonly Fault[] {
     const connecting = this.#failing.get('connecting');
     return connecting === undefined ? [...this.#failing.values()] : [connecting];

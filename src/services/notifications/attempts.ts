@@ -9,8 +9,8 @@ import { pauseMs } from './schedule.js';
 /** The maximum number of entries. The oldest is evicted first. */
 const KNOWN_MAX = 100_000;
 /**
- * However old a message is, this process retries it for at least this long before giving up, because the services may have been
- * down or this machine's clock may be ahead.
+ * This process retries a message for at least this long before giving up, however old the message is. An old message may never
+ * have been tried, because the services were down, or may only seem old, because this machine's clock is ahead.
  */
 const TRIED_MS_MIN = 10 * 60_000;
 

@@ -1,6 +1,6 @@
 /**
- * Delays callers and releases them together, at most once in each interval, so that the commands that they then send share Raft log
- * entries. A caller does not wait if no batch was released during the last interval.
+ * Makes callers wait, and releases them together as one batch, at most once per interval. The commands that they send afterwards
+ * can then share Raft log entries. A caller does not wait if no batch was released during the last interval.
  */
 import type { Clock, Timer } from '../../env/env.js';
 

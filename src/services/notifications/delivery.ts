@@ -1,4 +1,7 @@
-/** Sends a message over one channel, within the receiver's concurrency limit and outside its pauses, and counts the results. */
+/**
+ * Sends a message over one channel and counts the results. It respects the receiver's concurrency limit and any pause that the
+ * receiver has requested.
+ */
 import { describe } from '../../env/describe.js';
 import type { Clock, Logger } from '../../env/env.js';
 import type { Contact } from '../contacts.js';
@@ -18,7 +21,7 @@ function destinationOf(way: Channel, contact: Contact | undefined): Destination 
   return { receiver, address: way.address?.(contact) ?? receiver };
 }
 
-/** Identifies a message on its way to one address. A buyer's corrected address thus does not inherit the backoff of the old one. */
+/** Identifies the delivery of one message to one address. Because it includes the address, a new address starts without backoff. */
 export const attemptKey = (way: Channel, contact: Contact | undefined, { id }: Message): string =>
   `${destinationOf(way, contact).address} ${id}`;
 

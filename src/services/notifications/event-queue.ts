@@ -8,8 +8,8 @@ import type { HasFaults } from '../services.js';
 /** The deduplication window: the queue ignores an event whose id was already published within this time. */
 export const DUPLICATE_WINDOW_MS = 10 * 60_000;
 /**
- * The redelivery delay of an event whose processing failed. Redelivery stops after DELIVERIES_MAX attempts, which span the
- * deduplication window. After that window, the event can be published again.
+ * The redelivery delay of an event whose processing failed. Redelivery stops after DELIVERIES_MAX attempts, which together take
+ * as long as the deduplication window. Once that window has passed, the queue accepts the event if it is published again.
  */
 export const REDELIVERY_MS = 60_000;
 export const DELIVERIES_MAX = DUPLICATE_WINDOW_MS / REDELIVERY_MS;

@@ -19,7 +19,10 @@ const SEATS: Readonly<Record<Language, (coach: number, seat: string) => string>>
 
 const BETWEEN: Readonly<Record<Language, string>> = { zh: '，', en: ', ' };
 
-/** A message that confirms seats omits a ticket that has been returned since, because its seat may belong to another passenger. */
+/**
+ * Returns true if the message should list this ticket. A message that confirms seats omits a ticket that has been refunded since,
+ * because its seat may belong to another passenger by now.
+ */
 const isCurrent = (message: Message, ticket: Ticket): boolean => !confirmsSeats(message) || isLive(ticket);
 
 const currentTickets = (message: Message) =>

@@ -1,8 +1,9 @@
 /**
- * Limits concurrent deliveries per receiver, so that a slow or unreachable receiver does not delay the others. Each receiver has
- * a lane with a concurrency limit and a queue. All queues share one capacity, and a queue may grow only while it is shorter than the
- * capacity that is still free. One receiver therefore cannot use all of it. Deliveries that do not fit are skipped, and retried when
- * their order is redelivered.
+ * Limits concurrent deliveries per receiver (a webhook or mail server), so that a slow or unreachable receiver does not delay the
+ * others. Each receiver has a lane, which consists of a concurrency limit and a queue of waiting deliveries.
+ *
+ * All queues share one total capacity. A queue may grow only while it is shorter than the capacity that is still free, so one
+ * receiver cannot use all of it. A delivery that does not fit is skipped, and is retried when a node redelivers its order.
  */
 import type { Clock } from '../../env/env.js';
 
@@ -11,7 +12,7 @@ const LANE_CONCURRENCY = 32;
 const WAITING_MAX = 10_000;
 const WAIT_MS_MAX = 10_000;
 
-/** It is read whenever a slot may be given out, because a channel can lower or raise it. */
+/** A lane's concurrency limit. It is read each time that a slot may be assigned, because a channel can change it at any time. */
 interface LaneLimit {
   readonly concurrency?: number | undefined;
 }
@@ -73,7 +74,7 @@ export class Lanes {
     });
   }
 
-  /** Frees a slot, and passes the free ones to the next waiters. */
+  /** Releases one slot of the lane, and starts waiting deliveries while the lane has free slots. */
   #leave(receiver: string, lane: Lane): void {
     lane.trying -= 1;
     for (const next of lane.waiting) {

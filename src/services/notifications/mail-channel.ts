@@ -18,7 +18,7 @@ export interface Mail {
 }
 
 export interface MailFailure extends Failure {
-  /** Set if the failure is likely to affect every e-mail. It is the reason without any buyer's address. */
+  /** Set if the failure is likely to affect every e-mail. It holds the reason for the failure, with buyers' addresses removed. */
   readonly serverFault?: string;
 }
 

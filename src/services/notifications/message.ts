@@ -57,11 +57,11 @@ export const currencyOf = ({ change, order }: Message): string => currencyOfChan
  * Builds the id of a message.
  *
  * The id includes the buyer, because buyers choose their order ids, so two buyers can have the same reference. It includes the
- * time of the change, because revision numbers are reused after a disaster recovery has lost changes. Changes that survive keep
- * their ids.
+ * time of the change, because revision numbers are reused after a disaster recovery has lost changes. A change that survives the
+ * recovery keeps its id.
  *
- * The reference is percent-encoded, because it may contain non-ASCII letters, and dots, which separate the signed parts of a
- * webhook.
+ * The reference is percent-encoded, because it may contain non-ASCII letters and dots. A webhook signature covers the id, the
+ * timestamp and the body joined by dots, so the id itself must contain no dot.
  * @param changedMs The time of the change, as stored in the order.
  */
 export function messageId(reference: string, revision: number, buyer: string, changedMs: number): string {

@@ -26,7 +26,7 @@ import { hasFailed } from './stored-failure.js';
 
 const LIST_DEFAULT = 100;
 const LIST_MAX = 1_000;
-/** How often a resent message is queued again while a mail server turns away connections beyond its limit. */
+/** The maximum number of times that a resend is queued again because the mail server has too many connections. */
 const REQUEUES_MAX = 10;
 
 export interface NotificationsParts {

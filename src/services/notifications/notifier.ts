@@ -123,8 +123,8 @@ export class Notifier implements Worker, HasMetrics {
         const tried = await this.parts.delivery.send(way, message, contact);
         if (tried === undefined) return;
         if (tried.failure === undefined) arrived.add(message.id);
-        // A message that was blocked behind an earlier one starts its retry schedule when that one is delivered. Otherwise its
-        // age would turn its first failure into a backoff of hours.
+        // If this message had to wait for an earlier message of the order, its retry schedule starts when the earlier one was
+        // delivered. The backoff grows with a message's age, so its first failure could otherwise cause a backoff of hours.
         this.#attempts.note(key, Math.max(message.change.atMs, sinceMs), tried.failure);
         if (tried.failure === undefined) sinceMs = this.parts.env.clock.wallMs();
       }

@@ -6,7 +6,10 @@ import type { Clock } from '../../env/env.js';
 import type { Failure } from './channel.js';
 
 const SERVER_PAUSE_MS_MAX = 60_000;
-/** The maximum number of entries. The oldest is evicted first, and its receiver gets one request too early. */
+/**
+ * The maximum number of stored pauses. The oldest is evicted first, and its receiver may then get one request before the pause
+ * ends.
+ */
 const KNOWN_MAX = 10_000;
 
 export interface Destination {

@@ -124,8 +124,8 @@ export class QueuedOrders implements Pick<LedgerApi, 'follow' | 'told'>, HasMetr
     await this.#inTurn(name, async () => {
       const order = await this.#lookUp(pointer);
       if (isTold(order, revision)) return;
-      // Hide later changes from the notifier. If it delivered one now, the event of that change might never be published, and other
-      // consumers of the queue would miss it.
+      // Hide the changes after this event's revision from the notifier. If the notifier delivered a later change now, that change
+      // would leave the outbox. Its event might then never be published, and other consumers of the queue would miss it.
       const changes = order.changes?.slice(0, revision) ?? [];
       const sinceMs = changes.at(-1)?.atMs ?? 0;
       this.#told.delete(name);

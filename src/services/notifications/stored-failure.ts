@@ -22,7 +22,10 @@ export function storedFailure(failures: readonly ChannelFailure[]): string {
     .join(SEPARATOR);
 }
 
-/** Whether the channel failed. A text that names no channel means that the message was not sent at all. */
+/**
+ * Returns true if the stored text marks this channel as failed. If the text names no channel, all failed, because nothing was
+ * sent.
+ */
 export function hasFailed(stored: string, channel: Channel['name']): boolean {
   const failed: readonly string[] | null = stored.match(FAILED_CHANNEL);
   return failed === null || failed.includes(channel);

@@ -1,7 +1,7 @@
 /**
- * Parses the text of one message template. People carry over habits from other tools, so the unambiguous ones are accepted:
- * `{{train}}`, `${train}`, full-width braces and a `Subject:` label. Anything else that looks like a field, a header or markup is
- * rejected, because buyers would receive it literally.
+ * Parses the text of one message template. Besides `{train}`, it accepts syntax from other template tools where the meaning is
+ * unambiguous: `{{train}}`, `${train}`, full-width braces and a `Subject:` label. Anything else that looks like a field, a header
+ * or markup is rejected, because buyers would receive it literally.
  */
 import { FIELDS, type FieldName, isField } from './fields.js';
 
@@ -24,7 +24,10 @@ const FOREIGN_FIELD = new RegExp(
   'i',
 );
 const HTML = /<\/?(?:!doctype|html|body|p|br|div|span|table|a|b|i|strong|h\d)(?:\s[^<>]*|\/)?>/i;
-/** `From: {from}` is ordinary text, so an address header counts only if it has an e-mail address. */
+/**
+ * Matches an e-mail header line. A line such as `From: {from}` is ordinary text, so an address header matches only if it contains
+ * `@`.
+ */
 const HEADER = /^(?:from|to|cc|bcc|reply-to)(?=:.*@)|^(?:content-[a-z-]+|mime-version)(?=:)/i;
 const SUBJECT_LABEL = /^\s*(?:subject|(?:邮件)?(?:主题|标题)|主題|標題|主旨)\s*[:：]\s*/i;
 const NOT_TEXT = /(?!\t)[\p{Cc}\ufffd]/u;

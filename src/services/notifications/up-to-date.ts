@@ -1,6 +1,7 @@
 /**
- * Adapts a message for people to the current state of its order. A message that is delayed or resent must not state something that
- * a later change has made untrue. Events for programs are not adapted, because they include the current state of each ticket.
+ * Adapts a human-readable message to the current state of its order. A message that is delayed or resent must not state something
+ * that a later change has made untrue. Machine-readable events are not adapted, because they include the current state of each
+ * ticket.
  */
 import type { Ticket } from '../../client/index.js';
 import { ticketsOf } from './event.js';
@@ -16,7 +17,8 @@ export const isLive = ({ state }: Ticket): boolean => state === 'sold' || state 
 export function upToDate(message: Message): Message {
   const { kind, change, order, revision } = message;
   if (confirmsSeats(message) && !ticketsOf(message).some(isLive)) {
-    // The amount is left to the message of the later change, so that the buyer does not expect two refunds.
+    // The replacement omits the refund amount. The message about the later change states it, and the buyer must not expect two
+    // refunds.
     const withdrawal = order.changes?.find((later) => later.kind === 'withdrawn');
     const { amount: _amount, ...withoutAmount } = withdrawal ?? change;
     return { ...message, kind: withdrawal === undefined ? 'refunded' : 'withdrawn', change: withoutAmount };

@@ -90,7 +90,7 @@ export class BuyerOrders {
         const isCurrent = (listed: ListedOrder): boolean => !isOld(listed, order.placedMs);
         if (present.orders.length < NEWEST_ORDERS_MAX)
           return { ...present, orders: [...present.orders.filter(isCurrent), order] };
-        // Nothing is dropped from a full page, because concurrent writers must archive the same orders.
+        // No old order is dropped from a full page, because concurrent writers must all archive the same orders.
         const orders = [...present.orders, order];
         const full = present.full + 1;
         const older = orders.splice(0, PAGE_ORDERS);

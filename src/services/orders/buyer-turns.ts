@@ -1,8 +1,9 @@
 /**
- * Lets the orders of one buyer take turns in this process. A buyer's limits are enforced only after the seats are held, so
- * concurrent orders could otherwise hold many seats for a moment, and would compete for the buyer's order list.
+ * Runs the orders of one buyer one after another within this process. A buyer's limits are enforced only after the seats are
+ * held. Concurrent orders could therefore hold many seats for a moment, and their writes to the buyer's order list would
+ * conflict.
  *
- * Turns only save work. The compare-and-set on the order list decides between orders of different processes.
+ * This is only an optimisation. Between processes, the compare-and-set on the order list decides which order is accepted.
  */
 import type { CallOptions } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';

@@ -61,7 +61,7 @@ export async function eraseBuyer(
         { metadata: { ...first } },
       );
     await kv.delete(contactKey(buyer), call);
-    // Page 0 goes last, so that a list whose erasure is interrupted still knows its other pages.
+    // Delete page 0 last, because it records which other pages exist. An interrupted erasure can then be repeated.
     for (const page of [...pages.keys()].sort((a, b) => b - a)) await kv.delete(pageKey(buyer, page), call);
   }
   const references = new Set([...pages.values()].flat());

@@ -11,7 +11,10 @@ import { TimetableNames } from '../../fares/timetable-names.js';
 import { RailkvError } from '../../proto/errors.js';
 
 export const POLL_MS = 5_000;
-/** How often the fares are resolved although neither they nor the lines have changed, because a line may have gained stations. */
+/**
+ * Even if the fares and the lines are unchanged, they are matched again at this interval, because a line may have gained
+ * stations.
+ */
 const RESOLVE_MS = 60_000;
 
 type Tickets = Pick<RailkvClient['tickets'], 'lines' | 'stations' | 'recordFares'>;
@@ -81,7 +84,8 @@ export class FareRecorder {
         .filter((line) => !covered.has(line) && !inDoubt.has(line));
       const report = { withFares: [...covered], withoutFares, othersAssumed: !this.fares.isSample };
       await this.tickets.recordFares({ report }, call);
-      // The lines have changed with this write. If they return to the state seen above, the record must be written again.
+      // This write changes the list of lines. Forget the list that was read above, so that the record is written again if a later
+      // poll reads that same list.
       this.#last = { ...seen, lines: '' };
     } else this.#last = seen;
   }

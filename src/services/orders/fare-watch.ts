@@ -64,8 +64,8 @@ export class FareWatch implements Worker, HasFaults {
   }
 
   /**
-   * Checks when the fares or the number of lines have changed, and then with pauses that double, because an import publishes
-   * its runs some time after it has registered their lines.
+   * Runs a check when the fares or the number of lines have changed, and then repeats it at doubling intervals. The repeats are
+   * needed because an import publishes its runs some time after it has registered their lines.
    */
   async #poll(): Promise<void> {
     const { tickets, pricing, tariff, clock } = this.parts;
@@ -77,7 +77,8 @@ export class FareWatch implements Worker, HasFaults {
     this.#checked = { table, lines };
     try {
       const report = await checkFares(await pricing.refresh(table), tickets, { nowMs: clock.wallMs() });
-      // Rows are expected to match nothing before the first import, and the sample's rows if the sample is not imported.
+      // Fare rows that match no train are not a fault before the first import, or if they belong to the sample fares, whose
+      // timetable may not have been imported.
       this.#report(faultsOf(lines === 0 || isSample === true ? { ...report, unmatchedRows: [] } : report));
     } finally {
       const nowMs = clock.monotonicMs();

@@ -27,7 +27,7 @@ export async function checkLimits(
     if (listed.end !== undefined || nowMs - listed.placedMs > UNPAID_MS_MAX) return listed;
     try {
       const { state, withdrawn } = (await read(listed.reference)) ?? {};
-      // A hold that the railway withdrew does not count against its buyer.
+      // A hold that ended because the railway amended or cancelled the run (`withdrawn`) does not count against its buyer.
       const isDropped = (state === 'expired' || state === 'cancelled') && withdrawn === undefined;
       if (state !== 'held') return { ...listed, end: isDropped ? 'dropped' : 'bought' };
       unpaid.push(listed);

@@ -1,15 +1,18 @@
 /**
  * The stored form of a buyer's order list: JSON pages in the key-value store under `railkv/orders/BUYER/N`.
  *
- * A value has at most 64 KiB, whatever limits the railway sets. Of the events that count towards a daily limit, only the newest are
- * therefore stored singly, and the others are counted per quarter of an hour. That loses no precision, because midnight falls on a
- * quarter of an hour in every time zone. An order service of an older version ignores the fields that it does not know.
+ * A page must fit in a value of 64 KiB, however high the railway sets its daily limits. Among the events that count towards a
+ * daily limit (cancelled or expired orders, and refunds without a fee), only the newest are therefore stored individually. Older
+ * events are stored as a count per quarter of an hour. The daily totals stay exact, because midnight falls on a quarter of an
+ * hour in every time zone.
+ *
+ * An order service of an older version ignores the fields that it does not know.
  */
 import { z } from 'zod';
 import { SERVICE_KEYS } from '../../proto/keys.js';
 
 export const PAGE_ORDERS = 50;
-/** Page 0 is split when an order is added to this many. */
+/** The maximum number of orders on page 0. Adding another one moves the older half to an archived page. */
 export const NEWEST_ORDERS_MAX = 2 * PAGE_ORDERS;
 /** How long a refund without a fee is remembered. Such refunds are limited per calendar day, so this must exceed any day's length. */
 export const FREE_KEPT_MS = 48 * 3_600_000;

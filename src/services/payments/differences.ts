@@ -69,8 +69,9 @@ export function triesOf({ id, refunds }: ProviderPayment, debt: number): readonl
 }
 
 /**
- * Describes money that has left a payment without a refund of the order. The order must have been read after the payment, because it
- * then has a record of every refund that railkv has issued.
+ * Describes money that was taken back from a payment without a matching refund record in the order. The caller must read the
+ * order after the payment. Only then is the order certain to have a record of every refund that railkv has issued for the
+ * payment.
  */
 export function withdrawals({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
   const { id, refunded = 0, isDisputed } = payment;

@@ -65,7 +65,10 @@ export class ProviderPayments
   implements PaymentsService, TakesWebhooks, ChecksPrices, Worker, HasMetrics, HasFaults
 {
   readonly payments: Payments;
-  /** It is started separately, because a process that serves only orders calls the providers too. */
+  /**
+   * Probes the providers. It is started apart from this service, because a process that serves only orders calls the providers
+   * too.
+   */
   readonly monitor: ProviderMonitor;
   readonly #polls: PollLimiter;
   /** Each provider is reconciled on its own, so that an outage of one does not hold back the others. */

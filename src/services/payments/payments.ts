@@ -76,7 +76,8 @@ export class Payments {
   async begin(reference: string, buyer: string, nowMs: number, returnUrl?: string): Promise<ProviderPayment> {
     const order = await this.order(reference, buyer);
     const known = order.money?.payment && (await this.get(order.money.payment, order, buyer, returnUrl));
-    // Money that has been paid is reported whatever has become of the order. A link is returned only while it can buy the tickets.
+    // A paid or pending payment is returned in any state of the order. An open payment link is returned only while paying it can
+    // still buy the tickets.
     if (known && (known.state === 'paid' || known.state === 'pending')) return known;
     checkPayable(order, nowMs);
     if (known) return known;
@@ -86,8 +87,9 @@ export class Payments {
     const made = await this.provider.create(terms, keyOfOrder(terms.order));
     this.#checkOurs(made);
     const { money } = await this.store.ledger.openPayment(reference, made.id, { buyer });
-    // A concurrent call may have recorded a different payment first, if the provider has forgotten the idempotency key or ties it to
-    // the return address. That payment wins, and the link of the other is never returned.
+    // A concurrent call may have created and recorded a different payment first. That happens if the provider has forgotten the
+    // idempotency key, or if the key depends on the return address. The recorded payment is then returned, and the link of the
+    // payment created here is never shown to the buyer.
     return money?.payment === undefined || money.payment === made.id
       ? made
       : await this.get(money.payment, order, buyer, returnUrl);
@@ -117,8 +119,8 @@ export class Payments {
       const closed = await this.providerOf(payment).close(payment, this.#recorded(payment, order, buyer));
       if (closed.state === 'pending' || (closed.state === 'open' && order.state === 'held'))
         throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
-      // An order that has ended does not wait for a link that cannot be withdrawn. If money still arrives, a webhook or
-      // reconciliation reports it, and it is refunded.
+      // Some providers cannot close a payment link before it expires. An order that has ended does not wait for that expiry. If
+      // the buyer still pays, a webhook or reconciliation reports the payment, and it is refunded.
       settled = await this.updateOrder(
         order,
         buyer,
@@ -287,7 +289,10 @@ const GONE: ReadonlySet<string> = new Set(['ORDER_NOT_FOUND', 'RUN_NOT_FOUND', '
 export const isOrderGone = (error: unknown): boolean =>
   error instanceof RailkvError && GONE.has(error.reason);
 
-/** Whether the order's run is archived. The order may exist, so its money must never be refunded automatically. */
+/**
+ * Returns true if the error says that the order's run is archived. The order may exist in the archive, so its payment must never
+ * be refunded automatically.
+ */
 export const isRetired = (error: unknown): boolean =>
   error instanceof RailkvError && error.reason === 'RUN_RETIRED';
 

@@ -1,6 +1,7 @@
 /**
- * Keeps buyers who poll their unpaid orders from using up a provider's rate limit. A poll that is not admitted returns the order as
- * it is stored. The store thus serves as the cache, because every fetch and every webhook records its result there.
+ * Keeps buyers who poll their unpaid orders from using up a provider's rate limit. A poll that exceeds the limits here does not
+ * call the provider, and returns the stored order. The stored order serves as a cache, because the result of every fetch from the
+ * provider and of every webhook is recorded in it.
  */
 import { TokenBuckets } from '../../edge/admission/token-bucket.js';
 import type { Clock } from '../../env/env.js';
@@ -8,7 +9,7 @@ import type { PaymentProvider } from './provider.js';
 
 /** Polls fetch one payment at most once in this time. */
 const CACHE_MS = 2_000;
-/** The part of the rate limit that polls may use. A poll of a paid payment takes two calls. */
+/** The fraction of the provider's rate limit that polls may use. A poll of a paid payment makes two calls to the provider. */
 const SHARE = 0.25;
 
 export class PollLimiter {

@@ -10,7 +10,7 @@ const WAIT_MS_MAX = 2_000;
 const BACKOFF_MS = 1_000;
 const TRIES = 5;
 const RETRY_PAUSE_MS = 500;
-/** The number of listed payments that are fetched concurrently. It is small, so that buyers' calls find room in the rate limit. */
+/** The number of listed payments that are fetched concurrently. It is small, to leave most of the rate limit for buyers' calls. */
 const FETCH_CONCURRENCY = 4;
 
 export const sleep = (clock: Clock, ms: number): Promise<void> =>

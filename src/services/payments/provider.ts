@@ -81,8 +81,8 @@ export interface PaymentTerms {
 }
 
 /**
- * The store's record of a payment. Alipay needs it, because it learns of a payment only when the buyer opens the link, and finds a
- * refund only by its key.
+ * The facts that the order stores about a payment. The Alipay adapter needs them, because Alipay learns of a payment only when
+ * the buyer opens the link, and can look up a refund only by its idempotency key.
  */
 export interface RecordedPayment extends Omit<PaymentTerms, 'payByMs'> {
   /** The ids of the replaced clusters, which may have created the payment instead of `order.cluster`. */

@@ -1,10 +1,13 @@
 /**
- * Divides periodic reconciliation among the payment service processes of a cluster, through one shared key in the key-value store.
+ * Divides periodic reconciliation among the payment service processes of a cluster, through one shared key in the key-value
+ * store.
  *
- * Payments fall into slices by a hash of their id. The key lists the processes that have sent a heartbeat lately, and the slices
- * are assigned to them round-robin, in name order. It also holds a checkpoint for each slice, the time up to which the slice is
- * reconciled. A slice's next owner starts from that checkpoint, so no payment is skipped when a process dies or joins. Ownership is
- * not exclusive: two processes may reconcile a slice at the same time, which is harmless because reconciliation is idempotent.
+ * Payments are partitioned into slices by a hash of their id. The key's value lists the processes that have sent a heartbeat
+ * recently. The slices are assigned to those processes round-robin, in name order, and the slices of one process are its share.
+ *
+ * The value also holds a checkpoint for each slice: the time up to which the slice is reconciled. A slice's next owner starts
+ * from that checkpoint, so no payment is skipped when a process dies or joins. Two processes may reconcile a slice at the same
+ * time, which is harmless because reconciliation is idempotent.
  */
 import { crc32c } from '@node-rs/crc32';
 import { z } from 'zod';
@@ -65,9 +68,9 @@ export class ReconciliationShares {
   }
 
   /**
-   * Writes this process's heartbeat and returns its share.
-   * @param claims If false, the process withdraws its heartbeat so that the others take over its slices. It still gets the share
-   *   that it would have had.
+   * Writes this process's heartbeat and returns its share of the slices.
+   * @param claims If false, the heartbeat is removed instead, so that other processes take over the slices. The result is still
+   *   the share that this process would have had.
    */
   async heartbeat(claims: boolean): Promise<Share> {
     const { heartbeatsMs, checkpointsMs } = await this.#update((state, nowMs) => {

@@ -121,8 +121,9 @@ export class Reconciliation {
   }
 
   /**
-   * Confirms discrepancies by reading the order both before and after the payment. The two cannot be read atomically, so a
-   * discrepancy that shows in only one of the reads is just a refund in progress.
+   * Confirms discrepancies by reading the order both before and after the payment, because the order and the payment cannot be
+   * read atomically. A discrepancy that appears with only one of the two order reads comes from a refund in progress, and is
+   * ignored.
    */
   async #confirmedDiscrepancies(payment: ProviderPayment): Promise<readonly string[]> {
     const before = await this.payments.order(payment.order.reference, payment.order.buyer);
@@ -133,9 +134,9 @@ export class Reconciliation {
   }
 
   /**
-   * Handles money that was received for an order that does not exist. A finished order is deleted after a day at the earliest. If
-   * the payment is more recent, the store must have lost the order or never had it, so a refund is safe. An older payment is only
-   * reported, because its order may have been deleted normally.
+   * Handles a payment that was received for an order that does not exist. The store keeps a finished order for at least a day. If
+   * the payment is less than a day old, the store must therefore have lost the order or never had it, and a refund is safe. An
+   * older payment is reported but not refunded, because its order may have been deleted normally.
    */
   async #withoutOrder(
     payment: ProviderPayment,

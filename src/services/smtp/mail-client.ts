@@ -113,7 +113,10 @@ export class MailClient implements Mailer {
     this.#transport.close();
   }
 
-  /** The server allows no more connections than the other e-mails are using. If there are none, it is busy with other clients. */
+  /**
+   * Handles a connection that the server refused. If other e-mails are being sent, their number is taken as the server's
+   * connection limit. If none is, the server is busy with other clients.
+   */
   #crowded(failure: MailFailure): MailFailure {
     const others = this.#sending - 1;
     this.#connectionLimit = this.#observed(Math.max(1, Math.min(others, this.concurrency)));

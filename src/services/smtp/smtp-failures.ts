@@ -1,7 +1,8 @@
 /**
- * Decides what a failed SMTP exchange means for an e-mail. A 5xx reply alone does not show that the recipient is at fault, because
- * relays also report a wrong sender, a missing login or a used-up quota in reply to RCPT TO or DATA. Those failures end when an
- * operator corrects the cause, so only an enhanced status code that names the recipient is permanent.
+ * Decides whether a failed SMTP exchange is a permanent failure for an e-mail. A 5xx reply alone does not show that the recipient
+ * is at fault, because relays also report a wrong sender, a missing login or a used-up quota in reply to RCPT TO or DATA. Those
+ * failures end when an operator corrects the cause. A failure is therefore permanent only if its enhanced status code says that
+ * the recipient is invalid.
  */
 import type { NodemailerError } from 'nodemailer';
 import { describe } from '../../env/describe.js';

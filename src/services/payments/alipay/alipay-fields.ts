@@ -9,12 +9,13 @@ const SUBJECT_LENGTH_MAX = 128;
 const BEIJING_OFFSET_MS = 8 * 3_600_000;
 const TRADE_NUMBER = /^railkv_[0-9a-f]{40}_(\d{1,12})$/;
 
-/** Alipay's numbers take at most 64 letters, digits and underscores, so they are made from hashes. */
+/** Alipay's trade and refund numbers may contain at most 64 letters, digits and underscores, so they are built from hashes. */
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 40);
 
 /**
- * Returns the merchant's number of a trade (`out_trade_no`). It ends with the time at which the link expires, because that time
- * decides the state of a trade that Alipay does not know, and an order that has ended no longer shows its deadline.
+ * Returns the merchant's number of a trade (`out_trade_no`). The number ends with the expiry time of the payment link. That time
+ * is needed when Alipay does not know the trade: the payment is open before it, and closed after it. It cannot be read from the
+ * order, because an order that has ended no longer shows its payment deadline.
  */
 export const tradeNumberOf = ({ cluster, reference, buyer }: PaidOrder, expiresMs: number): string =>
   `railkv_${hashOf(JSON.stringify([cluster, reference, buyer]))}_${Math.ceil(expiresMs / 1_000)}`;

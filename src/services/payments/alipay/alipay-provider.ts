@@ -144,7 +144,8 @@ export class AlipayProvider implements PaymentProvider {
     const number = payment.slice(PREFIX.length);
     const expiresMs = expiryOf(number);
     if (expiresMs === undefined) return undefined;
-    // The time is read before the query, because a buyer may open the link between the query and the expiry.
+    // Read the clock before the query. If it were read afterwards, a buyer could open the link after the query but before the
+    // expiry, and the payment would wrongly count as closed.
     const hasExpired = this.clock.wallMs() >= expiresMs + CLOCK_SKEW_MS_MAX;
     const trade = await this.#trade(number);
     const terms = recorded && withCreator(recorded, number, expiresMs);
@@ -189,7 +190,7 @@ export class AlipayProvider implements PaymentProvider {
     return found;
   }
 
-  /** A failed attempt leaves no trace at Alipay, so a retry has the same key, and Alipay pays out each key at most once. */
+  /** Alipay keeps no record of a failed refund, so a retry has the same idempotency key. Alipay pays out each key at most once. */
   async refund(payment: string, amount: number, key: string): Promise<ProviderRefund> {
     const number = payment.slice(PREFIX.length);
     const id = refundNumberOf(key);
@@ -200,7 +201,7 @@ export class AlipayProvider implements PaymentProvider {
       if (fund_change === 'Y') return { id, key, amount, state: 'made' };
     } catch (error) {
       if (!(error instanceof AlipayRejection && REFUND_REFUSALS.has(error.code))) throw error;
-      // An earlier attempt may have caused the refusal, by refunding the rest of the trade and thus closing it.
+      // The refund may have been rejected because an earlier attempt succeeded: refunding the rest of a trade closes it.
       const [made] = await this.#madeRefund(number, key);
       return made ?? { id: '', key, amount, state: 'failed', failure: error.message };
     }
@@ -326,7 +327,10 @@ export class AlipayProvider implements PaymentProvider {
   }
 }
 
-/** Finds out from a trade number which cluster created it, so that a restored copy of a cluster does not adopt the original's links. */
+/**
+ * Determines from the trade number which cluster created the payment. A cluster that was restored from a snapshot therefore does
+ * not treat the payment links of the original cluster as its own.
+ */
 function withCreator(recorded: RecordedPayment, number: string, expiresMs: number): RecordedPayment {
   const { order, formerly } = recorded;
   const creator = [order.cluster, ...formerly].find(

@@ -5,7 +5,7 @@ import type { CardName } from './cards.js';
 export interface FaultProfile {
   /** Draws the fault for a merchant call. `busy` rejects the call without effect, and `lost` executes it but drops the response. */
   call(): 'well' | 'slow' | 'busy' | 'lost';
-  /** Draws the card that is used in place of `good`. */
+  /** Draws the test card whose behaviour a payment gets when the payer uses the card `good`. */
   card(): CardName;
   /** Draws the delays at which copies of a webhook are sent. It can thus arrive once, late and out of order, twice, or never. */
   webhook(): readonly number[];

@@ -88,8 +88,8 @@ export const PAGE_TEXTS = {
 export type PageLanguage = keyof typeof PAGE_TEXTS;
 
 /**
- * Chooses the language: the one that the payer has selected on the page, or else that of the shop, which has it in the path of its
- * return address, or else the browser's first language.
+ * Chooses the language of the page. In order of preference, it is the language that the payer has selected on the page, the
+ * shop's language (from the path of the return URL), or the browser's first language.
  */
 export function pageLanguage(selected: string | null, returnUrl?: string, acceptLanguage = ''): PageLanguage {
   const ofShop = returnUrl === undefined ? [] : new URL(returnUrl).pathname.split('/').reverse();

@@ -7,8 +7,8 @@ import { ICON, STYLE } from './page-style.js';
 import { PAGE_TEXTS, type PageLanguage, type PageTexts } from './page-texts.js';
 
 /**
- * The policy has no `form-action`, because browsers also apply it to the redirect to the shop, whose address may be one that a policy
- * cannot name, such as `[::1]`.
+ * The page's Content-Security-Policy. It has no `form-action` directive, because browsers also apply that directive to the
+ * redirect back to the shop. The shop may have an address that a policy cannot express, such as `[::1]`.
  */
 export const PAGE_POLICY =
   "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; frame-ancestors 'none'";

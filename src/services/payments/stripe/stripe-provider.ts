@@ -42,7 +42,7 @@ const EVENT_TYPES = [
 ];
 const PAGE_SIZE = 100;
 const WEBHOOK_TOLERANCE_S = 300;
-/** How many idempotency keys one request may use, when Stripe replays a stored error for each. */
+/** The maximum number of idempotency keys that one request tries. It moves to the next key when Stripe replays a stored error. */
 const KEYS_MAX = 10;
 
 /** An error response of Stripe. It replaces the SDK's error, which carries the request's details and must not reach a log. */
@@ -94,8 +94,8 @@ export class StripeProvider implements PaymentProvider {
   }
 
   /**
-   * The session gets no `expires_at`, because Stripe requires at least 30 minutes, which is more than most orders have. `close` ends
-   * it at the deadline instead.
+   * Creates a Checkout Session. It sets no `expires_at`, because Stripe requires at least 30 minutes, and most orders have a
+   * shorter payment deadline. Instead, `close` expires the session at the order's deadline.
    */
   async create(terms: PaymentTerms, key: string): Promise<ProviderPayment> {
     const { order, amount, currency, title, payByMs } = terms;
@@ -116,8 +116,9 @@ export class StripeProvider implements PaymentProvider {
       cancel_url: returnUrl,
       metadata: metadataOf(order),
     };
-    // The key covers the request, because Stripe rejects a key that returns with other parameters, such as a changed return URL.
-    // Any stored error may be skipped, because a session that it left behind has a link that no buyer knows.
+    // The idempotency key includes the request's parameters, because Stripe rejects a key that is reused with different
+    // parameters, such as another return URL. After any replayed error it is safe to try a new key. Even if the failed request
+    // created a session, no buyer knows its link.
     const session = await this.#post(
       JSON.stringify([key, payByMs, request]),
       (idempotencyKey) => this.#stripe.checkout.sessions.create(request, { idempotencyKey }),
@@ -163,7 +164,8 @@ export class StripeProvider implements PaymentProvider {
       metadata: { railkv_key: key, railkv_payment: payment },
     };
     try {
-      // Only a stored refusal may be skipped. After a stored server error the refund may exist, and a new key could pay it twice.
+      // Try a new idempotency key only if the replayed error is a rejection. After a replayed server error the refund may exist,
+      // and a new key could pay it out twice.
       const made = await this.#post(
         key,
         (idempotencyKey) => this.#stripe.refunds.create(request, { idempotencyKey }),
@@ -177,7 +179,10 @@ export class StripeProvider implements PaymentProvider {
     }
   }
 
-  /** Reads Stripe's events, which reach back 30 days, because sessions and refunds can be listed only by their time of creation. */
+  /**
+   * Finds changed payments in Stripe's event list, which reaches back 30 days. Listing sessions and refunds would miss changes,
+   * because Stripe can list them only by their time of creation.
+   */
   async *list(
     sinceMs: number,
     isWanted: (payment: string) => boolean = () => true,
@@ -268,9 +273,9 @@ export class StripeProvider implements PaymentProvider {
   }
 
   /**
-   * Sends an idempotent request. Stripe replays an error for a day, even after its cause has gone, so a replayed error that `maySkip`
-   * accepts moves the request to the next key of a sequence that is the same in every process. The keys are hashes, because a
-   * header takes only 255 ASCII characters.
+   * Sends a request with an idempotency key. Stripe stores an error under its key and replays it for a day, even after the cause
+   * has gone. If `maySkip` accepts a replayed error, the request is therefore sent again with the next key. Every process derives
+   * the same sequence of keys. The keys are hashes, because the header allows only 255 ASCII characters.
    */
   async #post<T>(
     key: string,
@@ -296,7 +301,7 @@ export class StripeProvider implements PaymentProvider {
     } catch (error) {
       if (error instanceof this.Sdk.errors.StripeRateLimitError) throw this.#limiter.backOff();
       const { statusCode: status, code, headers } = error as Stripe.errors.StripeError;
-      // Stripe's messages about a key quote a part of it.
+      // Remove the API key from the message, because Stripe's error messages about a key quote a part of it.
       const message = describe(error)
         .replaceAll(this.options.secretKey, '[key]')
         .replace(/\b[rs]k_[\w*]+/g, '[key]');

@@ -66,8 +66,8 @@ export class LedgerFile implements Journal {
   }
 
   /**
-   * Writes and syncs all buffered lines together (group commit). The calls that were queued for those lines then find nothing to
-   * write.
+   * Writes and syncs all buffered lines together (group commit). Each line queues its own call of this method, so the later calls
+   * may find the buffer empty.
    */
   async #write(): Promise<void> {
     if (this.#waiting === '') return;

@@ -1,7 +1,7 @@
 /**
- * A stateful imitation of Alipay's page payment and of its API for trades, with the documented behaviours that are easy to get wrong.
- * It knows the sandbox bank's cards `declined` and `lost`. With `unreturnable`, refunds are refused for three days for lack of
- * balance, because a refund that Alipay has made cannot fail later.
+ * A stateful imitation of Alipay's page payment and of its API for trades, with the documented behaviours that are easy to get
+ * wrong. It supports the sandbox bank's test cards `declined`, `lost` and `unreturnable`. A refund that Alipay has made cannot
+ * fail later, so `unreturnable` instead makes the fake reject refunds for three days, for lack of balance.
  */
 import { type KeyObject, sign, verify } from 'node:crypto';
 import { DAY_MS } from '../../../../proto/dates.js';
