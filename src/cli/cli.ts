@@ -9,9 +9,10 @@ import { wrap } from './output/table.js';
 export interface Cli {
   readonly host: CliHost;
   /**
-   * Calls `work`, which implements `command`, and records the exit code.
-   * @param kind `changes` if the command may change the cluster, or `serves` if it runs a node. `run` loads the other commands to build
-   *   next-step hints. For `serves` it loads them only after a failure, because that kind prints no hints otherwise.
+   * Calls `work`, which implements `command`, and records the exit code. If the hints that suggest a next command have to repeat
+   * the user's options, `run` first loads the definitions of the other commands.
+   * @param kind `changes` if the command may change the cluster, or `serves` if it runs a node. A `serves` command prints hints
+   *   only after a failure, so the other commands are loaded only then.
    */
   run(
     command: Command,

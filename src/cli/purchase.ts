@@ -119,7 +119,7 @@ export async function findOffer(
   }
   const nowMs = invocation.terminal.now();
   const offer = offers.find(({ departureMs }) => departureMs > nowMs) ?? first;
-  // This is only a remark, because the cluster's clock decides whether the sale is open.
+  // Only print a note and do not fail, because the cluster's clock, not this machine's, decides whether the sale is open.
   if (offer.opensMs !== undefined && nowMs < offer.opensMs) {
     const opens = dateAndTime(offer.from.timezone ?? offer.timezone, offer.opensMs);
     invocation.note(`the sale opens on ${opens}, local time at ${offer.from.name}\n`);

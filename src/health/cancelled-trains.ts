@@ -36,10 +36,16 @@ interface Journey {
 }
 
 const CONCURRENCY = 16;
-/** The dates of origin that are checked, relative to the date of the journey, because a night train starts on the day before. */
+/**
+ * The start dates of the trains to check, as day offsets from the passenger's travel date. A night train starts on the day
+ * before.
+ */
 const ORIGIN_DAYS = [-1, 0];
 
-/** @returns The trains in order of departure. The list is empty if the cluster does not respond, because it is only a remark. */
+/**
+ * @returns The trains in order of departure. If the cluster does not respond, the result is an empty list and not an error,
+ *   because the list only supplements a search result.
+ */
 export async function cancelledTrains(
   { tickets }: RailkvClient,
   { from, to, date, train, line, wider = false }: Journey,

@@ -45,7 +45,7 @@ export interface ClusterView {
 export const NODE_TIMEOUT_MS = 2_000;
 
 /**
- * @param detail With `groups: false` the view has no groups, which makes it cheap to take in a large cluster.
+ * @param detail With `groups: false` the view omits the Raft groups, which makes the call cheap in a large cluster.
  * @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller.
  */
 export async function viewCluster(

@@ -1,10 +1,10 @@
 /**
- * Searches the timetable for one run on which a passenger can buy a seat, and finds out why there is none. The search ends at the
- * first such run, so it costs a few reads in a cluster that sells.
+ * Searches the timetable for a run (one train on one date) on which a passenger can buy a seat. If there is none, finds out why.
+ * The search ends at the first such run, so it needs only a few reads in a cluster that has tickets on sale.
  */
 import type { CallOptions, Line, RailkvClient, RunDetail, Trip } from '../client/index.js';
 
-/** The reasons why a run cannot be bought, in the order in which a purchase meets them. */
+/** The reasons why no ticket for a run can be bought, in the order in which a purchase would encounter them. */
 const BLOCKERS = ['no-runs', 'departed', 'closed', 'sold-out', 'no-fare'] as const;
 export type Blocker = (typeof BLOCKERS)[number];
 
@@ -25,8 +25,8 @@ export interface SaleSearch {
 }
 
 /**
- * Of the reasons that the runs cannot be bought, returns the one that is last in `BLOCKERS`. Returns undefined if a run can be bought, or
- * if the search gave up.
+ * Returns why no ticket can be bought. If different runs have different reasons, returns the reason that comes last in
+ * `BLOCKERS`. Returns undefined if some run has a ticket on sale, or if the search reached one of its limits.
  * @throws RailkvError if a read fails.
  */
 export async function findBlocker(client: RailkvClient, search: SaleSearch): Promise<Blocker | undefined> {

@@ -15,7 +15,7 @@ import { isMissing, type ServiceView } from './services.js';
 
 export interface OutboxView extends ClusterView {
   readonly services: readonly ServiceView[];
-  /** Undefined if no recent notification was given up. */
+  /** The recent notifications whose delivery failed permanently (was given up). Undefined if there are none. */
   readonly givenUp: GivenUp | undefined;
 }
 
@@ -39,8 +39,9 @@ const MONEY_LATE_MS = 15 * 60_000;
 /** A notification that is pending for this long is a problem, because the first two attempts are made within seconds. */
 const MESSAGES_LATE_MS = 5 * 60_000;
 /**
- * A given-up notification is no longer reported as a problem at this age, because it stays listed for months and a wrong address may never
- * be corrected. This age is longer than the three days for which delivery is retried.
+ * A notification whose delivery was given up is reported as a problem only until it reaches this age. Otherwise the problem would
+ * stay for months, because a wrong address may never be corrected. The age is longer than the three days for which delivery is
+ * retried.
  */
 const GIVEN_UP_RECENT_MS = 7 * DAY_MS;
 
@@ -107,7 +108,8 @@ export function describeOutbox({
 
 export function outboxProblems(view: OutboxView): Problem[] {
   const owed = outboxStatsOf(view);
-  // Every service process has a stream open to announce its address, so an open stream does not prove that tasks are consumed.
+  // `owed.followers` counts the open outbox streams. Every service process keeps one open to announce its address, so an open
+  // stream does not prove that tasks are consumed.
   const isUnattended = (service: string, waitsMs: number): boolean =>
     waitsMs > UNATTENDED_MS &&
     (owed.followers === 0 || (view.services.length > 0 && isMissing(view.services, service)));

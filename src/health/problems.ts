@@ -31,9 +31,11 @@ const RELOAD_SHARE_MAX = 0.2;
 const NOTES: readonly string[] = ['versions-differ', 'nothing-on-sale', 'window-short', 'fares-missing'];
 
 /**
- * Whether a problem makes `railkv status` exit with code 5. Mixed versions do not, because they are the normal state during a
- * rolling upgrade, which waits for exit code 0 after each node. `railkv doctor` still reports an unfinished upgrade. A cluster
- * that has nothing on sale is healthy too, and so is one that sells only some of its journeys, or only for the next days.
+ * Whether a problem makes `railkv status` exit with code 5.
+ *
+ * Mixed software versions do not, because they are normal during a rolling upgrade, which waits for exit code 0 after each node.
+ * `railkv doctor` still reports an unfinished upgrade. A cluster also counts as healthy if it has nothing on sale, has fares for
+ * only some journeys, or has trains on sale only for the next few days.
  */
 export const needsAttention = ({ kind }: { readonly kind: string }): boolean => !NOTES.includes(kind);
 

@@ -5,7 +5,7 @@ import { addDays } from '../proto/dates.js';
 import { dateIn } from '../text/time-zones.js';
 import type { Problem } from './problem.js';
 
-/** The timetable is about to run out if it has no run this many days ahead. The margin leaves a weekend to react. */
+/** The timetable is about to run out if it has no train this many days ahead. The margin lets staff react even after a weekend. */
 const DAYS_AHEAD_MIN = 3;
 /** A whole week is checked, because a railway may run on some weekdays only. */
 const DAYS_CHECKED = 7;
@@ -21,7 +21,8 @@ export interface EmptyDates {
 }
 
 /**
- * The search ends at the first run that it finds, so it costs only a few reads if the timetable reaches far enough ahead.
+ * Returns the checked future dates if none of them has a published train. The search ends at the first train that it finds, so it
+ * needs only a few reads if the timetable reaches far enough ahead.
  * @throws RailkvError if a read fails.
  */
 export async function findEmptyDates(

@@ -97,8 +97,8 @@ function missingServices({ cluster: { sales, clusterId }, services, lines = [] }
 const IMPORT = 'railkv timetable import FEED';
 
 /**
- * An empty timetable, closed sales and sold-out trains are normal states of a healthy cluster, so they have a kind of their own that
- * does not need attention.
+ * The problem to report for each reason why no ticket can be bought. An empty timetable, closed sales and sold-out trains are
+ * normal in a healthy cluster, so they get the kind `nothing-on-sale`, which does not need attention.
  */
 const BLOCKED: Readonly<Record<Blocker, Omit<Problem, 'subject'>>> = {
   'no-runs': { kind: 'nothing-on-sale', message: 'no train is published yet', next: IMPORT },

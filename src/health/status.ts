@@ -51,7 +51,10 @@ function nextOfLeaving(
   return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
 }
 
-/** Sums up a cluster in which no problem counts. "nothing needs attention" is kept for one in which a passenger can buy. */
+/**
+ * Returns the summary line for a cluster whose problems, if any, are all informational or ignored by the user. The text "nothing
+ * needs attention" is used only if passengers can buy tickets.
+ */
 export function verdictOf(problems: readonly Problem[]): string {
   if (problems.some(needsAttention)) return 'apart from the ignored problems';
   const kinds = new Set<string>(problems.map(({ kind }) => kind));

@@ -59,7 +59,10 @@ async function problemsNow(client: RailkvClient): Promise<Problem[] | undefined>
   return [...serviceProblems(services), ...outboxProblems({ ...view, services, givenUp })];
 }
 
-/** Reports a change once two consecutive polls agree on it, which hides a backlog that a new process clears immediately. */
+/**
+ * Reports the start or the end of a problem only when two consecutive polls agree. A backlog that a newly started service process
+ * clears immediately is therefore not reported.
+ */
 class Changes {
   /** The problems that were reported and that a poll has confirmed. */
   readonly #open = new Map<string, Problem>();
@@ -91,7 +94,8 @@ class Changes {
 }
 
 /**
- * Identifies a problem across polls. A rejected file is identified by its message, which changes only with the file, so each rejected
- * version is reported. Other problems are identified by their kind, because their messages contain changing counts and ages.
+ * Returns the key that identifies a problem across polls. A problem about a file that a service rejected is identified by its
+ * message, which changes only when the file does. Each rejected version of the file is therefore reported. Other problems are
+ * identified by their kind, because their messages contain changing counts and ages.
  */
 const keyOf = ({ kind, message }: Problem): string => (kind.endsWith('-rejected') ? message : kind);

@@ -23,7 +23,7 @@ export function ensureBarcodeKey(directory: string): string {
   if (!existsSync(path)) {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     const key = newBarcodeKey();
-    // The public file may hold earlier keys, which must stay trusted.
+    // Append to the file of public keys, because it may hold earlier keys that must stay trusted.
     writeFileSync(publicPath, publicPemOf(key), { flag: 'a', flush: true });
     writeFileSync(`${path}.new`, key, { mode: 0o600, flush: true });
     renameSync(`${path}.new`, path);

@@ -66,8 +66,9 @@ const storesIn = (data: string): readonly string[] =>
   readdirSync(data).filter((name) => existsSync(join(data, name, 'state')));
 
 /**
- * True if a node ever ran in this directory. It may then hold votes and sales, and must be kept even if a marker lists it. A
- * marker from an older version may belong to another cluster, and an operator may have moved a used directory to a marked path.
+ * True if a node ever ran in this directory. The directory may then hold Raft votes and sales, and must be kept even if a marker
+ * lists it. A marker can be wrong in two ways: one written by an older version may belong to another cluster, and an
+ * administrator may have moved a used directory to a listed path.
  */
 async function hasServed(directory: string): Promise<boolean> {
   try {

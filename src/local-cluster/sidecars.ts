@@ -1,9 +1,9 @@
 /**
- * Runs the sidecar processes of `railkv start`: one process with the order, payment and notification services, and a sandbox
- * bank.
+ * Runs the sidecar processes of `railkv start`: one process with the order, payment and notification services, and one with a
+ * sandbox bank.
  *
- * The cluster can sell without them, so a failure here never prevents the start. A restart of either loses no state, so each is
- * restarted when it exits.
+ * The cluster can sell without them, so their failure never makes `railkv start` fail. Neither process loses state in a restart,
+ * so each is restarted when it exits.
  */
 import { appendFileSync, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -29,11 +29,11 @@ const READY = /^ready: shop (\S+) console (\S+) /m;
 const DEFAULT_NODE = '127.0.0.1:7201';
 
 /**
- * Returns the options that set the addresses which the cluster file leaves open.
+ * Returns the command-line options for the gateway's listen addresses that the cluster file does not set.
  *
- * Only a cluster on the default node ports tries the gateway's default ports. There is at most one such cluster on a machine, so
- * clusters that start concurrently never compete for a port. A listener whose public URL is configured keeps its default port in
- * any case, because a proxy or an identity provider expects it there.
+ * The gateway tries its default ports only if the cluster's nodes use their default ports. At most one such cluster can run on a
+ * machine, so clusters that start concurrently never compete for a port. A listener whose public URL is configured always keeps
+ * its default port, because a proxy or an identity provider expects it there.
  */
 export async function addressOptions({
   file: { config },

@@ -237,7 +237,9 @@ async function placeOrder(
     return (await throughRoom(client, values, invocation, place)).order;
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'NO_FARE') throw error;
-    // The service knows whether its fares cover a new line before the record does. An older service does not report it.
+    // Use two sources to decide whether the railway line has fares. For a new line, the order service knows this before the
+    // cluster's record of lines with fares is updated. An older service does not report `lineHasFares`, so the record is read
+    // too.
     const { lineHasFares } = error.metadata;
     const fares = await faresOfLine(client, line, call);
     const hasFares =

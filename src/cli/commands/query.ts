@@ -74,7 +74,8 @@ export function addQuery(parent: Command, cli: Cli): void {
         const shown = onlyClass(found, values.class);
         const [fares, cancelled] = await Promise.all([
           faresOf(client, shown.offers),
-          // A line that did not answer the search would delay the result a second time.
+          // Skip the search for cancelled trains if a railway line's group did not respond to the first search, because waiting
+          // for that group again would delay the result further.
           found.unanswered.length > 0
             ? []
             : cancelledTrains(client, { from, to, date, train }, invocation.call),
@@ -116,7 +117,8 @@ const onlyOf = ({ train, class: wanted }: QueryValues): string[] => [
 function present(answer: Answer, invocation: Invocation): Result {
   const { found, from, to, date, read } = answer;
   const quoted = typeof answer.fares === 'string' ? undefined : answer.fares;
-  // If no train has a fare, the order service's currency belongs to other lines.
+  // Show no prices if none of these trains has a fare, because the currency that the order service reports then applies only to
+  // other railway lines.
   const fares = quoted?.some(({ classes }) => classes.length > 0) ? quoted : undefined;
   const nowMs = invocation.terminal.now();
   const whole = found.unanswered.length === 0;

@@ -134,7 +134,11 @@ function salesOf({ cluster: { sales }, services }: SalesView): string {
   return `sales mode ${salesModeName(sales)}\n${processes.join('')}`;
 }
 
-/** Released scripts take an empty `problems` list for a healthy cluster, and expect `versions-differ` there. Other notes are listed apart. */
+/**
+ * Whether a problem goes into the JSON field `problems`. Informational problems are listed separately, because existing scripts
+ * treat an empty `problems` list as a healthy cluster. The exception is `versions-differ`, which those scripts expect in
+ * `problems`.
+ */
 const isListedAsProblem = (problem: Problem): boolean =>
   needsAttention(problem) || problem.kind === 'versions-differ';
 

@@ -2,7 +2,7 @@
 import type { CallOptions, Offer, RailkvClient, TripFares } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 
-/** The timeout is short, because prices are only an addition to the search result. */
+/** The timeout for fetching fares. It is short, because a search result is still useful without prices. */
 const FARES_MS = 2_000;
 
 export const hasOrderService = (client: RailkvClient, call: CallOptions): Promise<boolean> =>

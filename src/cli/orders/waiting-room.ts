@@ -3,12 +3,13 @@ import { type PassStanding, type RailkvClient, RailkvError, type Room } from '..
 import type { Invocation } from '../invocation.js';
 import { dateAndTime } from '../output/order.js';
 
-/** The place is printed at most this often. */
+/** The buyer's place in the queue is printed at most this often. */
 const REPORT_MS = 5_000;
 
 /**
- * Places an order. If a waiting room refuses it, this joins the room unless a pass was given, waits for the turn, and places it again.
- * @param place Places the order with a pass, or without one if it is empty.
+ * Places an order. If it is rejected because the train has a waiting room, joins the room (unless the user supplied a pass),
+ * waits for the buyer's turn, and places the order again.
+ * @param place Places the order with the given pass, or without a pass if the argument is empty.
  */
 export async function throughRoom<T>(
   client: RailkvClient,

@@ -19,7 +19,8 @@ export function pasteable(text: string, typed: Command): string {
   const given = givenTo(typed);
   const first = text.search(COMMAND_START);
   if (given.length === 0 || first < 0) return text;
-  // The mask keeps every offset. Text before the first command is prose, in which an apostrophe does not begin a quoted word.
+  // Replace quoted words with filler of the same length, so that offsets stay valid. The text before the first command is
+  // blanked, because it is prose, in which an apostrophe does not begin a quoted word.
   const masked =
     ' '.repeat(first) + text.slice(first).replace(QUOTED_WORD, (word) => '_'.repeat(word.length));
   const starts = [...masked.matchAll(COMMAND_START)].map(({ index }) => index);

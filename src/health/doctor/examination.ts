@@ -17,7 +17,8 @@ export async function examine(
   client: RailkvClient,
   call: { readonly timeoutMs?: number },
 ): Promise<Examination> {
-  // Read the routes first. A concurrent change then makes the nodes newer than the routes, which is normal and not reported.
+  // Read the routes before the nodes' status. A concurrent change can then only make the nodes' state newer than the routes,
+  // which is normal and is not reported as a problem.
   const routes = await client.cluster.routes(undefined, call);
   const lines = await client.tickets.lines(call);
   const view = await viewSales(client, withUnseen(await viewCluster(client, call), routes), call);

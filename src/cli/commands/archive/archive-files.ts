@@ -1,8 +1,9 @@
 /**
- * The files of an archive: `DIR/CLUSTER/DATE/LINE.SHA256.jsonl.gz`, each with some runs of one line and date, one JSON record on each line.
+ * Reads and writes the files of an archive: `DIR/CLUSTER/DATE/LINE.SHA256.jsonl.gz`. Each file holds some of the runs (trains) of
+ * one railway line and date, in the JSON Lines format.
  *
- * A file is named after the hash of its bytes, so different contents never replace each other, not even after a snapshot was restored.
- * It gets its name only after it has been synced and read back.
+ * A file is named after the hash of its bytes, so a file never replaces one with other content, even after the cluster was
+ * restored from a snapshot. A file gets its final name only after it has been synced and read back.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -23,13 +24,13 @@ export type ArchiveRecord = { readonly run: Omit<RunDetail, 'asOf'> } | { readon
 export type LineDay = Pick<RunKey, 'line' | 'date'>;
 
 export interface ArchiveWriter {
-  /** Checks that a file for these runs can be written, before they are sealed. */
+  /** Checks that a file for these runs can be written. It is called before the runs are sealed (made permanently read-only). */
   prepare(day: LineDay): Promise<void>;
   /** Resolves once the records are durable and verified. If it rejects, no file was added. @returns the size of the file */
   write(day: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number>;
 }
 
-/** The free space below which no more runs are sealed. An order takes about 100 bytes. */
+/** Archiving stops before the next batch if less disk space than this is free. An archived order takes about 100 bytes. */
 const FREE_BYTES_MIN = 64 * 2 ** 20;
 const FILE_NAME = /^(.*)\.([0-9a-f]{64})\.jsonl\.gz$/;
 
@@ -180,7 +181,7 @@ export async function findArchived(
 ): Promise<ArchivedOrder[]> {
   const found: ArchivedOrder[] = [];
   for (const cluster of await namesIn(directory)) {
-    // The root of a file system has a folder `lost+found` that only root can read.
+    // Skip names that cannot be a cluster's folder, such as `lost+found` at the root of a file system, which only root can read.
     if (cluster !== slugOf(cluster)) continue;
     const folder = join(directory, cluster, slugOf(date));
     for (const name of await namesIn(folder)) {

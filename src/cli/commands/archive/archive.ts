@@ -15,7 +15,7 @@ import { ArchiveFolder } from './archive-files.js';
 import { archiveRuns, type Batch, departedRuns, type KeptRun } from './archiver.js';
 
 const KEEP_MS_MAX = 36_500 * DAY_MS;
-/** The most runs that the text output names. The JSON output has all. */
+/** The text output names at most this many of the runs that could not be archived. The JSON output lists all of them. */
 const KEPT_SHOWN_MAX = 10;
 
 interface ArchiveValues {
@@ -84,8 +84,9 @@ async function archive(invocation: Invocation, directory: string, values: Archiv
       progress.update(done, `${date} ${line}`);
     },
   }).finally(() => progress.stop());
-  // This runs even if nothing was retired, because an earlier attempt may have been interrupted here. A run's date is local, so it can be
-  // a day later than the date of its arrival in UTC.
+  // Prune the buyers' order lists even if no run was deleted this time, because an earlier attempt may have been interrupted at
+  // this step. The date limit has a margin, because a run's date is local and can be a day later than the UTC date of its
+  // arrival.
   invocation.note("dropping retired runs from the buyers' order lists\n");
   const lists = await pruneBuyerLists(client, { before: dateIn('UTC', beforeMs + 2 * DAY_MS), nowMs, call });
 

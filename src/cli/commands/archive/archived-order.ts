@@ -1,4 +1,4 @@
-/** `railkv order --archive`: shows an order of a retired run from the archive's files, without connecting to a cluster. */
+/** `railkv order --archive`: shows an order of an archived train from the archive's files, without connecting to a cluster. */
 import { statSync } from 'node:fs';
 import { parseOrderReference } from '../../../client/index.js';
 import { fail } from '../../../env/invariant.js';
@@ -20,7 +20,8 @@ export async function showArchived(
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`'${directory}' is not a folder`, 'pass the folder that railkv archive writes to');
   const all = await findArchived(directory, parseOrderReference(reference) ?? fail('an invalid reference'));
-  // An interrupted `railkv archive` writes its unretired runs again, so two files may have the same copy of an order.
+  // Remove duplicates. After an interruption, `railkv archive` writes the runs that are still in the store again, so two files
+  // may contain the same order.
   const distinct = new Map(all.map((each) => [JSON.stringify(each.order), each]));
   const found = [...distinct.values()].filter(({ order }) => buyer === undefined || order.buyer === buyer);
   if (found.length === 0)

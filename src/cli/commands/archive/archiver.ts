@@ -1,6 +1,7 @@
 /**
- * Moves departed runs from the store to an archive. Each batch is sealed, written and verified, and only then retired. Every step can be
- * repeated, so a process that is killed loses no order, and the next one continues with the runs that are still in the store.
+ * Moves departed runs (trains on a date) from the store to an archive. Each batch of runs is sealed (made permanently read-only),
+ * written to a file and verified. Only then is it retired (deleted from the store). Every step is idempotent, so no order is lost
+ * if the process is killed, and the next attempt continues with the runs that are still in the store.
  */
 import {
   type CallOptions,
@@ -117,7 +118,10 @@ export async function archiveRuns(
   return result;
 }
 
-/** Checks the listed orders against the run's inventory, which the store keeps separately, so that an incomplete list is never retired. */
+/**
+ * Checks that the orders read from a run add up to the sold seats in its inventory, which the store keeps separately. This
+ * prevents a run from being deleted when some of its orders are missing from the archive.
+ */
 class SoldSeats {
   #segments = 0;
 
@@ -142,7 +146,10 @@ class SoldSeats {
   }
 }
 
-/** Replaces each passenger id with the ticket's number. A delivery failure is dropped too, because it may quote the buyer's address. */
+/**
+ * Removes personal data from an order. Each passenger id is replaced with the ticket's number. The error text of a failed
+ * notification is replaced too, because it may quote the buyer's address.
+ */
 function withoutPassengers(order: ListedOrder): ListedOrder {
   const { tickets, changes, untold } = order;
   const numberOf = (id: string): string =>

@@ -265,7 +265,10 @@ interface Shape {
   readonly groups: readonly number[];
 }
 
-/** Buckets the groups by their voters and ack quorum before and after the change, largest bucket first. */
+/**
+ * Puts Raft groups in one category if they have the same number of voters and ack quorum before and after the change. The largest
+ * category comes first.
+ */
 function shapesOf(asked: readonly Asked[]): Shape[] {
   const shapes = new Map<string, Shape>();
   for (const one of asked) {

@@ -61,8 +61,8 @@ export interface JoinResult {
 
 const IDS_MAX = 64;
 /**
- * Retries for a machine that replaces a dead node and reuses its addresses. The cluster releases the addresses only after the old
- * node has been unreachable for 20 s, and that period may only just have begun.
+ * How long to retry a join from a machine that replaces a dead node and reuses its addresses. The cluster releases the addresses
+ * only after the old node has been unreachable for 20 s, and that period may only just have begun.
  */
 const TAKE_OVER = { tries: 20, pauseMs: 2_000 };
 /**
@@ -91,7 +91,8 @@ export async function joinCluster(parts: JoinParts): Promise<JoinResult> {
         : `node ${held.nodeId} in ${parts.data} has not finished joining its cluster`,
       "pass the cluster's client addresses: --join host:port,host:port",
     );
-  // Check the ports first, because otherwise the cluster would count on a node that is unreachable.
+  // Check the ports before registering the node. Otherwise the cluster could get a member that is unable to listen on its
+  // addresses.
   const { peer = '', client: clientAddress = '', http = '' } = held ?? parts.settings;
   const id = held?.nodeId ?? parts.settings.id ?? 'the new node';
   await parts.checkPorts({ id, peer, client: clientAddress, http });

@@ -192,7 +192,7 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
 const goesSomewhere = ({ targetNodeId, wantedAfter }: GroupImpact): boolean =>
   (targetNodeId ?? '') !== '' || (wantedAfter ?? 0) > 0;
 
-/** Buckets the groups by their ack quorum and their number of voters before and after the change. */
+/** Puts Raft groups in one category if they have the same ack quorum, and the same number of voters before and after the change. */
 function shapesOf(sums: readonly GroupImpact[]): [string, GroupImpact[]][] {
   const shapes = new Map<string, [string, GroupImpact[]]>();
   for (const sum of sums) {

@@ -1,6 +1,6 @@
 /**
  * `railkv recover`: disaster recovery for groups that have permanently lost their quorum. Each such group continues from one
- * surviving replica. The operator makes a plan, reviews it, applies it and verifies it.
+ * surviving replica. The administrator makes a plan, reviews it, applies it and verifies it.
  */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';

@@ -1,4 +1,4 @@
-/** `railkv run cancel`: cancels a run, and withdraws all its orders with a full refund. */
+/** `railkv run cancel`: cancels a run (one train on one date), ends all its orders, and refunds the paid ones in full. */
 import type { Command } from 'commander';
 import { type Cli, examples } from '../../cli.js';
 import { type ChangeValues, changeOptions, changeRun } from './change-run.js';

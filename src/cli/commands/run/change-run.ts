@@ -39,7 +39,10 @@ export interface Change {
 }
 
 const POLL_MS = 250;
-/** The command stops waiting if no order was adjusted for this long. The cluster continues without it. */
+/**
+ * After a change of the run, the cluster adjusts its orders in the background. The command stops waiting if no order was adjusted
+ * for this long, but the cluster continues.
+ */
 const STALL_MS_MAX = 60_000;
 const VERSION_MAX = 1_000;
 
@@ -145,7 +148,10 @@ function warningsOf(
   return warnings;
 }
 
-/** Flags such as --shift are relative, so a plain repetition after an unknown outcome could apply them twice. */
+/**
+ * Applies the change. If the outcome is unknown, the error advises a retry with --base-version. Flags such as --shift are
+ * relative, so repeating the command without --base-version could apply them twice.
+ */
 async function applyOnce(change: Change, baseVersion: number): Promise<Amended> {
   try {
     return await change.apply();

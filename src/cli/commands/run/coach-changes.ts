@@ -16,7 +16,10 @@ export interface CoachChanges {
   readonly addCoaches: readonly Coach[];
 }
 
-/** The store checks the real limits of a coach. This one only keeps a number within its field of the request. */
+/**
+ * The largest number accepted in a coach flag. It only ensures that the number fits its protobuf field. The store checks the real
+ * limits.
+ */
 const NUMBER_MAX = 1_000_000;
 const SETTINGS = ['like', 'class', 'rows', 'letters', 'windows', 'aisles', 'missing'];
 const HOW_TO_WRITE = 'write a coach as 9,like=4 or as 9,class=second,rows=18,letters=ABCDF';
@@ -40,7 +43,10 @@ function findCoach({ run, coaches }: RunPlan, text: string): Coach {
   });
 }
 
-/** Parses `NUMBER,SETTING=VALUE,...`. A setting that is left out is that of the coach named by `like`, or of the swapped coach. */
+/**
+ * Parses `NUMBER,SETTING=VALUE,...`. An omitted setting is copied from the coach that `like` names, or from the coach being
+ * swapped out.
+ */
 function parseCoach(plan: RunPlan, text: string, isSwap: boolean): Coach {
   const [number = '', ...parts] = text.split(',').map((part) => part.trim());
   const settings = new Map<string, string>();
@@ -60,7 +66,7 @@ function parseCoach(plan: RunPlan, text: string, isSwap: boolean): Coach {
     return String(value);
   };
   const [rows, letters] = [parseCount(required('rows'), 'rows', 1, NUMBER_MAX), required('letters')];
-  // The positions of windows, aisles and missing seats apply only to the model's own row of seats.
+  // Copy the positions of windows, aisles and missing seats from the model coach only if the new coach has the same seat letters.
   const layout = letters === model?.letters ? model : undefined;
   const missing = settings.get('missing')?.split('+').filter(Boolean);
   return {

@@ -65,7 +65,10 @@ export function addSaleTimes(sale: Command, cli: Cli): void {
 const openingTimes = ({ stops }: RunDetail, { opensMs = 0 }: SaleTimes): number[] =>
   stops.map((_, at) => (typeof opensMs === 'number' ? opensMs : (opensMs[at] ?? 0)));
 
-/** Applies the flags to the run's present sale times. A time for one station wins over a time for all, in any order. */
+/**
+ * Applies the flags to the run's current sale times. An opening time for one station overrides an opening time for all stations,
+ * whichever flag comes first.
+ */
 function saleTimesOf(detail: RunDetail, { opens = [], closesBefore }: TimesValues, nowMs: number): SaleTimes {
   const times = openingTimes(detail, detail.sale ?? {});
   const given = opens.map((text) => splitStop(detail, text));

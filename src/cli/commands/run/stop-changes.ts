@@ -40,7 +40,7 @@ export function amendedStops(plan: RunPlan, values: StopValues): readonly StopTi
   return stops;
 }
 
-/** Moves the arrival at a stop, by default the first, and every later time. */
+/** Applies --shift: moves the arrival at the named stop (by default the first stop), and every later time of the run. */
 function shift(plan: RunPlan, stops: readonly Stop[], text: string): void {
   const { stop: from = 0, value } = splitStop(plan, text);
   // Other flags read a bare number as seconds, but staff who shift a train by "30" mean minutes.
@@ -54,7 +54,10 @@ function shift(plan: RunPlan, stops: readonly Stop[], text: string): void {
   }
 }
 
-/** A time of day means the occurrence that is nearest to the time which it replaces, so 00:10 can follow 23:50. */
+/**
+ * Sets an arrival or departure to a time of day. It picks the day that puts the new time closest to the old one, so changing
+ * 23:50 to 00:10 moves the time to the next day.
+ */
 function setTime(
   plan: RunPlan,
   stops: readonly Stop[],
@@ -76,7 +79,10 @@ function setTime(
 
 const secondsOf = (time: string): number => 3_600 * Number(time.slice(0, 2)) + 60 * Number(time.slice(3));
 
-/** The store requires all times to be in order, even those that no passenger uses: at dropped stops, and at the two ends of the journey. */
+/**
+ * Adjusts the times that no passenger uses, because the store requires all times of a run to be in order. These are the times at
+ * dropped stops, the arrival at the first stop and the departure from the last.
+ */
 function alignUnusedTimes(stops: readonly Stop[]): void {
   const served = stops.filter((stop) => !isDropped(stop));
   const [origin, terminus] = [served[0], served.at(-1)];

@@ -1,6 +1,7 @@
 /**
- * Records the lines with fares on behalf of an order service that could not start, for example because a fare file is invalid. If
- * no order service has run before, the cluster would otherwise not know that it has fares, and `railkv buy` would give seats away.
+ * Records in the cluster which railway lines have fares, when the order service cannot do so because it failed to start (for
+ * example, because a fare file is invalid). If no order service has run before, the cluster would otherwise not know that any
+ * line has fares, and `railkv buy` would sell seats for free.
  */
 import { dirname, resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
@@ -23,7 +24,7 @@ const TIMEOUT_MS = 3_000;
 export const isSampleFares = (fares: string, main: string): boolean =>
   resolve(fares) === resolve(packageRoot(main), 'examples', 'sample-fares');
 
-/** Never throws, because the error of the start is the one to report. */
+/** Never throws, because the caller has to report the error that made the service's start fail. */
 export async function recordFaresAfterFailedStart(
   values: ServicesValues & CommonValues,
   file: ClusterFile | undefined,

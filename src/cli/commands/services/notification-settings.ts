@@ -96,7 +96,10 @@ interface Setting {
 const MAIL = { server: '--smtp', option: '--smtp-password-from', key: 'services.mail.passwordFrom' };
 const QUEUE = { server: '--queue', option: '--queue-password-from', key: 'services.queuePasswordFrom' };
 
-/** Reads a server's password. The password of the cluster file is not sent to another server that the command line names. */
+/**
+ * Reads a server's password. If the command line names a different server than the cluster file, the password from the cluster
+ * file is not used, so that it is never sent to the wrong server.
+ */
 function passwordOf(
   names: typeof MAIL,
   server: Setting,

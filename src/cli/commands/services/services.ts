@@ -159,7 +159,8 @@ async function serveWith(
   const providers = await makeProviders(set.providers, env.clock);
   const signals = listenForStop();
   let serving: Serving | undefined;
-  // Without their parent the nodes are gone too, so services that are still starting would wait for them forever.
+  // Exit when the parent `railkv start` is gone. Its nodes exit too, so services that are still starting would wait for them
+  // forever.
   onParentGone(() =>
     serving ? serving.stop('the process that started these services is gone') : process.exit(),
   );

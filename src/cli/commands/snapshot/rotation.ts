@@ -1,9 +1,11 @@
 /**
  * Names, lists and deletes the snapshots that `railkv snapshot save --keep` makes in one parent folder.
  *
- * A snapshot is the folder `CLUSTER-TIME`. It has the suffix `.partial` until it is verified, and `.removing` while it is deleted, so a
- * folder without a suffix is complete whenever the process is killed. A folder is deleted only if it has such a name with this
- * cluster's id, is not a link, and holds nothing but the files of a snapshot. Nothing is deleted recursively.
+ * A snapshot is the folder `CLUSTER-TIME`. It has the suffix `.partial` until it is verified, and `.removing` while it is being
+ * deleted. A folder without a suffix is therefore always complete, even if the process was killed.
+ *
+ * A folder is deleted only if it has such a name with this cluster's id, is not a link, and holds nothing but the files of a
+ * snapshot. Nothing is deleted recursively.
  */
 import { lstatSync, readdirSync, renameSync, rmdirSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +18,7 @@ const NAME = /^(.+)-\d{8}T\d{6}\.\d{3}Z(\.partial|\.removing)?$/;
 /** A partial snapshot that has not been written to for this long belongs to a save that was killed. */
 const ABANDONED_MS = 3_600_000;
 
-/** The names of one cluster sort by time. */
+/** Returns the folder name for a new snapshot. The names of one cluster's snapshots sort in order of time. */
 export const snapshotName = (clusterId: string, nowMs: number): string =>
   `${encodeURIComponent(clusterId)}-${new Date(nowMs).toISOString().replace(/[-:]/g, '')}`;
 

@@ -46,8 +46,9 @@ export async function saveSnapshot(invocation: Invocation, directory: string): P
 }
 
 /**
- * Saves a snapshot into a new subfolder and verifies it. Only when it is durable are the oldest snapshots deleted, so that `keep`
- * remain. Only those that existed before the save are candidates, because two concurrent saves must not delete each other's.
+ * Saves a snapshot into a new subfolder and verifies it. Once it is durable, deletes the oldest snapshots so that `keep` remain.
+ * Only snapshots that existed before this save began may be deleted, so that two concurrent saves do not delete each other's new
+ * snapshot.
  */
 export async function saveAndRotate(invocation: Invocation, parent: string, keep: number): Promise<Result> {
   const cluster = await (await invocation.client()).cluster.describe(invocation.call);

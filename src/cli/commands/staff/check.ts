@@ -1,4 +1,7 @@
-/** `railkv check`: checks the barcode of a ticket, online or against a saved list, and saves and uploads for offline work. */
+/**
+ * `railkv check`: checks the barcode of a ticket, either online or against a saved ticket list. It also saves such a list for
+ * offline use, and uploads the checks that were made offline.
+ */
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import {
@@ -154,7 +157,10 @@ async function online(code: string, values: CheckValues, invocation: Invocation)
   return verdictOf(await client.staff.check(signed, { ...invocation.call, ...requestIdOf(values) }), signed);
 }
 
-/** The time zone of the run's first stop. The ticket of a run that is not in the store still needs a verdict, which is usually wrong-train. */
+/**
+ * Returns the time zone of the run's first stop. If the run is not in the store, returns the command's time zone and does not
+ * fail, because the ticket still needs a verdict (usually `wrong-train`).
+ */
 async function zoneOf(
   { tickets }: RailkvClient,
   { run }: SignedTicket,

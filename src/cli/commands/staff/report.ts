@@ -120,7 +120,10 @@ function reportJson({ runs, totals, load }: SalesReport): Record<string, Json> {
 const COUNTS = ['orders', 'sold', 'unpriced', 'held', 'refunded'] as const;
 const AMOUNTS = ['paid', 'fares', 'fees', 'revenue', 'refunds', 'refundsPending', 'refundsFailed'] as const;
 
-/** A run has one row for each currency. Only the first has its counts and load, so that the sum of a column is right. */
+/**
+ * Formats the report as CSV, with one row for each run and currency. Only a run's first row has its ticket counts and load
+ * factor, so that adding up a column does not count them twice.
+ */
 function csvOf({ runs }: SalesReport, { terminal }: Invocation): string {
   const rows = runs.flatMap((each) => {
     const { run, money, load } = each;

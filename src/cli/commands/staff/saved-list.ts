@@ -14,7 +14,11 @@ import { writeNewFiles } from '../cert/secret-files.js';
 import { factsOf, NOT_FOUND, type Verdict } from './verdict.js';
 
 const KIND = `railkv ticket list ${TICKET_LIST_FORMAT}`;
-/** The store keeps an ended order for a day. Half of that leaves room for a difference between the device's clock and the cluster's. */
+/**
+ * A ticket that is missing from the list, and was ordered less than this long before the list was saved, is assumed to have been
+ * sold after the save. It cannot have been refunded and deleted, because the store keeps an ended order for a day. The value is
+ * half a day, to allow for a difference between the device's clock and the cluster's.
+ */
 const CERTAINLY_LISTED_MS = 12 * 3_600_000;
 
 const instant = z.int().min(0).max(8e15);
@@ -44,7 +48,10 @@ export type SavedList = z.output<typeof listSchema>;
 const checkSchema = z.object({ ticket: z.string(), code: z.string(), atMs: instant });
 export type OfflineCheck = z.output<typeof checkSchema>;
 
-/** Identifies a ticket. Its barcode would not do, because each key gives the ticket another. */
+/**
+ * Returns a ticket's id in the list. The barcode cannot serve as the id, because each signing key gives the ticket a different
+ * barcode.
+ */
 const idOf = (
   { run, buyer, orderId, createdMs }: Pick<SignedTicket, 'run' | 'buyer' | 'orderId' | 'createdMs'>,
   ticket: number,
@@ -103,7 +110,8 @@ export function readChecks(listPath: string): OfflineCheck[] {
 }
 
 /**
- * Decides on a genuine barcode of the list's run. If the ticket is accepted, the check is on disk before the function returns.
+ * Returns the verdict on a ticket whose barcode is genuine and is for the list's run. If the ticket is accepted, the check is on
+ * disk before the function returns.
  * @throws CommandFailed WRITE_FAILED
  */
 export function checkOffline(
@@ -132,7 +140,7 @@ export function checkOffline(
   writing(path, () =>
     appendFileSync(path, `\n${JSON.stringify({ ticket, ...check })}`, { mode: 0o600, flush: true }),
   );
-  // A ticket that was held when the list was saved has been sold since, or it would have no barcode.
+  // A listed ticket is valid even if it was only reserved when the list was saved, because only a sold ticket gets a barcode.
   if (listed !== undefined) return { verdict: 'valid', ...found };
   return {
     verdict: 'unlisted',

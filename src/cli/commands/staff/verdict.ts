@@ -24,7 +24,7 @@ export interface TicketFacts {
   readonly from: string;
   readonly to: string;
   readonly state: string;
-  /** The first check. `by` is absent for a check in the file beside a saved list. */
+  /** When and by whom the ticket was first checked. `by` is absent for an offline check that this device recorded itself. */
   readonly checked?: { readonly atMs: number; readonly by?: string | undefined } | undefined;
 }
 

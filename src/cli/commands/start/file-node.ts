@@ -57,7 +57,10 @@ export function newInFile({ config, places }: ClusterFile): readonly string[] {
   return known.length === 0 ? [] : missing.map(({ id }) => id).filter((id) => !known.includes(id));
 }
 
-/** The error for a node without a directory. Only the operator knows the cause, so it lists the next step for each possible one. */
+/**
+ * Builds the error for a node without a directory. railkv cannot know the cause, so the error gives a next step for each possible
+ * cause.
+ */
 export function missingDirectoryError(
   { config, places }: ClusterFile,
   id: string,

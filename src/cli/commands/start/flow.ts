@@ -290,8 +290,10 @@ class Start {
   }
 
   /**
-   * Publishes the user's feed, or the sample timetable if the first start left it pending, or else the next dates of whichever of the two
-   * an earlier start published.
+   * Publishes the first of these that applies:
+   * - the feed that the user named;
+   * - the sample timetable, if the first start did not finish publishing it;
+   * - the next dates of the feed or sample that an earlier start published.
    * @returns a summary
    */
   async #publish(client: RailkvClient, clusterId: string): Promise<string | undefined> {

@@ -40,7 +40,10 @@ const feedSchema = z.object({
 });
 export type FeedWindow = z.output<typeof feedSchema>;
 
-/** The cluster's id keeps the file from applying to another cluster, such as one that is restored into the same directory. */
+/**
+ * The stored choice of feed. It includes the cluster id, so that a different cluster (such as one restored into the same
+ * directory) ignores it.
+ */
 const schema = z.object({ clusterId: z.string(), feed: z.union([z.literal('sample'), feedSchema]) });
 
 export interface WindowOptions {

@@ -29,7 +29,10 @@ export async function amendRuns(tally: Tally, consent: Consent, invocation: Invo
   return { changes: applied.changes, skipped: [...skipped, ...applied.skipped] };
 }
 
-/** --yes does not cover changes above the limit, because a script passes it whatever the feed contains. */
+/**
+ * Asks for confirmation of the changes. --yes alone is not enough if they exceed the limit on cancelled runs per day, because a
+ * script passes --yes whatever the feed contains.
+ */
 async function askFirst(
   changes: readonly RunChange[],
   exceeded: readonly DayLosses[],

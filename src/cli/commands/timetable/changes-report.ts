@@ -21,7 +21,7 @@ function describeEffects(all: readonly AmendmentEffects[]): string {
 
 const cancels = ({ amendment }: RunChange): number => Number(amendment === undefined);
 
-/** Lists the changes that withdraw the most passengers first, because a long list is cut off. */
+/** Formats the changes. Those that take tickets away from the most passengers come first, because a long list is cut off. */
 export function renderChanges(changes: readonly RunChange[], state: 'to change' | 'changed'): string {
   if (changes.length === 0) return '';
   const lines = changes

@@ -44,7 +44,8 @@ export async function followRealtime(options: RealtimeOptions, invocation: Invoc
       const earlier = read?.index;
       const index = await readSource({ ...source(clock.wallMs()), from, days: 2 * DAYS_AROUND + 1 }).then(
         (timetable) => new TripIndex(timetable),
-        // The import reports a static feed that has become invalid. Delays continue meanwhile, with the last valid one.
+        // If the static feed has become invalid, keep applying delays with its last valid version. The periodic import reports
+        // the error.
         (error: unknown) => earlier ?? Promise.reject(error),
       );
       read = { index, atMs: clock.monotonicMs() };

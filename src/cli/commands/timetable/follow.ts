@@ -34,10 +34,16 @@ interface FollowValues extends Omit<FeedValues, 'from' | 'as'>, PublishFlags {
   readonly realtime?: string;
 }
 
-/** A program that copies a feed writes more often than this. */
+/**
+ * A feed is read only after its files have been unchanged for this long. A program that is still copying a feed writes more
+ * often.
+ */
 export const SETTLE_MS = 2_000;
 const EVERY_MS_MIN = 1_000;
-/** A date is published a day before its sale opens, so there must be several rounds a day. */
+/**
+ * The longest interval between imports. There must be several a day, because a date is published only one day before its sale
+ * opens.
+ */
 const EVERY_MS_MAX = 12 * 3_600_000;
 
 const NOTES = `It runs until it is stopped. Each round imports today and the next N days, and skips the runs that are already published, so it

@@ -152,7 +152,8 @@ function consentOf({ amend, yes, confirmCancel }: ImportValues): Consent | undef
 }
 
 function amendResult(feed: Feed, tally: Tally, past: boolean, made: RunChanges): Result {
-  // A run that another import published meanwhile, with another plan, has not been compared.
+  // Count the runs that a concurrent import published with a different plan. They were not compared with the feed, so not
+  // amended.
   const notCompared = tally.otherPlan.length - tally.differing.length;
   return {
     human: renderChanges(made.changes, 'changed') + renderSkipped(made.skipped),

@@ -1,4 +1,4 @@
-/** Formats one round of following a feed, for `timetable follow` and `start`. */
+/** Formats the result of one periodic import of a feed, for `timetable follow` and `start`. */
 import { plural } from '../../../text/format.js';
 import { STABLE_FOR_MS } from '../../../timetable/amend/cancellation-limit.js';
 import type { Round } from '../../../timetable/follow/follower.js';

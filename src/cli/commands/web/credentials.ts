@@ -1,6 +1,7 @@
 /**
- * Loads the certificate with which one site of the gateway connects to a secure cluster. A certificate with any other role is
- * refused, because a process that faces the internet must not hold more rights than it needs.
+ * Loads the certificate with which one site of the web gateway (the shop or the console) connects to a secure cluster. The
+ * certificate must have exactly the role that the site needs, because a process that faces the internet must not hold more rights
+ * than necessary.
  */
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';

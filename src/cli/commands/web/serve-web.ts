@@ -34,7 +34,7 @@ export async function serveWeb(values: WebValues, { terminal, caller }: Invocati
     if (set === undefined) return undefined;
     const files = credentialsOfSite(site, set.cert, file, env);
     if (files !== undefined) credentials.push(files);
-    // Nodes limit each caller, so on an insecure cluster every gateway takes a name of its own.
+    // Nodes apply their limits per caller name. On a cluster without TLS, each gateway therefore uses a caller name of its own.
     const options = {
       seeds,
       caller: `${site}-${process.pid}`,
@@ -63,7 +63,8 @@ export async function serveWeb(values: WebValues, { terminal, caller }: Invocati
 
   const signals = listenForStop();
   let serving: Serving | undefined;
-  // Without its parent the nodes are gone too, so a gateway that is still starting would wait for them forever.
+  // Exit when the parent `railkv start` is gone. Its nodes exit too, so a gateway that is still starting would wait for them
+  // forever.
   onParentGone(() =>
     serving ? serving.stop('the process that started this gateway is gone') : process.exit(),
   );

@@ -98,7 +98,10 @@ function checked(
   throw new UsageError(`${option} ${problem}`, 'see railkv web --help');
 }
 
-/** An insecure cluster trusts every name, so its gateway must not be reachable from other machines, not even through a proxy. */
+/**
+ * A cluster without TLS trusts any name that a caller claims. Its gateway must therefore not be reachable from other machines,
+ * not even through a proxy.
+ */
 function checkExposure(site: Site, address: string, publicUrl: string | undefined, isSecure: boolean): void {
   const isLocal = isLoopback(parseAddress(address)?.host ?? '');
   if (isLocal && (publicUrl === undefined || isLoopbackUrl(publicUrl))) return;
