@@ -17,5 +17,5 @@ it('every kind of load of the web benchmark gets its responses', async () => {
   expect(rows.filter(({ answered, failures }) => answered === 0 || Object.keys(failures).length > 0)).toEqual(
     [],
   );
-  expect(verdicts.at(-1)).toContain('0 orders failed');
+  expect(verdicts.at(-1)).toContain(', 0 orders failed');
 }, 300_000);

@@ -148,7 +148,10 @@ async function mix(): Promise<void> {
   record('mix, searches', [found]);
   const busy = (await cluster.busyRefusals()) - busyBefore;
   const failed = sum(Object.values(orders.failures)) + orders.shed;
-  verdicts.push(`mix: ${failed} orders failed, and ${busy} calls were refused as busy; the target is 0`);
+  const rates = `${whole(orders.perSecond)} of ${flags.orderRate} orders and ${whole(found.perSecond)} of ${whole(flags.searchRate)} searches a second`;
+  verdicts.push(
+    `mix: at ${rates}, ${failed} orders failed, and ${busy} calls were refused as busy; the target is 0`,
+  );
 }
 
 try {

@@ -109,10 +109,11 @@ describe('public reads', () => {
       const sales = new Sales(sim.gateway);
       app = apiApp(sim.gateway, sales, headerIdentity);
       const queries = vi.spyOn(sim.cluster.nodes[0]!.services.placement, 'findStations');
-      const responses: (Response | Promise<Response>)[] = [];
+      const responses: Promise<Response>[] = [];
       for (let batch = 0; batch < 10; batch += 1) {
-        for (let each = 0; each < 1_000; each += 1) responses.push(app.request(`/v1${path}`));
-        await Promise.all(responses.slice(-1));
+        for (let each = 0; each < 1_000; each += 1)
+          responses.push(Promise.resolve(app.request(`/v1${path}`)));
+        await responses.at(-1);
         await sim.cluster.run(100);
       }
       const statuses = (await Promise.all(responses)).map(({ status }) => status);
