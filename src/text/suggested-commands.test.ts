@@ -49,6 +49,7 @@ describe('the commands in a next step', () => {
     ],
     ['list the rows with railkv fares check, and correct them', ['railkv fares check']],
     ['find them: railkv store audit on copies of the directories; then wait', []],
+    ['check it: railkv payments, and the log of railkv services', ['railkv payments']],
     ['free some space on /var/lib/railkv data', []],
   ])('are found in "%s"', (text, commands) => {
     expect(commandsIn(text)).toEqual(commands);

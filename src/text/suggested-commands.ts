@@ -12,8 +12,10 @@ export interface Passage {
 /** A word that a shell takes literally. A comma belongs to it only if more of the word follows, as in `n1,n2`. */
 const PLAIN_WORD = /(?:[\p{L}\p{M}\p{N}_@%+=:./-]|,(?![\s;)]|$))+/u;
 const CLAUSE_END = /(?=$|[;,)](?:[\s;,)]|$)|\n| \()/;
+/** In `the log of railkv services`, the words name a running process, which the reader must not start again. */
+const NO_MENTION = /(?<! of )/;
 const COMMAND = new RegExp(
-  `${COMMAND_START.source}${PLAIN_WORD.source}(?: (?:${QUOTED_WORD.source}|${PLAIN_WORD.source}))*${CLAUSE_END.source}`,
+  `${NO_MENTION.source}${COMMAND_START.source}${PLAIN_WORD.source}(?: (?:${QUOTED_WORD.source}|${PLAIN_WORD.source}))*${CLAUSE_END.source}`,
   'gu',
 );
 /**
