@@ -95,7 +95,8 @@ class Pass {
     let { deleted } = page;
     while (deleted < page.full && (await this.#isGone(pageKey(buyer, deleted + 1)))) deleted += 1;
     const kept = await this.#kept(page.orders);
-    // A service may be archiving the older half of a full page. All services that do so must write the same half.
+    // Do not remove single orders from a full page. A service may be archiving its older half, and all services that archive it
+    // must write the same orders.
     const orders = page.orders.length >= NEWEST_ORDERS_MAX && kept.length > 0 ? page.orders : kept;
     const free = page.free.filter(({ atMs }) => nowMs - atMs < FREE_KEPT_MS);
     const isEmpty = orders.length === 0 && free.length === 0 && deleted === page.full;

@@ -53,7 +53,10 @@ export class PassengerIds {
     return this.#differs ? [MISMATCH] : [];
   }
 
-  /** Rejects a secret that differs from the first one, because other ids would let a passenger buy a second ticket for one run. */
+  /**
+   * Loads the key. It fails if this process has a different secret than the process that stored the salt. A different secret
+   * would give the same document another id, so that its holder could buy a second ticket for one run.
+   */
   async #load(call: CallOptions): Promise<PassengerKey> {
     const stored = parse(
       (await this.kv.get(PASSENGER_KEY, { ...call, read: 'linearizable' }))?.value ??

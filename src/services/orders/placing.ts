@@ -138,24 +138,24 @@ export class Placing {
     return order;
   }
 
-  /** Reads the buyer's list and checks the key, because a concurrent order for another train may have taken it since the last read. */
+  /** Rereads the buyer's list, and checks that no concurrent order for another train has taken the idempotency key meanwhile. */
   async #newest(intent: OrderIntent, buyer: string, call: CallOptions): Promise<Page> {
     return checkKey(intent, await this.parts.listed.newest(buyer, call));
   }
 
-  /** Handles a refused attempt: it returns the order of an earlier attempt and completes its listing, or throws like `#placedBefore`. */
+  /** Handles a rejected attempt: returns an earlier attempt's order and adds it to the buyer's list. Throws if there is none. */
   async #repeated(refusal: unknown, intent: OrderIntent, buyer: string, call: CallOptions): Promise<Order> {
     const newest = (): Promise<Page> => this.#newest(intent, buyer, call);
     const known = await this.#placedBefore(refusal, intent, buyer, call);
     const isFree = known.money === undefined;
     if (known.state === (isFree ? 'sold' : 'held')) await this.#list(buyer, known, undefined, newest, call);
-    // An order that lost its key to a concurrent order was cancelled or, if it is free, refunded. It must be rejected again.
+    // If a concurrent order took the same key, this order was cancelled (refunded, if free). `newest` then rejects the retry too.
     if (known.state === 'cancelled' || known.state === 'expired' || isFree) await newest();
     return known;
   }
 
   /**
-   * Keeps the order from the nodes while the free seats belong to buyers with better places.
+   * Rejects the order, without sending it to a node, if the free seats are kept for buyers who are ahead on the room's waitlist.
    * @throws RailkvError SOLD_OUT or SERVER_BUSY
    */
   async #checkWaitlist(turn: Turn, intent: OrderIntent, buyer: string, call: CallOptions): Promise<void> {
@@ -285,7 +285,8 @@ export class Placing {
   }
 
   /**
-   * Holds the seats, or sells them immediately if they are free, so that no payment of 0 reaches a provider. Returns undefined if the journey is sold out, which the nodes report only for a key that has no order.
+   * Holds the seats. If their fare is 0, it sells them immediately, so that no payment of 0 reaches a provider. Returns undefined
+   * if the journey is sold out, which the nodes report only if the idempotency key has no order.
    * @throws RailkvError REQUEST_ID_REUSED if the key already has an order, even an identical one, or any error of `tickets.buy`.
    */
   async #hold(
@@ -403,7 +404,7 @@ const unknown = ({ key, reference }: OrderIntent, cause: unknown): RailkvError =
     },
   );
 
-/** Compares the seat that was chosen and not the present one, because an amendment may have moved the ticket. */
+/** Whether the order matches the request. It compares the chosen seats, because an amendment may have moved a ticket since. */
 function isOf(order: Order, { from, to, passengers, class: asked }: OrderIntent): boolean {
   const byId = new Map(passengers.map(passengerFrom).map((passenger) => [passenger.id, passenger]));
   return (

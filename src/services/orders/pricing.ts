@@ -1,7 +1,7 @@
 /**
- * Keeps the order service's fares resolved against the timetable. Fare files and timetables change independently, so the names in
- * the fares are looked up again when the files change, and when a train calls at a station that is new. `fare-watch.ts` also
- * refreshes them periodically.
+ * Matches the line and station names in the fare files to the timetable, and keeps the result up to date. Fare files and
+ * timetables change independently, so the names are looked up again when the files change, and when a train stops at a new
+ * station. `fare-watch.ts` also repeats the lookup periodically.
  */
 import type { FareTable } from '../../fares/fare-table.js';
 import { Fares } from '../../fares/fares.js';
@@ -13,7 +13,7 @@ export class Pricing {
   #lookups = 0;
   #resolved: { readonly fares: Fares; readonly lookup: number } | undefined;
   #running: Promise<Fares> | undefined;
-  /** For each line and station that a plan has named, the number of lookups that had begun before it was first seen. */
+  /** For each pair of line and station in a run's plan, the value of `#lookups` at the time when the pair was first seen. */
   readonly #firstSeen = new Map<string, number>();
 
   constructor(
@@ -22,8 +22,9 @@ export class Pricing {
   ) {}
 
   /**
-   * Returns fares that can price the plan's journeys. Stations are registered before their runs are published, so one lookup after
-   * a station was first seen is enough, even if the fares do not name the station. Concurrent callers share lookups.
+   * Returns fares that can price the journeys of a run's plan. If the plan has a station that the fares do not know, the names
+   * are looked up again, but only once for that station. One lookup is enough, because a station is registered before its runs
+   * are published. Concurrent callers share lookups.
    * @throws RailkvError if a lookup is needed and the cluster does not respond
    */
   async faresFor(table: FareTable, plan: Plan): Promise<Fares> {

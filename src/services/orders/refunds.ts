@@ -127,7 +127,8 @@ export class Refunds {
 }
 
 /**
- * The store refuses such a refund too. This check keeps a quote from offering it.
+ * Rejects the refund of a ticket that staff have already checked. The store rejects such a refund too, but this check also keeps
+ * a quote from offering it.
  * @throws RailkvError ALREADY_CHECKED if staff have checked one of the tickets
  */
 function refuseChecked(order: Order, asked: readonly string[]): void {

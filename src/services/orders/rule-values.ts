@@ -25,7 +25,7 @@ function numberIn(text: string): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** A capital M alone is left out, because it may mean months. */
+/** The duration units, with their length in milliseconds. `M` alone is not accepted for minutes, because it may mean months. */
 const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^ms$/i, 1],
   [/^(s|secs?|seconds?|秒)$/i, 1_000],

@@ -107,7 +107,7 @@ export function timeToPayMs(rules: Rules, leftMs: number): number {
   return Math.min(leftMs, rules.timeToPay.find(({ before }) => leftMs >= before)?.time ?? 0);
 }
 
-/** The part of the rules that an order keeps from its sale on. */
+/** Returns the refund rules that are stored with an order when it is sold, so that later changes to the rules do not affect it. */
 export const refundTermsOf = ({ refundFee, freeRefund, freeRefundFromDelay }: Rules): RefundTerms => ({
   fees: refundFee.map(({ before, percent }) => ({ beforeMs: before, percent })),
   free: { afterPayingMs: freeRefund.afterPaying, beforeMs: freeRefund.before, perDay: freeRefund.aDay },

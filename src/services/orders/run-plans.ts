@@ -1,6 +1,7 @@
 /**
- * Caches the stops, times and classes of runs. An amendment can outdate a cached plan. That cannot cause a wrong sale, because the nodes
- * check every purchase against the present plan. To avoid a wrong rejection, a plan that does not allow a request is read again.
+ * Caches the plans of runs: their stops, times and classes. A cached plan is out of date after the run is amended. That cannot
+ * cause a wrong sale, because the nodes check every purchase against the current plan. It could cause a wrong rejection, so the
+ * plan is read again whenever the cached plan does not allow a request.
  */
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';

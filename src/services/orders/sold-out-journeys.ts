@@ -71,8 +71,9 @@ export class SoldOutJourneys {
 }
 
 /**
- * Whether some segment has too few free seats, which proves that the journey is sold out. A journey can also be sold out because
- * no single seat is free on all its segments, but only the nodes can detect that. They also decide while the boarding stop has a quota.
+ * Returns true if some segment has too few free seats, which proves that the journey is sold out. False leaves the decision to
+ * the nodes. Only they can detect that a journey is sold out because no single seat is free on all its segments. The result is
+ * also false while seats are kept as a quota for the boarding stop.
  */
 function lacksSeats({ open, inventory, blocks = [] }: RunDetail, journey: Journey): boolean {
   if (blocks.some(({ quota, fromStop, seats }) => quota && fromStop === journey.fromStop && seats.length > 0))

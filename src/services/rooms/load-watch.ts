@@ -1,12 +1,13 @@
 /**
- * Decides from the calls of this process whether the waiting rooms admit buyers too fast. It watches the orders of admitted buyers
- * (the store), the creation of payments (the provider), and the orders that the process itself refuses as busy.
+ * Detects from the calls of this process whether the waiting rooms admit buyers too fast. It watches three kinds of overload:
+ * slow or failing orders of admitted buyers (the store is overloaded), slow or failing creation of payments (the provider is
+ * overloaded), and orders that this process rejects as busy (the service is overloaded).
  */
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { CALM_MS, type Overload } from './queue-state.js';
 
-/** There is an overload if at least this share of the calls, and at least this many, are slow or fail. */
+/** There is an overload if the slow or failed calls reach both this fraction of all calls and the minimum number below. */
 const BAD_SHARE = 0.1;
 const BAD_MIN = 3;
 const ORDER_SLOW_MS = 1_000;
@@ -20,7 +21,7 @@ interface Sample {
   failed?: boolean;
 }
 
-/** The latest call of each buyer in the last seconds. A buyer counts once, so that a script cannot slow the queue down. */
+/** The latest call of each buyer in the last few seconds. Each buyer counts once, so that one bot cannot lower the admission rate. */
 class RecentCalls {
   readonly #samples = new Map<string, Sample>();
 
@@ -43,7 +44,7 @@ class RecentCalls {
     }
   }
 
-  /** A call counts as slow before it has ended, because a dependency that hangs would otherwise be noticed last. */
+  /** Whether too many calls are slow or failed. Calls in progress count too, so that a dependency that hangs is noticed early. */
   areOverloaded(): boolean {
     const nowMs = this.clock.monotonicMs();
     let bad = 0;
@@ -62,7 +63,8 @@ export class LoadWatch {
   #refused = 0;
 
   constructor(clock: Clock) {
-    // A timeout is not a failure of the store, because the buyer chooses it. If the store caused it, the call was slow.
+    // A timeout does not count as a failure of the store, because the buyer chooses the timeout. If the store did cause it, the
+    // call already counts as slow.
     this.orders = new RecentCalls(clock, ORDER_SLOW_MS, ({ reason }) => reason === 'SERVER_BUSY');
     this.payments = new RecentCalls(clock, PAYMENT_SLOW_MS, ({ retry }) => retry !== 'never');
   }

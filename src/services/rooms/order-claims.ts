@@ -1,7 +1,7 @@
 /**
- * Limits a buyer to one order in a waiting room. Before any seat is held, the buyer's key is set to the order's reference by
- * compare-and-set, so the limit is exact across processes. The buyer's order list cannot do this, because it is written after the
- * hold and an order stays valid if that write fails.
+ * Limits each buyer to one order per waiting room. The buyer has a claim: an entry in the key-value store that names this order.
+ * The claim is written with compare-and-set before any seat is held, so the limit is exact across processes. The buyer's order
+ * list cannot enforce the limit, because it is written after the hold, and an order stays valid if that write fails.
  */
 import type { CallOptions, KvApi, Order, TicketsApi } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -39,7 +39,7 @@ export async function claimOrder(
   throw new RailkvError('SERVER_BUSY', `buyer ${call.buyer} has too many concurrent order requests`);
 }
 
-/** Once this has returned false, the order can never get seats. */
+/** Whether the order is held or sold. A false result is final: the order can never get seats afterwards. */
 async function hasSeats(
   tickets: ClaimStore['tickets'],
   reference: string,
@@ -51,7 +51,7 @@ async function hasSeats(
       throw error;
     });
   let order = await read();
-  // Another process may be about to hold the seats. Settling either finds that hold, or prevents it.
+  // Another process may be about to hold the seats. `settle` either finds that hold, or prevents it from ever running.
   if (order === undefined && (await tickets.settle(reference, call)).outcome === 'done') order = await read();
   return order?.state === 'held' || order?.state === 'sold';
 }

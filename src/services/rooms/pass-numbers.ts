@@ -1,12 +1,16 @@
 /**
- * Gives out the pass numbers of one room, in order of arrival. All joins that wait in this process share one write, and no buyer
- * has a row. The stored counter falls, because the store's only atomic arithmetic is `decrement`.
+ * Assigns the pass numbers of one waiting room, in order of arrival, from one counter in the key-value store. Nothing is stored
+ * per buyer, and all joins that are waiting in this process share one write. The counter counts down, because `decrement` is the
+ * store's only atomic arithmetic.
  */
 import type { CallOptions, KvApi } from '../../client/index.js';
 import { SharedCall } from '../shared-call.js';
 
 const NUMBERS = 10 ** 14;
-/** A process remembers this many buyers of a room and gives them the same number again, so that repeated joins do not lengthen the queue. */
+/**
+ * The maximum number of buyers per room whose pass numbers this process remembers. A remembered buyer who joins again gets the
+ * same number, so that repeated joins do not lengthen the queue.
+ */
 const REMEMBERED_MAX = 100_000;
 
 export class PassNumbers {

@@ -1,9 +1,9 @@
 /**
- * The state of a waiting room's queue, and its transitions. It is one JSON value in the key-value store, which any service process
- * may advance by compare-and-set, so the queue needs no leader.
+ * The state of a waiting room's queue, and its transitions. It is one JSON value in the key-value store, which any service
+ * process may advance by compare-and-set, so the queue needs no leader.
  *
- * Admission follows the clock and not the departures, so buyers who have left stall nothing. The rate rises steadily while buyers
- * wait, and is halved on overload, like the window of TCP.
+ * Buyers are admitted at a rate per second, regardless of whether earlier buyers have finished. A buyer who has left therefore
+ * does not stall the queue. The rate rises steadily while buyers wait and is halved on overload, as in TCP congestion control.
  */
 import { z } from 'zod';
 
@@ -28,7 +28,7 @@ const schema = z.looseObject({
   seed: z.string().optional(),
   /** The number of passes that were given out before the lottery. */
   drawn: z.int().min(0),
-  /** The last admitted place, with a fraction. */
+  /** The highest place in the queue that has been admitted. It is fractional, because a step can admit a fraction of a buyer. */
   serving: z.number().min(0),
   rate: z.number().positive(),
   /** How much longer the rate stays unchanged. */
@@ -48,13 +48,18 @@ export const newQueue = (secret: string, rateMax: number): QueueState => ({
   steps: 0,
 });
 
-/** Admits the buyers of the time that has passed. @param joined The highest pass number that was given out. */
+/**
+ * Advances the queue by admitting as many buyers as the rate allows in `elapsedMs`.
+ * @param joined The highest pass number that was given out.
+ */
 export function stepped(state: QueueState, joined: number, elapsedMs: number, rateMax: number): QueueState {
   const stepMs = Math.min(elapsedMs, STEP_MS_MAX);
   const { rate } = state;
-  // An empty queue saves up one second of admissions, so that a lone buyer does not wait and a sudden crowd does.
+  // `serving` may run ahead of the last buyer by one second of admissions. A lone buyer is then admitted immediately, whereas a
+  // sudden crowd still has to wait.
   const serving = Math.max(state.serving, Math.min(state.serving + (rate * stepMs) / 1_000, joined + rate));
-  // The rate grows only while it is in use, because otherwise nothing has shown that the cluster can take it.
+  // The rate grows only while buyers are waiting. Otherwise the current rate is not reached, so it is unknown whether the cluster
+  // can handle it.
   const mayGrow = state.calmMs === 0 && serving < joined;
   const growth = mayGrow ? (Math.max(1, rate * GROWTH) * stepMs) / 1_000 : 0;
   return {
@@ -67,8 +72,8 @@ export function stepped(state: QueueState, joined: number, elapsedMs: number, ra
 }
 
 /**
- * Halves the rate, unless that was just done. Any caller can make a service refuse calls by flooding it, so such refusals do not
- * lower the rate below its starting value.
+ * Halves the admission rate, unless it was halved within the last CALM_MS. An overload of the service itself does not lower the
+ * rate below RATE_START, because any caller can cause such an overload by flooding the service.
  */
 export function slowed(state: QueueState, overload: Overload): QueueState {
   const least = overload === 'service' ? RATE_START : RATE_MIN;

@@ -11,7 +11,10 @@ import { SERVICE_KEYS } from '../../proto/keys.js';
 const PREFIX = `${SERVICE_KEYS.from}rooms/`;
 const DELETIONS_AT_ONCE = 64;
 
-/** The creation time is included because a snapshot can have the keys of a room that its copy of group 0 lacks, whose serial is then reused. */
+/**
+ * The prefix of a room's keys. It includes the creation time, because a serial can be reused after a restore: a cluster snapshot
+ * can contain the keys of a room although its copy of the placement driver's state (group 0) does not contain that room.
+ */
 export const prefixOf = ({ serial, createdMs }: RoomSettings): string => `${PREFIX}${serial}-${createdMs}/`;
 
 /** The first key after all keys with this prefix. '0' is the character after '/'. */

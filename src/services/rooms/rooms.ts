@@ -29,8 +29,9 @@ const TICK_MS = 1_000;
 /** A room that should admit buyers and has not advanced for this long is reported as a fault. */
 const STALLED_MS = 15_000;
 /**
- * The interval at which the keys of ended rooms are deleted. It restarts when a room ends, so that a process whose clock is fast
- * cannot delete a queue that is still in use. Nodes reject the commands of a process whose clock is more than 15 minutes ahead.
+ * The interval at which the keys of ended rooms are deleted. The interval restarts when a room ends. A process whose clock is
+ * fast sees a room end too early, and this delay keeps it from deleting a queue that is still in use. The delay is long enough,
+ * because nodes reject the commands of a process whose clock is more than 15 minutes ahead.
  */
 export const CLEAN_UP_AFTER_MS = 20 * 60_000;
 
@@ -50,7 +51,7 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   /** The queue of each room that has not ended, by the prefix of its keys. */
   #queues = new Map<string, RoomQueue>();
   #known: RoomSettingsList = { revision: 0, rooms: [] };
-  /** This time and the next are on the monotonic clock. */
+  /** When `#known` was last read. This time and `#cleanUpMs` are on the monotonic clock. */
   #knownMs = Number.NEGATIVE_INFINITY;
   #cleanUpMs: number;
   readonly #refresh = new SharedCall(() => this.#readSettings());
@@ -264,7 +265,10 @@ export class Rooms implements RoomsService, Worker, HasMetrics, HasFaults {
   }
 }
 
-/** A seller can name any buyer, so it could enter the lottery any number of times. @throws RailkvError PERMISSION_DENIED */
+/**
+ * Rejects a seller that the room does not list. A seller can name any buyer, so it could enter the lottery any number of times.
+ * @throws RailkvError PERMISSION_DENIED
+ */
 function checkSeller({ id, role }: Caller, room: RoomSettings): void {
   if (role !== 'seller' || room.sellers.includes(id)) return;
   throw new RailkvError(

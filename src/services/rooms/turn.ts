@@ -19,7 +19,7 @@ export class Turn {
     return this.queue.settings.serial;
   }
 
-  /** Whether buyers wait for seats of this run and class, so that `applyForSeats` must be asked before the nodes. */
+  /** Whether buyers are waiting for seats of this run and class. If so, call `applyForSeats` before sending the order to a node. */
   get hasWaitlist(): boolean {
     return this.queue.waitlist.isInUse(this.applicant.wanted);
   }

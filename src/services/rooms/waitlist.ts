@@ -1,17 +1,20 @@
 /**
- * Gives the seats that return to a sold-out run, such as those of expired holds, to the buyers with the best places. Without it they
- * would go to the script that asks most often.
+ * Gives the seats that become free again on a sold-out run, such as those of expired holds, to the buyers with the earliest
+ * places in the waiting room's queue. Without a waitlist, these seats would go to the bot that retries most often.
  *
- * A buyer who finds no seat is listed for `LISTED_MS`, and renews the entry by ordering again. Another buyer may take a seat only if
- * enough are left after the listed buyers with better places. The lists are in the memory of each process.
+ * A buyer who finds no seat stays on the waitlist for `LISTED_MS`, and renews the entry by ordering again. A buyer may take seats
+ * only if enough remain for the listed buyers with earlier places. Each process keeps its own waitlists in memory.
  */
 import type { RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 
 export const LISTED_MS = 30_000;
-/** How often a listed buyer should order again. With calls spread over two processes, each sees the buyer within `LISTED_MS`. */
+/**
+ * How often a listed buyer should order again. Even if the calls alternate between two processes, each gets one within
+ * `LISTED_MS`.
+ */
 export const RENEW_MS = 10_000;
-/** The length of one list. Buyers with worse places are not recorded, and yield to all who are. */
+/** The maximum length of one waitlist. Buyers with later places are not recorded, and rank behind all listed buyers. */
 const ENTRIES_MAX = 1_000;
 
 export interface WantedSeats {
@@ -43,7 +46,7 @@ export class Waitlist {
     return this.#lists.has(listKey(wanted));
   }
 
-  /** Whether enough seats are free for the applicant after the buyers with better places. If not, the applicant is listed. */
+  /** Whether enough seats remain for the applicant once the buyers with earlier places are served. If not, it lists the applicant. */
   apply(applicant: Applicant, run: RunDetail): boolean {
     const { buyer, place, wanted } = applicant;
     const key = listKey(wanted);
@@ -80,7 +83,10 @@ export class Waitlist {
   }
 }
 
-/** Counts free seats by segment. The nodes decide the cases that the counts cannot: a closed sale, and a stop with a quota of its own. */
+/**
+ * Whether enough seats remain on each segment after the `better` entries have got theirs. If the sale is closed or the boarding
+ * stop has a quota, the seat counts cannot answer that. The result is then true, which leaves the decision to the nodes.
+ */
 function hasSeatsAfter(better: readonly Entry[], wanted: WantedSeats, run: RunDetail): boolean {
   const { open, inventory, blocks = [] } = run;
   const hasQuota = blocks.some(
