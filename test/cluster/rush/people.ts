@@ -22,7 +22,7 @@ interface HttpOrder {
   readonly id: string;
   readonly reference: string;
   readonly state: string;
-  readonly tickets: readonly { readonly coach: number; readonly seat: string }[];
+  readonly tickets: readonly { readonly seat: string }[];
 }
 
 export class People {
@@ -42,7 +42,7 @@ export class People {
     const order = await this.#order(buyer, standing.pass);
     if (order === undefined) return;
     this.crowd.counts.ordered += 1;
-    buyer.sees(`coach ${order.tickets[0]?.coach}, seat ${order.tickets[0]?.seat} is held`);
+    buyer.sees(`seat ${order.tickets[0]?.seat} is held`);
     if (buyer.number % 50 === 1) await this.#cancel(buyer, order);
     else await this.#pay(buyer, order);
   }

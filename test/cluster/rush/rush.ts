@@ -80,15 +80,11 @@ class Rush {
     const watching = scripts.watch();
     for (const buyer of crowd.buyers)
       crowd.begin(buyer, buyer.isScript ? scripts.run(buyer) : people.run(buyer, this.#arrivalOf(buyer)));
-    const [admittedWhenFull, lastSeatMs] = await Promise.all([
-      this.#whenFull(),
-      this.#untilSoldOut().finally(() => {
-        crowd.isOver = true;
-      }),
-      this.#kill(),
-      watching,
-    ]);
-    await this.#report(people, lastSeatMs);
+    const selling = this.#untilSoldOut().finally(() => {
+      crowd.isOver = true;
+    });
+    const reporting = selling.then((lastSeatMs) => this.#report(people, lastSeatMs));
+    const [admittedWhenFull] = await Promise.all([this.#whenFull(), reporting, this.#kill(), watching]);
     return await this.#audit(trip, admittedWhenFull);
   }
 
@@ -170,9 +166,10 @@ class Rush {
         gateway.start();
         await gateway.untilReady();
       }),
-      this.#untilHeld(0.4).then(async (isReached) => {
-        if (!isReached) return;
+      this.#untilHeld(0.1).then(async () => {
+        // The leader is looked up in advance, because the lookup could otherwise outlast the sale on a busy machine.
         const id = await stage.leaderOf(LINE);
+        if (!(await this.#untilHeld(0.4))) return;
         const leader = targetsOf(stage).find(({ name }) => name === id)!;
         await leader.kill();
         killed(`${id}, the leader of the train's line`);
