@@ -1,6 +1,6 @@
 /**
  * The people of the rush. Each does through the HTTP API what the shop's waiting page does: it joins once, reads its place at the page's
- * intervals, and submits the prepared order at its turn. One in fifty cancels the order instead of paying.
+ * intervals, and submits the prepared order at its turn. One early person in 40 cancels the order instead of paying.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RENEW_MS } from '../../../src/services/rooms/waitlist.js';
