@@ -3,9 +3,9 @@
  * buyer's place in the queue. A pass has the form `ROOM.SERIAL.NUMBER.LOT.SIGNATURE`. NUMBER is the sequence number of the join,
  * and LOT is a hash of the buyer's name.
  *
- * These functions do not check the signature, because only the order services have the signing key (services/rooms/passes.ts).
+ * Only the order services have the key for `signPass` and `verifyPass`. The other functions do not check the signature.
  */
-import { createHash } from 'node:crypto';
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { pb } from './index.js';
 import { type RoomSettings, roomSettingsFromWire } from './rooms.js';
 
@@ -64,8 +64,34 @@ export function parsePass(pass: string): PassFields | undefined {
   return { room, serial: Number(serial), number: Number(number), lot };
 }
 
-export const lotOf = (buyer: string): string =>
-  createHash('sha256').update(buyer).digest('base64url').slice(0, 16);
+const lotOf = (buyer: string): string => createHash('sha256').update(buyer).digest('base64url').slice(0, 16);
+
+/** Returns the first 132 bits of an HMAC, as text. */
+export const keyedHash = (secret: string, text: string): string =>
+  createHmac('sha256', secret).update(text).digest('base64url').slice(0, 22);
+
+export function signPass(
+  secret: string,
+  { id, serial }: RoomSettings,
+  buyer: string,
+  number: number,
+): string {
+  const fields = `${id}.${serial}.${number}.${lotOf(buyer)}`;
+  return `${fields}.${keyedHash(secret, `${fields} ${buyer}`)}`;
+}
+
+/** Returns the fields of a pass, or undefined unless it was signed for this room and this buyer. */
+export function verifyPass(
+  secret: string,
+  room: RoomSettings,
+  buyer: string,
+  pass: string,
+): PassFields | undefined {
+  const fields = parsePass(pass);
+  if (fields === undefined) return undefined;
+  const [given, signed] = [Buffer.from(pass), Buffer.from(signPass(secret, room, buyer, fields.number))];
+  return given.length === signed.length && timingSafeEqual(given, signed) ? fields : undefined;
+}
 
 /**
  * Returns the place of a pass in the queue, or undefined before the lottery. A pass that was issued before the lottery gets a

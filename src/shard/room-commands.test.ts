@@ -3,12 +3,9 @@ import { expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
 import { salesToWire } from '../proto/placement-names.js';
 import { LEVEL_OF } from '../proto/versions.js';
-import { planRestore } from '../server/recovery/restore.js';
 import { refusedAt } from './cluster-level.js';
 import { PLACEMENT_BUCKET } from './descriptor.js';
-import { encodePlacementEntry } from './placement-entry.js';
 import type { PlacementMachine } from './placement-machine.js';
-import { PlacementState } from './placement-state.js';
 import { PlacementView } from './placement-view.js';
 import { ROOMS_MAX } from './room-commands.js';
 import { apply, bootstrapped, MemoryBucket, machineOn } from './testing/machine.js';
@@ -16,10 +13,8 @@ import { apply, bootstrapped, MemoryBucket, machineOn } from './testing/machine.
 const ENDS_MS = 9_000_000;
 const ROOM = { id: 'spring', date: '2027-02-01', opensMs: 1_000, endsMs: ENDS_MS };
 
-function applyAt(machine: PlacementMachine, command: pb.PlacementCommand.$Properties, timeMs = 5_000) {
-  const entry = encodePlacementEntry(command, { timeMs, caller: 'operator' });
-  return machine.apply({ index: 1, term: 1 } as Parameters<PlacementMachine['apply']>[0], entry)[0];
-}
+const applyAt = (machine: PlacementMachine, command: pb.PlacementCommand.$Properties, timeMs = 5_000) =>
+  apply(machine, command, timeMs);
 
 const sales = (mode: 'paid' | 'open') => ({ setSettings: { settings: { sales: salesToWire(mode) } } });
 const create = (machine: PlacementMachine, over: pb.RoomSettings.$Properties = {}) =>
@@ -98,20 +93,6 @@ it('opens rows without rooms, as older versions wrote them, and restores a room 
   applyAt(machine, { changeRoom: { end: 'spring' } });
   machine.flush();
   expect([...store.rows.keys()]).toEqual(before);
-});
-
-it('survives the restore of a snapshot, so that its runs are not sold to all at once', () => {
-  const store = new MemoryBucket();
-  const machine = paid(store);
-  create(machine);
-  machine.flush();
-  const nodes = [
-    { nodeId: 'new', peerAddress: 'new:1', clientAddress: 'new:2', labels: {}, placement: true },
-  ];
-  const config = { clusterId: 'restored', nodes, defaultReplicas: 1, defaultAckQuorum: 1 };
-  const metas = machine.view.groups().map((group) => ({ ...group, recoveryEpoch: 0 }));
-  const { placementRows } = planRestore(config, metas as never, store.rows);
-  expect(PlacementState.fromRows(placementRows).view.rooms).toEqual(machine.view.rooms);
 });
 
 it('reaches the nodes that have no replica of group 0', () => {

@@ -3,11 +3,17 @@ import type { KvApi, RoomSettings } from '../../client/index.js';
 import type { Env, Random } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { passStanding, placeOf, roomFromWire } from '../../proto/room-pass.js';
+import {
+  keyedHash,
+  passStanding,
+  placeOf,
+  roomFromWire,
+  signPass,
+  verifyPass,
+} from '../../proto/room-pass.js';
 import { roomSettingsToWire } from '../../proto/rooms.js';
 import { SharedCall } from '../shared-call.js';
 import { PassNumbers } from './pass-numbers.js';
-import { digest, signPass, verifyPass } from './passes.js';
 import {
   decodeQueue,
   newQueue,
@@ -122,7 +128,7 @@ export class RoomQueue {
     if (isInDoubt) state = await orUnavailable(this.sync());
     const place = isInDoubt ? placeOf(state, fields) : known;
     if (place === undefined || place > state.serving) throw this.#notYourTurn(pass);
-    return { place, claimKey: `${prefixOf(this.settings)}orders/${digest(state.secret, buyer)}` };
+    return { place, claimKey: `${prefixOf(this.settings)}orders/${keyedHash(state.secret, buyer)}` };
   }
 
   #notYourTurn(pass: string): RailkvError {
