@@ -69,8 +69,13 @@ async function buy(page: Page, url: string, stop: (name: string) => Promise<unkn
 }
 
 async function desktop(browser: Browser, shop: string): Promise<void> {
-  const { page, close } = await visit(browser, { scale: SCALE });
-  await buy(page, `${shop}/en/`, async (name) => name === 'search' && save('shop', page));
+  const { page, close } = await visit(browser, { height: 780, scale: SCALE });
+  await buy(page, `${shop}/en/`, async (name) => {
+    if (name === 'search') await save('shop', page);
+    if (name !== 'seats') return;
+    await page.evaluate(`document.querySelector('.columns').scrollIntoView(); scrollBy(0, -16)`);
+    await save('shop-seats', page);
+  });
   await close();
 }
 
