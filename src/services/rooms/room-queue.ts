@@ -1,4 +1,7 @@
-/** One waiting room in one process: a copy of the queue's state, from which passes are issued and checked, and the work of advancing it. */
+/**
+ * One waiting room as one service process sees it. It keeps a cached copy of the queue's state, issues and checks passes against
+ * that copy, and advances the queue.
+ */
 import type { KvApi, RoomSettings } from '../../client/index.js';
 import type { Env, Random } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -27,9 +30,9 @@ import { prefixOf } from './room-keys.js';
 import { orUnavailable } from './unavailable.js';
 import { Waitlist } from './waitlist.js';
 
-/** A process admits no buyer on the basis of a copy that is older than this. */
+/** The maximum age of the cached queue state that may be used to admit a buyer. */
 export const COPY_MS_MAX = 10_000;
-/** A process advances the queue when no process has done so for this long. It is a little less than the second between two ticks. */
+/** A process advances the queue if no process has done so for this long. It is just under the tick interval of one second. */
 const STEP_MS = 900;
 const CALL = { timeoutMs: 5_000 } as const;
 
@@ -46,7 +49,7 @@ export class RoomQueue {
   #state: QueueState | undefined;
   /** The times below are on this process's monotonic clock, so that admission does not depend on the clocks of other machines. */
   #readMs = Number.NEGATIVE_INFINITY;
-  /** When this process first saw the present step. */
+  /** When this process last saw the queue advance, that is, when it first saw the current value of `steps`. */
   #steppedMs: number;
 
   constructor(
@@ -119,7 +122,8 @@ export class RoomQueue {
         `this run is sold through waiting room ${id}, and the order has ${pass === '' ? 'no pass' : 'a pass that is not valid for this buyer and room'}: join the room`,
         { metadata: { room: id } },
       );
-    // Another process may already have told the buyer that it is their turn, so a refusal that is in doubt needs a new read.
+    // The cached state may be behind, and another process may already have told the buyer that their turn has come. If the queue
+    // could have reached the buyer's place by now, read the state again before rejecting the order.
     const known = placeOf(state, fields);
     const isInDoubt =
       known === undefined
@@ -187,7 +191,7 @@ export class RoomQueue {
     const joined = this.#numbers.highest;
     if (state.seed !== undefined)
       return paused || this.stillMs < STEP_MS ? state : stepped(state, joined, this.stillMs, rateMax);
-    // The seed is made only after the count is fixed, so nobody can know it while joining the lottery.
+    // The seed is generated only after the number of lottery participants is fixed, so no buyer can know it when joining.
     const drawn = { ...state, seed: randomText(this.env.random), drawn: joined };
     return paused ? drawn : stepped(drawn, joined, STEP_MS, rateMax);
   }
