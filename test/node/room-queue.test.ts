@@ -5,6 +5,7 @@ import { silentLogger } from '../../src/env/env.js';
 import { roomFromWire } from '../../src/proto/room-pass.js';
 import { memoryKv } from '../../src/services/orders/testing/memory-kv.js';
 import { CLEAN_UP_AFTER_MS, Rooms, type RoomsStore } from '../../src/services/rooms/rooms.js';
+import { orUnavailable } from '../../src/services/rooms/unavailable.js';
 import { SeededRandom } from '../sim/seeded-random.js';
 import { EPOCH_MS, NodeClock, VirtualTime } from '../sim/virtual-clock.js';
 
@@ -111,7 +112,7 @@ class Scene {
     seconds: number,
     kind: 'watchOrder' | 'watchPayment',
     ms: number,
-    end = () => {},
+    end: () => unknown = () => {},
   ): Promise<void> {
     for (let second = 0; second < seconds; second += 1) {
       const call = () => new Promise<void>((resolve) => this.clocks[1].after(ms, resolve)).then(end);
@@ -267,6 +268,11 @@ describe('admission', () => {
     const scene = await atFullRate();
     await scene.load(3, 'watchOrder', 10, fail('SOLD_OUT'));
     await scene.load(3, 'watchOrder', 10, fail('UNKNOWN'));
+    // The timeout may also end the write of the order's claim, which the buyer sees as SERVER_BUSY.
+    for (const reason of ['UNKNOWN', 'DEADLINE_EXCEEDED'] as const)
+      await scene.load(3, 'watchOrder', 10, () =>
+        orUnavailable(Promise.reject(new RailkvError(reason, 'timeout'))),
+      );
     for (let at = 0; at < 100; at += 1)
       await scene.b.watchOrder('script', async () => fail('SERVER_BUSY')()).catch(() => {});
     await scene.run(3_000);

@@ -162,3 +162,18 @@ it('the services of a process without the status call are found by probing', asy
 it('no audited method is streamed, because streams write no audit lines', () => {
   expect([...STREAMED_CALLS].filter((path) => rpcRow(path)?.audited)).toEqual([]);
 });
+
+it('counts a payment towards the load of the waiting rooms only under a buyer that the caller may name', async () => {
+  const watched: string[] = [];
+  const watchPayment = <T>(buyer: string, begin: () => Promise<T>): Promise<T> => {
+    watched.push(buyer);
+    return begin();
+  };
+  const service = await serve({ ...PAYMENTS_ONLY, rooms: { watchPayment } as ServedHere['rooms'] });
+  const { railkv } = await clientOf([service]);
+  const pay = (buyer: string) => railkv.orders.pay('jinghu/G1/2026-12-02/key', { buyer });
+  await pay('alice');
+  await pay('x'.repeat(10_000)).catch(() => {});
+  expect(watched).toHaveLength(1);
+  expect(watched).toContain('alice');
+});

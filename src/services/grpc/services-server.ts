@@ -13,6 +13,7 @@ import {
 } from '../../edge/grpc/call-listener.js';
 import { type StreamedMethod, takeCalls } from '../../edge/grpc/call-stream.js';
 import { decodeRequest, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
+import { actingFor } from '../../edge/identity/acting-for.js';
 import type { Caller } from '../../proto/principal.js';
 import {
   CALLS,
@@ -135,9 +136,10 @@ export class ServicesServer {
    */
   #paymentsHandlers(payments: PaymentsService, rooms: ServedHere['rooms']): Handlers<typeof PAYMENTS> {
     return {
-      begin: this.#serve(PAYMENTS.begin, 'settle', (caller, request, deadlineMs) => {
+      begin: this.#serve(PAYMENTS.begin, 'settle', async (caller, request, deadlineMs) => {
         const begin = () => payments.begin(caller, request, deadlineMs);
-        return rooms ? rooms.watchPayment(request.buyer || caller.id, begin) : begin();
+        // The name is checked first, because a buyer could otherwise hide an overload among calls under invented names.
+        return await (rooms ? rooms.watchPayment(actingFor(caller, request.buyer).caller, begin) : begin());
       }),
       look: this.#serve(PAYMENTS.look, 'query', (...call) => payments.look(...call)),
       payBackAgain: this.#serve(PAYMENTS.payBackAgain, 'settle', (...call) => payments.payBackAgain(...call)),

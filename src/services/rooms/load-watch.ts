@@ -15,6 +15,16 @@ const PAYMENT_SLOW_MS = 2_000;
 
 const isTooMany = (bad: number, all: number): boolean => bad >= BAD_MIN && bad >= all * BAD_SHARE;
 
+/**
+ * A timeout does not count as a failure of the store, because the buyer chooses the timeout. If the store did cause it, the call
+ * already counts as slow. The cause is checked too, because `orUnavailable` reports a timeout as SERVER_BUSY.
+ */
+function isStoreBusy({ reason, cause }: RailkvError): boolean {
+  const isTimeout =
+    cause instanceof RailkvError && (cause.reason === 'DEADLINE_EXCEEDED' || cause.reason === 'UNKNOWN');
+  return reason === 'SERVER_BUSY' && !isTimeout;
+}
+
 interface Sample {
   readonly startedMs: number;
   endedMs?: number;
@@ -63,9 +73,7 @@ export class LoadWatch {
   #refused = 0;
 
   constructor(clock: Clock) {
-    // A timeout does not count as a failure of the store, because the buyer chooses the timeout. If the store did cause it, the
-    // call already counts as slow.
-    this.orders = new RecentCalls(clock, ORDER_SLOW_MS, ({ reason }) => reason === 'SERVER_BUSY');
+    this.orders = new RecentCalls(clock, ORDER_SLOW_MS, isStoreBusy);
     this.payments = new RecentCalls(clock, PAYMENT_SLOW_MS, ({ retry }) => retry !== 'never');
   }
 
