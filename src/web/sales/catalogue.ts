@@ -2,9 +2,12 @@
 import {
   type Offer,
   RailkvError,
+  type ReadCallOptions,
   type Room,
   type RunDetail,
   roomOfRun,
+  type SearchRequest,
+  type SearchResult,
   type SeatMap,
   type Trip,
   type TripFares,
@@ -32,14 +35,17 @@ export const STATIONS_MS = 60_000;
 const CANCELLED_MS = 30_000;
 const CANCELLED_TIMEOUT_MS = 1_000;
 const ROOMS_TIMEOUT_MS = 2_000;
+/** Free seats are read again from the group's leader if the replica that responded may be further behind than this. */
+const AGE_MS_MAX = 5_000;
 
 const MIB = 1_024 * 1_024;
-/** The sizes in memory include the encoded response that the API keeps beside a value. */
+/** Estimated sizes in memory, for the caches' limits. They include the encoded JSON that the API keeps with each cached value. */
 const OFFER_BYTES = 3_072;
 const STOP_BYTES = 512;
 const SEAT_BYTES = 48;
 
 const STALE = { read: 'stale' } as const;
+const CURRENT = { read: 'linearizable', timeoutMs: 1_000 } as const;
 
 export class Catalogue {
   readonly #fares: FareCache;
@@ -85,9 +91,12 @@ export class Catalogue {
   }
 
   seats(offerId: string): Promise<SeatMap> {
-    return this.#seats.get(offerId, async () =>
-      this.gateway.railkv.tickets.seats(await this.offer(offerId), STALE),
-    );
+    return this.#seats.get(offerId, async () => {
+      const offer = await this.offer(offerId);
+      const read = (options: ReadCallOptions) => this.gateway.railkv.tickets.seats(offer, options);
+      const stale = await read(STALE);
+      return stale.asOf.ageMs <= AGE_MS_MAX ? stale : await this.#orElse(read(CURRENT), stale);
+    });
   }
 
   async room(id: string): Promise<Room> {
@@ -104,9 +113,9 @@ export class Catalogue {
     return { hits: total('hits'), loads: total('loads'), bytes: total('bytes') };
   }
 
-  /** Drops every cached fare, because a price that has changed usually means that the fare files were replaced. */
+  /** Drops the cached prices of one offer. Other offers keep theirs, because any buyer can cause this call by sending a wrong price. */
   forgetPrices(offerId: string): void {
-    this.#fares.clear();
+    this.#fares.delete(offerId);
     this.#offers.delete(offerId);
   }
 
@@ -116,7 +125,7 @@ export class Catalogue {
 
   async #search(key: string, { from, to, date }: OfferQuery): Promise<OfferList> {
     const { railkv } = this.gateway;
-    const found = await railkv.tickets.search({ from, to, date, wider: true });
+    const found = await this.#findOffers({ from, to, date, wider: true });
     const [offers, cancelled] = await Promise.all([
       this.#priced(found.offers),
       this.#cancelled.get(key, () =>
@@ -133,8 +142,7 @@ export class Catalogue {
 
   async #offer(id: string): Promise<OfferDetail> {
     const trip = tripOfOfferId(id);
-    const { tickets } = this.gateway.railkv;
-    const run = await tickets.run(trip.run, STALE);
+    const run = await this.gateway.railkv.tickets.run(trip.run, STALE);
     const amended = run.amendments?.at(-1)?.reason;
     if (run.cancelled)
       throw new RailkvError('RUN_CANCELLED', `train ${trip.run.train} is cancelled`, {
@@ -144,7 +152,7 @@ export class Catalogue {
     const origin = stops[trip.from.stop];
     if (origin?.station !== trip.from.station || stops[trip.to.stop]?.station !== trip.to.station)
       throw notServed(trip);
-    const { offers, unanswered } = await tickets.search({
+    const { offers, unanswered } = await this.#findOffers({
       from: trip.from.station,
       to: trip.to.station,
       date: dateIn(origin.timezone, origin.departureMs),
@@ -161,12 +169,22 @@ export class Catalogue {
     return { ...priced!, stops, ...(amended !== undefined && { amended }) };
   }
 
+  /** Searches at any replica, and again at the leaders if a replica is far behind, as it is just after a restart. */
+  async #findOffers(request: SearchRequest): Promise<SearchResult> {
+    const { tickets } = this.gateway.railkv;
+    const stale = await tickets.search({ ...request, ...STALE });
+    if (stale.ageMs <= AGE_MS_MAX) return stale;
+    const current = await this.#orElse(tickets.search({ ...request, ...CURRENT }), stale);
+    return current.unanswered.length > stale.unanswered.length ? stale : current;
+  }
+
   async #priced(offers: readonly Offer[]): Promise<Pick<OfferList, 'offers' | 'pricesMissing'>> {
     const cached = offers.map((offer) => this.#fares.peek(offer));
     const missing = offers.filter((_, at) => cached[at] === undefined);
+    // The timetable is useful without prices and rooms too, so the search succeeds even if no order service responds.
     const [loaded, rooms] = await Promise.all([
-      this.#orNone(this.#fares.load(missing)),
-      this.#orNone(this.#allRooms()),
+      this.#orElse(this.#fares.load(missing), []),
+      this.#orElse(this.#allRooms(), []),
     ]);
     const nowMs = this.gateway.clock.wallMs();
     let next = 0;
@@ -180,14 +198,14 @@ export class Catalogue {
     return this.#rooms.get('', () => this.gateway.railkv.rooms.list({ timeoutMs: ROOMS_TIMEOUT_MS }));
   }
 
-  /** Returns an empty list if no order service responds, because the timetable is useful without prices and rooms too. */
-  async #orNone<Item>(read: Promise<readonly Item[]>): Promise<readonly Item[]> {
+  /** Returns the result of a read, or `fallback` if the cluster refuses the read or does not respond. */
+  async #orElse<Result>(read: Promise<Result>, fallback: Result): Promise<Result> {
     try {
       return await read;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      this.gateway.log.debug({ reason: error.reason, error: error.message }, 'order service read failed');
-      return [];
+      this.gateway.log.debug({ reason: error.reason, error: error.message }, 'optional read failed');
+      return fallback;
     }
   }
 }

@@ -8,10 +8,10 @@ import type { Clock } from '../../env/env.js';
 import { offerIdOf } from './ids.js';
 
 const FARES_MS = 60_000;
-/** The time for a journey without a fare. It is short because an import publishes trains before their fares are matched. */
+/** How long it is cached that a journey has no fare. The time is short because new trains get their fares soon after an import. */
 const NO_FARES_MS = 5_000;
 const JOURNEYS_MAX = 20_000;
-/** A search does not wait longer for its prices. */
+/** The longest time that a search waits for its prices. */
 const TIMEOUT_MS = 2_000;
 
 interface Entry {
@@ -47,7 +47,7 @@ export class FareCache {
     return loaded;
   }
 
-  clear(): void {
-    this.#entries.clear();
+  delete(offerId: string): void {
+    this.#entries.delete(offerId);
   }
 }

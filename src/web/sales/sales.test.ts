@@ -2,9 +2,10 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { flatFares } from '../../../test/sim/order-services.js';
 import { runOf } from '../../../test/sim/split-world.js';
 import { FARE, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
-import { RailkvError } from '../../client/index.js';
+import { RailkvError, type TicketsApi } from '../../client/index.js';
+import { readRules } from '../../services/orders/rules.js';
 import { offerIdOf, orderIdOf, referenceOfOrderId, tripOfOfferId } from './ids.js';
-import type { BuyerOrder, OrderRequest } from './sales.js';
+import { type BuyerOrder, type OrderRequest, Sales } from './sales.js';
 
 const ALICE = { name: 'alice' };
 
@@ -97,6 +98,42 @@ describe('a search', () => {
   });
 });
 
+describe('a replica that is a minute behind', () => {
+  /** Returns a gateway whose stale reads return the present state from now on. With `isLeaderless`, all other reads fail. */
+  async function lagging(isLeaderless = false): Promise<Sales> {
+    const { railkv } = sim.gateway;
+    const { tickets } = railkv;
+    const ageMs = 60_000;
+    const found = { ...(await tickets.search(JOURNEY)), ageMs };
+    const map = await tickets.seats(found.offers[0]!);
+    const atLeader = <Result>(read: () => Promise<Result>): Promise<Result> =>
+      isLeaderless ? Promise.reject(new RailkvError('NO_LEADER', 'no leader')) : read();
+    const reads: Partial<TicketsApi> = {
+      search: async (request) =>
+        request.read === 'linearizable' ? atLeader(() => tickets.search(request)) : found,
+      seats: async (trip, options) =>
+        options?.read === 'linearizable'
+          ? atLeader(() => tickets.seats(trip, options))
+          : { ...map, asOf: { ...map.asOf, ageMs } },
+    };
+    const replaced = new Proxy(tickets, {
+      get: (target, name): unknown => Reflect.get(reads, name) ?? Reflect.get(target, name),
+    });
+    return new Sales({ ...sim.gateway, railkv: { ...railkv, tickets: replaced } });
+  }
+
+  it.each([
+    ['is replaced by the leader', false, 24],
+    ['is still used while the group has no leader', true, 25],
+  ])('%s', async (_, isLeaderless, seatsLeft) => {
+    const sales = await lagging(isLeaderless);
+    await place();
+    expect((await sales.search(JOURNEY)).offers[0]?.classes).toMatchObject([{ seatsLeft }]);
+    expect((await sales.offer(offer)).classes).toMatchObject([{ seatsLeft }]);
+    expect((await sales.seats(offer)).coaches[0]?.free).toHaveLength(seatsLeft);
+  });
+});
+
 describe('an order', () => {
   it('has its chosen seat and a signed barcode, and only its buyer can read it', async () => {
     const [seat = ''] = (await sim.sales.seats(offer)).coaches[0]!.free.slice(-1);
@@ -111,6 +148,38 @@ describe('an order', () => {
     sim.services.fares = flatFares(60_000);
     await expect(place()).rejects.toMatchObject({ reason: 'PRICE_CHANGED', metadata: { price: '60000' } });
     expect((await sim.sales.offer(offer)).classes[0]?.price).toBe(60_000);
+  });
+
+  it('with a wrong price leaves the fares of other journeys in the cache', async () => {
+    const other = { ...JOURNEY, to: 'NKH' };
+    await sim.sales.search(other);
+    await expect(place({ price: 1 })).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
+    await sim.cluster.run(1_000);
+    const fares = vi.spyOn(sim.services.orders, 'fares');
+    await sim.sales.search(other);
+    expect(fares).not.toHaveBeenCalled();
+  });
+
+  it('that was free is returned to a retry, although the ticket has a price by then', async () => {
+    const request = { key: 'free-key', price: 0, passengers: [{ id: 'baby', kind: 'infant' }] };
+    const { id } = await place(request);
+    sim.services.rules = readRules('reducedFares: { infant: 10% }', 'rules.yaml');
+    expect(await place(request)).toMatchObject({ id, order: { state: 'sold' } });
+    await expect(place({ ...request, key: 'other-key' })).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
+  });
+
+  it('is paid and read separately from the order of another buyer with the same key and id', async () => {
+    const bob = { name: 'bob' };
+    const request = { key: 'same-key', offer, class: 'second', passengers: [{ id: 'p2' }], price: FARE };
+    const unpaid = await sim.sales.place(bob, request);
+    await sim.sales.pay(bob, unpaid.id);
+    const { id, order } = await buy({ key: 'same-key' });
+    expect(id).toBe(unpaid.id);
+    expect(order).toMatchObject({ state: 'sold', tickets: [{ passengerId: 'p1' }] });
+    expect((await sim.sales.order(bob, id)).order).toMatchObject({
+      state: 'held',
+      tickets: [{ passengerId: 'p2' }],
+    });
   });
 
   it('is accepted at the price 0 only if it is free', async () => {

@@ -4,6 +4,7 @@
  */
 import { LRUCache } from 'lru-cache';
 import {
+  formatOrderReference,
   normalizeDocument,
   type OrderContact,
   type Passenger,
@@ -127,7 +128,7 @@ export class Sales {
     if (!KEY_SHAPE.test(key)) throw invalidField('key', 'the key must be 8 to 64 letters, digits, _ or -');
     const offer = tripOfOfferId(request.offer);
     try {
-      if (price === 0) await this.#checkFree(offer, request);
+      if (price === 0) await this.#checkFree(buyer, offer, request);
       const passengers = await this.#identify(request.passengers);
       const pass = await this.#passOf(buyer, request);
       // Every attempt counts as a retry, because another gateway may be working on the same key.
@@ -300,20 +301,26 @@ export class Sales {
   }
 
   /**
-   * Checks that an order at the price 0 is free. The order service does not check it, because it reads 0 as "any price".
+   * Checks that an order at the price 0 is free. The order service does not check it, because it reads 0 as "any price". The retry of
+   * an existing order passes, because it must get that order even if the fares have changed since.
    * @throws RailkvError PRICE_CHANGED
    */
-  async #checkFree(trip: Trip, request: OrderRequest): Promise<void> {
-    const [fares] = await this.gateway.railkv.orders.fares([trip]);
+  async #checkFree(buyer: Buyer, trip: Trip, request: OrderRequest): Promise<void> {
+    const { orders } = this.gateway.railkv;
+    const [fares] = await orders.fares([trip]);
     const fare = fares?.classes.find((each) => each.class === request.class);
     if (fares === undefined || fare === undefined) return; // The order service rejects the order with the exact reason.
     const fareOf = (kind: string | undefined): number =>
       fare.reduced?.find((each) => each.kind === kind)?.amount ?? fare.amount;
     const total = request.passengers.reduce((sum, { kind }) => sum + fareOf(kind), 0);
-    if (total > 0)
+    if (total === 0) return;
+    const reference = formatOrderReference({ ...trip.run, orderId: request.key });
+    await orders.get(reference, { buyer: buyer.name, skipProvider: true }).catch((error: unknown) => {
+      if (!is(error, 'ORDER_NOT_FOUND')) throw error;
       throw new RailkvError('PRICE_CHANGED', 'the order is not free: nothing was ordered', {
         metadata: { price: String(total), currency: fares.currency },
       });
+    });
   }
 }
 
