@@ -7,7 +7,7 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DeadlineHeap } from './deadline-heap.js';
-import { NO_WAITER } from './proposals.js';
+import { NO_WAITER } from './entry-waiter.js';
 
 /**
  * The delay before another attempt to propose an expiry entry. An attempt fails if the group cannot accept an entry, or if this

@@ -5,8 +5,9 @@
  */
 import { LEVEL_OF } from '../../../proto/versions.js';
 import type { NodeView } from '../node-view.js';
+import { NO_WAITER } from './entry-waiter.js';
 import type { Gates } from './gates.js';
-import { NO_WAITER, type TicketReplica } from './proposals.js';
+import type { TicketReplica } from './proposals.js';
 
 export interface MigratingNode extends Pick<NodeView, 'env' | 'view'> {
   readonly registry: { led(): Iterable<TicketReplica> };

@@ -13,7 +13,7 @@ import { ROWS_FORMAT } from '../../../proto/versions.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
 import { type Digest, formatDigest } from '../../../store/state/digest.js';
 import type { PeerTransport } from '../../peer-transport.js';
-import { NO_WAITER } from '../commands/proposals.js';
+import { NO_WAITER } from '../commands/entry-waiter.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { DigestTally, type DigestVerdict } from './digest-tally.js';
