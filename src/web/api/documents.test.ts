@@ -9,7 +9,7 @@ import { OPERATIONS } from './operations.js';
 import { problemResponse } from './problem.js';
 import { referencePage } from './reference-page.js';
 import type { Json } from './resources.js';
-import { EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID } from './schemas.js';
+import { EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID } from './schemas/index.js';
 
 const GATEWAY = { publicUrl: 'https://tickets.example/shop', basePath: '/shop', log: silentLogger };
 const PAGE = referencePage(GATEWAY);

@@ -1,11 +1,12 @@
 /** Generates the OpenAPI 3.1 document from the operations and their schemas. `npm run docs` writes it to docs/openapi.json. */
 import { z } from 'zod';
+import { compareText } from '../../env/sorted.js';
 import { KEY_SHAPE } from '../sales/sales.js';
-import { components } from './fields.js';
 import { cacheControl, type Operation } from './operation.js';
 import { OPERATIONS } from './operations.js';
 import { type ListedReason, REASON_TEXTS, statusOf } from './reasons.js';
-import { EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID, EXAMPLE_ROOM_ID, problem } from './schemas.js';
+import { components } from './schemas/fields.js';
+import { EXAMPLE_OFFER_ID, EXAMPLE_ORDER_ID, EXAMPLE_ROOM_ID, problem } from './schemas/index.js';
 
 export type JsonSchema = z.core.JSONSchema.JSONSchema;
 
@@ -40,9 +41,11 @@ const JSON_SCHEMA_OPTIONS = {
   },
 } as const;
 
+/** Returns the named schemas in JSON Schema form, sorted by name. */
 export function componentSchemas(): Record<string, JsonSchema> {
   const { schemas } = z.toJSONSchema(components, { ...JSON_SCHEMA_OPTIONS, uri: (id) => SCHEMAS + id });
-  return Object.fromEntries(Object.entries(schemas).map(([id, { $id, $schema, ...schema }]) => [id, schema]));
+  const sorted = Object.entries(schemas).sort(([a], [b]) => compareText(a, b));
+  return Object.fromEntries(sorted.map(([id, { $id, $schema, ...schema }]) => [id, schema]));
 }
 
 export function componentName(schema: z.ZodType): string {

@@ -14,7 +14,7 @@ import {
   standingJson,
   stationListJson,
 } from './resources.js';
-import * as schemas from './schemas.js';
+import * as schemas from './schemas/index.js';
 
 const OFFER_REFUSALS = [
   'RUN_NOT_FOUND',

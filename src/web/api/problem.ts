@@ -6,7 +6,7 @@ import { isoIn } from '../../text/time-zones.js';
 import type { Gateway } from '../gateway.js';
 import { PublicError } from '../sales/public-error.js';
 import { isListed, OTHER_REFUSAL, REASON_TEXTS, retryOf, statusOf } from './reasons.js';
-import type { problem } from './schemas.js';
+import type { problem } from './schemas/index.js';
 
 type Problem = z.output<typeof problem>;
 

@@ -21,7 +21,7 @@ import type {
   PassState,
   PricedOffer,
 } from '../sales/types.js';
-import type * as schemas from './schemas.js';
+import type * as schemas from './schemas/index.js';
 
 export type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
 type Journey = Pick<Offer, 'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay'>;
