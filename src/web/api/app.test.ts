@@ -303,6 +303,8 @@ describe('a waiting room', () => {
     expect(await join()).toMatchObject(refusal(403, 'PERMISSION_DENIED'));
     expect(await place({ pass })).toMatchObject(refusal(403, 'PERMISSION_DENIED'));
     expect(await place()).toMatchObject(refusal(409, 'PASS_REQUIRED'));
+    const ofUnknownRoom = pass.replace('spring', 'autumn');
+    expect(await place({ pass: ofUnknownRoom })).toMatchObject(refusal(409, 'PASS_REQUIRED'));
     actAs('agency');
     expect((await place({ pass: (await join()).body.pass })).status).toBe(201);
   });

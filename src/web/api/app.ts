@@ -38,7 +38,7 @@ export function apiApp(gateway: Gateway, sales: Sales, identity: Identity): Hono
   ];
   const app = new Hono();
   for (const { method, path, handle } of routes) app.on(method, path, handle);
-  // A catch-all route would do the same, but would give every request a second handler, which costs hono its fast path.
+  // `notFound` is used instead of a catch-all route, because hono is faster when a request matches only one handler.
   app.notFound((context) => unmatched(gateway, routes, context));
   app.onError((error) => problemResponse(gateway, error));
   return app;

@@ -31,10 +31,10 @@ const EXAMPLE_IDS: Readonly<Record<string, string>> = {
 };
 
 const JSON_SCHEMA_OPTIONS = {
-  // A schema of the input side allows unknown fields unless it is strict, as responses must.
+  // In zod's `input` mode, only strict objects forbid unknown fields. Responses must allow them, because later versions may add fields.
   io: 'input',
   override: ({ jsonSchema }: { readonly jsonSchema: JsonSchema }): void => {
-    // These only restate how zod and TypeScript represent the value.
+    // These keywords are removed because they only restate how zod and TypeScript represent the value.
     delete jsonSchema.readOnly;
     if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;
     if (jsonSchema.format !== undefined) delete jsonSchema.pattern;

@@ -1,6 +1,6 @@
 /**
- * The two kinds of operation: a public read, which any cache may keep, and a call for one buyer, which none may. An operation holds its
- * schemas and its handler together, so that the OpenAPI document cannot differ from the validation.
+ * The two kinds of operation: a public read, whose response may be cached, and a call for one buyer, whose response must not be.
+ * An operation holds its schemas and its handler together, so that the OpenAPI document cannot differ from the validation.
  *
  * The routes are registered from a list instead of a chain of typed hono calls, because inferring such a chain takes seconds to compile.
  */
@@ -62,7 +62,7 @@ export class PublicBody {
 
   constructor(text: string, maxAgeS: number, contentType = 'application/json') {
     this.#bytes = Buffer.from(text);
-    // The tag is weak and ignores `ageMs`, which differs with every load although the content is the same.
+    // The ETag is weak and ignores `ageMs`, which differs with every load although the content is the same.
     const content = text.replace(/"ageMs":\d+/, '');
     this.#tag = `"${content.length.toString(36)}-${crc32(content).toString(36)}"`;
     this.#cacheHeaders = { etag: `W/${this.#tag}`, 'cache-control': cacheControl(maxAgeS), ...CORS };
@@ -161,7 +161,10 @@ function targetOf<Query extends z.ZodObject>(
   return { id: req.param('id') ?? '', query: (schema && readQuery(schema, req.url)) as z.output<Query> };
 }
 
-/** An error of `Identity` is about the caller's credentials. The same reason from the cluster would be about the gateway's. */
+/**
+ * Marks an error of `Identity` as safe to show, because it is about the caller's credentials. An unmarked authentication error comes
+ * from the cluster and is about the gateway's own credentials.
+ */
 function rethrowAsPublic(error: unknown): never {
   if (!(error instanceof RailkvError)) throw error;
   throw new PublicError(error.reason, error.message, { retryAfterMs: error.retryAfterMs });

@@ -49,7 +49,7 @@ export function problemResponse(
   const { status = statusOf(reason), errors } = error instanceof RequestError ? error.http : {};
   const explained = status === 503 && !isListed(reason) ? 'UNREACHABLE' : reason;
   const text = isListed(explained) ? REASON_TEXTS[explained] : OTHER_REFUSAL;
-  // A message about a field describes the caller's own input, wherever it was written.
+  // A message about an invalid field is shown even if a service wrote it, because it describes only the caller's own input.
   const field = reason === 'INVALID_REQUEST' ? error.metadata['field'] : undefined;
   const body: Problem = {
     type: `${publicUrl}/v1/docs#${isListed(explained) ? explained : 'errors'}`,
@@ -74,7 +74,7 @@ export function problemResponse(
   });
 }
 
-/** Replaces an error that only an operator can act on. */
+/** Returns the error to report. An internal error, or a fault of the gateway's own credentials, is replaced by a generic error. */
 function errorForCaller(thrown: unknown): RailkvError {
   if (thrown instanceof PublicError) return thrown;
   if (!(thrown instanceof RailkvError) || thrown.reason === 'INTERNAL')

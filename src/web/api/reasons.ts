@@ -97,8 +97,8 @@ export const REASON_TEXTS = {
     "The train is sold in a waiting room. Join it, and order with this buyer's pass. The same key can be used.",
   ),
   ABANDONED: text(
-    'Key used up',
-    'The order was not placed, and its key can place no order. Order again, with a new key.',
+    'Idempotency key unusable',
+    'The order was not placed, and its key cannot be used again. Order again, with a new key.',
   ),
   REQUEST_ID_REUSED: text(
     'Idempotency key reused',
@@ -192,7 +192,10 @@ export function statusOf(reason: Reason): number {
   return STATUS_OF_REASON[reason] ?? (isTemporary ? 503 : (STATUS_OF_GRPC[grpc] ?? 409));
 }
 
-/** An HTTP caller has no other replica to choose, and cannot tell what a timeout has done, so its policy follows from the status. */
+/**
+ * Returns the retry policy for an HTTP caller. It differs from the SDK's policy for the same reason, because an HTTP caller cannot
+ * choose another replica, and cannot know whether a request that timed out took effect.
+ */
 export function retryOf(status: number): 'never' | 'later' | 'same-id' {
   if (status === 429 || status === 503) return 'later';
   return status >= 500 ? 'same-id' : 'never';

@@ -88,7 +88,7 @@ const TYPE_NAMES: Readonly<Record<string, string>> = {
 };
 const UNITS: Readonly<Record<string, string>> = { string: ' characters', array: ' items' };
 
-/** Words a fault so that it follows the name of its field. */
+/** Describes a validation error in words that follow the field's name, such as "is required". */
 function faultOf(issue: z.core.$ZodRawIssue): string | undefined {
   if (issue.input === undefined) return 'is required';
   const bound = (side: string, limit: unknown, origin: string): string =>

@@ -13,7 +13,7 @@ export function assetsApp(assets: ReadonlyMap<string, Asset>): Hono {
   return new Hono().get('/assets/:name', (context) => {
     const asset = assets.get(context.req.param('name'));
     if (asset === undefined) return context.notFound();
-    // The tag is weak, because the compressed and the plain body share it.
+    // The ETag is weak, because the compressed and the plain body share it.
     const tag = `"${asset.version}"`;
     const headers = { etag: `W/${tag}`, 'cache-control': 'public, max-age=60', vary: 'accept-encoding' };
     if (context.req.header('if-none-match')?.includes(tag))

@@ -1,6 +1,7 @@
 /**
- * Keeps the complete responses to the busiest public URLs for a moment, as a caching proxy would. In a rush, most requests repeat a
- * few searches. A replay skips routing and validation, which together cost twice as much as sending the response.
+ * Keeps the complete responses to the busiest public URLs for a moment, as a caching proxy would. When a sale opens, most requests
+ * repeat a few searches. Sending a stored response again (a replay) skips routing and validation, which together cost twice as
+ * much as sending the response.
  */
 import type { Clock } from '../../env/env.js';
 
@@ -12,7 +13,7 @@ const BODY_BYTES_MAX = 64 * 1024;
 export interface Replay {
   /** The route's label in the metrics. */
   readonly route: string;
-  /** Names and values in turn. */
+  /** Header names alternating with their values, as `writeHead` accepts them. */
   readonly headers: string[];
   readonly body: Uint8Array;
 }
@@ -25,7 +26,7 @@ export interface SentResponse {
 }
 
 export class ReplayCache {
-  /** A URL is stored with its second response, so that a lone client always sees the effect of its own changes. */
+  /** A response is stored only when its URL is requested a second time within the interval, so that only busy URLs are replayed. */
   readonly #entries = new Map<string, Replay | 'seen once'>();
   #emptiedMs = Number.NEGATIVE_INFINITY;
 

@@ -1,6 +1,6 @@
 /**
- * The checks that a request passes before an application sees it: the rate of its address, the Host header, the origin of a
- * change, and the size of the body.
+ * The checks that a request passes before an application sees it: the rate limit of its client address, the Host header, the
+ * size of the body, and the origin of any request that changes something (against cross-site request forgery).
  *
  * They work on the raw request line and headers and are not hono middleware. A cached search then reaches its handler without a
  * `Headers` object or a chain of promises, and a refusal costs less than any response.
@@ -12,7 +12,7 @@ import { RailkvError, type Reason } from '../../proto/errors.js';
 import { ClientAddresses } from './client-address.js';
 
 export const BODY_BYTES_MAX = 16 * 1024;
-/** The number of addresses with a rate bucket. The least recently seen address is evicted first. */
+/** The maximum number of addresses whose rate is tracked. The least recently seen address is evicted first. */
 const ADDRESSES_MAX = 100_000;
 /** An address may send this many seconds' worth of requests in a burst, because a page loads together with its assets. */
 const BURST_SECONDS = 4;
@@ -115,7 +115,7 @@ export class RequestGuard {
     return name === this.#public.hostname || name === '[::1]' || isLoopback(name);
   }
 
-  /** Browsers send at least one of the two headers with every change, and a page can forge neither. */
+  /** Browsers send `Sec-Fetch-Site` or `Origin` with every request that changes something, and a page can forge neither header. */
   #isSameOrigin(headers: RequestHead['headers'], forPrograms: boolean): boolean {
     const { origin, host, 'sec-fetch-site': site } = headers;
     if (site !== undefined) return site === 'same-origin';

@@ -1,7 +1,7 @@
 /** The headers that every response of the gateway starts with. An application may replace one, as public searches do with `cache-control`. */
 
 /** Pages may load scripts, styles and images from the gateway alone, and none of them inline, so injected markup cannot run. */
-export const CONTENT_SECURITY_POLICY = [
+const CONTENT_SECURITY_POLICY = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self'",
@@ -14,7 +14,7 @@ export const CONTENT_SECURITY_POLICY = [
 
 export function securityHeaders(publicUrl: string): readonly (readonly [name: string, value: string])[] {
   const { protocol, hostname } = new URL(publicUrl);
-  // The header covers every port of a host, so on localhost it would lock a developer out of other programs.
+  // Strict-Transport-Security covers every port of a host, so on localhost it would block a developer's other plain HTTP servers.
   const pinsHttps = protocol === 'https:' && hostname !== 'localhost';
   return [
     ['content-security-policy', CONTENT_SECURITY_POLICY],

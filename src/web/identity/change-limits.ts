@@ -8,7 +8,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { Buyer } from '../gateway.js';
 import { isSafeMethod } from '../http/request-guard.js';
 
-/** Changes a second. */
+/** The allowed rates, in requests per second. They count only requests that change something. */
 export interface ChangeRates {
   readonly changesPerBuyer: number;
   readonly changesPerSeller: number;

@@ -1,5 +1,5 @@
 /**
- * Admits to the console of a secure cluster only those who could run `railkv status`. A browser signs in with a token once, and a
+ * Restricts the console of a secure cluster to the roles that may run `railkv status`. A browser signs in with a token once, and a
  * script sends the token with each request.
  */
 import { type Context, Hono } from 'hono';

@@ -131,7 +131,7 @@ export class OidcSignIn {
 
   async #finish(context: Context): Promise<Response> {
     const attempt = await this.#attempt.get(context);
-    // The cookie stays, because it may belong to a later sign-in in another tab.
+    // The cookie is not deleted here, because it may belong to a later sign-in in another tab.
     if (attempt === undefined || attempt.state !== context.req.query('state'))
       return await this.#refuse(context, 'failed', attempt?.returnTo ?? '/');
     this.#attempt.clear(context);
@@ -154,7 +154,10 @@ export class OidcSignIn {
     }
   }
 
-  /** Redeems the code. Many providers leave claims out of the ID token, so missing ones are read from the UserInfo endpoint. */
+  /**
+   * Exchanges the authorization code for the account's claims. Many providers leave claims out of the ID token, so missing claims are
+   * read from the UserInfo endpoint.
+   */
   async #claims(query: string, { state, nonce, verifier }: Attempt): Promise<oidc.IDToken> {
     const provider = await this.#provider();
     const tokens = await oidc.authorizationCodeGrant(provider, new URL(`${this.#callbackUrl}${query}`), {
@@ -169,7 +172,7 @@ export class OidcSignIn {
     if (wanted.every((claim) => claim in claims) || !provider.serverMetadata().userinfo_endpoint)
       return claims;
     const more = await oidc.fetchUserInfo(provider, tokens.access_token, claims.sub);
-    // An address and its verification must come from the same source.
+    // `email` and `email_verified` are taken from the same source, so that the verification of one address cannot apply to another.
     const { email, email_verified } = 'email' in claims ? claims : more;
     return { ...more, ...claims, email, email_verified };
   }

@@ -46,7 +46,7 @@ export function shopIdentity(gateway: Gateway, settings: IdentitySettings): Shop
         if (verifyToken === undefined) return await local.buyerOfHeaders(context);
         const { method, path } = context.req;
         const buyer = limits.admit(method, buyerOfToken(context, verifyToken));
-        // The services see only the gateway, so this is the one record of the seller.
+        // The order service sees only the gateway as its caller, so this log line is the only record of which seller acted.
         if (buyer.seller !== undefined && !isSafeMethod(method))
           gateway.log
             .child({}, { level: 'info' })

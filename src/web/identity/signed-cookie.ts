@@ -20,7 +20,8 @@ export class SignedCookie<Value> {
     private readonly keys: SessionKeys,
     private readonly gateway: Pick<Gateway, 'clock' | 'publicUrl'>,
   ) {
-    // The prefix stops other hosts of the domain from setting the cookie. It needs HTTPS, which only a loopback address may lack.
+    // The prefix `__Host-` stops other hosts of the domain from setting the cookie. It requires HTTPS, which every public URL has
+    // unless it is on loopback.
     const secure = gateway.publicUrl.startsWith('https:');
     this.#name = secure ? `__Host-${name}` : name;
     this.#attributes = { path: '/', httpOnly: true, sameSite: 'Lax', secure };

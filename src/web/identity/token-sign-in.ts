@@ -1,6 +1,7 @@
 /**
  * Signs a visitor in with a pasted token of `railkv cert token`. The console of a secure cluster uses it, and so does a shop without
- * an identity provider. The token is exchanged for a session cookie, because a stolen token would also be valid at the nodes.
+ * an identity provider. The browser gets a session cookie and does not store the token, because a stolen token would also be valid at
+ * the nodes.
  */
 import { type Context, Hono } from 'hono';
 import { html } from 'hono/html';

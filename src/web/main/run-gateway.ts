@@ -27,14 +27,14 @@ import { WebMetrics } from './web-metrics.js';
 export interface SiteOptions {
   /** The listen address. With port 0 the system picks a free port. */
   readonly address: string;
-  /** The default is the bound address. */
+  /** The URL at which browsers reach the site. By default it is built from the bound address. */
   readonly publicUrl: string | undefined;
   /** Resolves once the cluster has responded. The shop and the console connect with different roles. */
   connect(): Promise<RailkvClient>;
 }
 
 export interface GatewayOptions extends IdentitySettings {
-  /** An absent site is not served. */
+  /** The shop with the API, and the operator console. A site that is undefined is not served. */
   readonly shop: SiteOptions | undefined;
   readonly console: SiteOptions | undefined;
   /** The listen address for metrics and health checks. */
@@ -53,7 +53,7 @@ export interface RunningGateway {
   stop(): Promise<void>;
 }
 
-/** It exceeds the SDK's timeout for a command, so that an order in progress gets its response. */
+/** How long a shutdown waits for requests in progress. It exceeds the SDK's timeout for a command, so that every order gets its response. */
 const DRAIN_MS = 12_000;
 const CERTIFICATE_RELOAD_MS = 60_000;
 

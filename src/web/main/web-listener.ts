@@ -23,17 +23,17 @@ import {
 import { securityHeaders } from '../http/security-headers.js';
 
 export interface ListenerLimits {
-  /** Open connections. A further one is closed as soon as it is accepted. */
+  /** The maximum number of open connections. Any further connection is closed as soon as it is accepted. */
   readonly connections: number;
-  /** Requests that wait for their response. A further one gets status 503. */
+  /** The maximum number of requests that wait for their response. Any further request gets status 503. */
   readonly requestsInProgress: number;
-  /** Requests a second from one client address. */
+  /** The maximum number of requests per second from one client address. */
   readonly requestsPerAddress: number;
 }
 
 export interface ListenerSettings {
   readonly address: string;
-  /** The default is the bound address. */
+  /** The URL at which browsers reach the listener. By default it is built from the bound address. */
   readonly publicUrl?: string | undefined;
   readonly certificate?: ServerCertificate | undefined;
   readonly trustedProxies: readonly string[];
@@ -47,7 +47,7 @@ export interface Mount {
   /** A first path segment such as `/v1`, or empty for all remaining paths. */
   readonly prefix: string;
   readonly app: Pick<Hono, 'fetch' | 'router'>;
-  /** Set for the API, whose callers need not be browsers, and whose public responses may be replayed. */
+  /** Set for the API. A change then needs no `Origin` header, and public responses may be served from the replay cache. */
   readonly forPrograms?: true;
   /** Renders a refusal in the application's own format. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
@@ -62,12 +62,12 @@ export interface ListenerEvents {
 }
 
 const HEADER_BYTES_MAX = 16 * 1024;
-/** The time for a TLS handshake, and again for the headers and body of a request. */
+/** The time limit for a TLS handshake. The same limit applies to receiving the headers and body of a request. */
 const RECEIVE_MS_MAX = 10_000;
 /** A connection without traffic for this long is closed. It exceeds the 60 s after which common load balancers close theirs. */
 const IDLE_MS_MAX = 65_000;
 
-/** The listener reads or discards each body itself. */
+/** Options for hono's Node.js adapter. It need not drain request bodies, because the listener reads or discards each body itself. */
 const ADAPTER = { autoCleanupIncoming: false } as const;
 const TEXT = 'text/plain; charset=utf-8';
 
@@ -75,7 +75,7 @@ interface Mounted extends Mount {
   readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 }
 
-/** Remembers the body that it was ended with, for the replay cache. */
+/** A response that keeps the body passed to `end`, so that the replay cache can store it. */
 class RecordedResponse<Request extends IncomingMessage = IncomingMessage> extends ServerResponse<Request> {
   body: unknown;
 
@@ -167,7 +167,7 @@ export class WebListener {
     this.#isClosing = true;
     this.server.close();
     const untilMs = this.clock.monotonicMs() + graceMs;
-    // The first pause also lets the last responses reach their sockets.
+    // The loop waits at least once, so that responses that have just ended are written to their sockets.
     do await new Promise<void>((resolve) => this.clock.after(20, resolve));
     while (this.#inProgress > 0 && this.clock.monotonicMs() < untilMs);
     this.server.closeAllConnections();
@@ -207,7 +207,8 @@ export class WebListener {
   ): Promise<void> {
     const { method = 'GET', url = '' } = request;
     if (!isSafeMethod(method)) {
-      // The body is read here, so that a slow sender occupies only a connection. The adapter takes it from `rawBody`.
+      // The body is read before the request counts as in progress, so that a slow sender cannot use up that limit. Hono's adapter
+      // takes the body from the property `rawBody`.
       const rawBody = await readBody(request, BODY_BYTES_MAX).catch(() => null);
       if (rawBody === null) return void response.destroy();
       if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, mount);

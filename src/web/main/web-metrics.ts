@@ -24,7 +24,7 @@ export class WebMetrics implements ListenerEvents {
 
   constructor() {
     collectDefaultMetrics({ register: this.registry });
-    // promtool rejects these gauges for their suffix. The same counts remain available by type, without the suffix.
+    // promtool rejects gauges whose names end in `_total`. The gauges without that suffix have the same counts, by type.
     for (const kind of ['handles', 'requests', 'resources'])
       this.registry.removeSingleMetric(`nodejs_active_${kind}_total`);
   }

@@ -1,6 +1,6 @@
 /**
  * The opaque ids of offers and orders. They are base64url, because train names and order references may contain `/`, `%` or `..`,
- * which a URL would change. An id is not a secret: every call on an order also names its buyer.
+ * which a URL would change. An order's id is not a secret, because every call finds only the orders of its own buyer.
  */
 import { parseOrderReference, type Trip } from '../../client/index.js';
 import { PublicError } from './public-error.js';

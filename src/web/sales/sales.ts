@@ -183,14 +183,14 @@ export class Sales {
 
   /**
    * Returns the link to the provider's checkout page. The call is idempotent.
-   * @param returnUrl The page to which the provider leads back.
+   * @param returnUrl The page to which the payment provider redirects the buyer afterwards.
    * @throws RailkvError with the reasons of `orders.pay`.
    */
   async pay(buyer: Buyer, id: string, returnUrl?: string): Promise<PaymentLink> {
     if (returnUrl !== undefined && buyer.seller === undefined && !this.#isHarmless(returnUrl))
       throw new PublicError(
         'PERMISSION_DENIED',
-        'only a seller may have the provider lead to another site: leave out returnUrl',
+        'only a seller may set a returnUrl on another site: omit returnUrl, or use a URL of this site',
       );
     const options = { buyer: buyer.name, ...(returnUrl !== undefined && { returnUrl }) };
     return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), options);
@@ -219,7 +219,7 @@ export class Sales {
 
   /**
    * Refunds tickets. A repeated call returns the order.
-   * @param amount The amount that the buyer was quoted (`back`).
+   * @param amount The refund amount that the buyer was quoted (`RefundQuote.back`).
    * @throws RailkvError PRICE_CHANGED if the amount is different now, or a reason of `quoteRefund`.
    */
   async refund(
@@ -235,7 +235,7 @@ export class Sales {
       );
     } catch (error) {
       if (!is(error, 'ALREADY_REFUNDED')) throw withOrderId(error);
-      // The request is a repetition only if none of its tickets is left. Otherwise success would hide that a ticket is still sold.
+      // The request counts as a retry only if all of its tickets are refunded. Otherwise success would hide that one is still sold.
       const current = await this.order(buyer, id);
       const isRefunded = (passenger: string): boolean =>
         current.order.tickets.some(
@@ -261,12 +261,15 @@ export class Sales {
   #stateOf(room: Room, pass: string): PassState {
     const standing = passStanding(room, pass, this.gateway.clock.wallMs());
     if (standing.state !== 'invalid') return { room, pass, standing };
-    throw new RailkvError('PASS_REQUIRED', 'the pass is not of this room', { metadata: { room: room.id } });
+    throw new RailkvError('PASS_REQUIRED', 'the pass is malformed or belongs to another waiting room', {
+      metadata: { room: room.id },
+    });
   }
 
   /**
-   * Returns the pass to send with an order. The gateway checks a seller itself, because the order service sees only the gateway. A pass
-   * whose room cannot be found is not sent, so that the service refuses the order if a room does cover its train.
+   * Returns the pass to send with an order. If a seller places the order, this method checks that the pass's room lists that seller,
+   * because the order service sees only the gateway as its caller. If the room cannot be found, the seller's pass is not sent, so
+   * that the service refuses the order if the train is sold in a waiting room.
    * @throws RailkvError PERMISSION_DENIED
    */
   async #passOf({ seller }: Buyer, { pass }: OrderRequest): Promise<string | undefined> {
@@ -279,7 +282,7 @@ export class Sales {
     return pass;
   }
 
-  /** Whether an address stays on this site or on the visitor's own machine, so that a payment link cannot lure a visitor elsewhere. */
+  /** Whether a return URL is on this site or on the visitor's own machine. Any other URL would make the payment link an open redirect. */
   #isHarmless(url: string): boolean {
     if (!URL.canParse(url)) return false;
     const { origin, hostname } = new URL(url);

@@ -50,7 +50,7 @@ export interface PricedOffer extends Offer {
 /** The result of a search. Equal searches get the same object while it is cached, so it can be the key of a `WeakMap`. */
 export interface OfferList {
   readonly offers: readonly PricedOffer[];
-  /** The trains that would have served the journey. */
+  /** The cancelled trains that would have served the journey. */
   readonly cancelled: readonly CancelledTrain[];
   /** The ids of the lines that did not respond, whose trains are missing. */
   readonly unanswered: readonly string[];
@@ -91,7 +91,7 @@ export interface OrderPassenger {
 }
 
 export interface OrderRequest {
-  /** The idempotency key. Use a new one after a certain refusal, and the same one after UNKNOWN. */
+  /** The idempotency key. Use a new key after a definite refusal such as SOLD_OUT, and the same key after UNKNOWN. */
   readonly key: string;
   /** The id of an offer. */
   readonly offer: string;
@@ -103,7 +103,7 @@ export interface OrderRequest {
   readonly pass?: string | undefined;
 }
 
-/** A pass, with its room and its place there. */
+/** A buyer's pass for a waiting room, with the state of that room and the buyer's place in its queue. */
 export interface PassState extends JoinedRoom {
   readonly standing: Exclude<PassStanding, { readonly state: 'invalid' }>;
 }

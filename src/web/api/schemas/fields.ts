@@ -23,7 +23,7 @@ export const time = (description: string, example = '2026-12-02T09:00:00+08:00')
   z.string().meta({ description, examples: [example], format: 'date-time' });
 export const list = <Item extends z.ZodType>(item: Item, description: string) =>
   z.array(item).readonly().describe(description);
-/** A text of a request. Nodes accept no control character in a name. */
+/** A short text in a request, such as a station or a class. It must have no control characters, because nodes reject them. */
 export const name = (description: string, example: string) =>
   about(
     z
