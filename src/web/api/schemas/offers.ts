@@ -1,8 +1,8 @@
 /** The schemas of stations, searches, offers and seat maps. */
 import { z } from 'zod';
 import { SALE_STATES } from '../../sales/types.js';
-import { currency, EXAMPLE_OFFER_ID, roomId, run, seatClass } from './common.js';
 import { about, count, flag, list, name, named, text, time } from './fields.js';
+import { currency, EXAMPLE_OFFER_ID, roomId, run, seatClass } from './shared-fields.js';
 
 export const stationsQuery = z.strictObject({
   q: name('A station code, or a name or its beginning, in any language of the timetable.', 'Beijing'),

@@ -1,6 +1,8 @@
 /** The schemas of orders, payments and refunds. */
 import { z } from 'zod';
 import { PASSENGER_KIND } from '../../../proto/passenger-choices.js';
+import { about, count, list, name, named, text, time } from './fields.js';
+import { journey } from './offers.js';
 import {
   currency,
   EXAMPLE_OFFER_ID,
@@ -8,9 +10,7 @@ import {
   EXAMPLE_PASSENGER_ID,
   passText,
   seatClass,
-} from './common.js';
-import { about, count, list, name, named, text, time } from './fields.js';
-import { journey } from './offers.js';
+} from './shared-fields.js';
 
 const passengerRequest = z
   .strictObject({

@@ -1,7 +1,7 @@
 /** The schema of every error response. */
 import { z } from 'zod';
-import { currency, EXAMPLE_ORDER_ID, EXAMPLE_PASSENGER_ID, EXAMPLE_ROOM_ID } from './common.js';
 import { about, count, list, named, text, time } from './fields.js';
+import { currency, EXAMPLE_ORDER_ID, EXAMPLE_PASSENGER_ID, EXAMPLE_ROOM_ID } from './shared-fields.js';
 
 export const problem = named(
   'Problem',

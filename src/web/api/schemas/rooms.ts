@@ -1,7 +1,7 @@
 /** The schemas of waiting rooms and their passes. */
 import { z } from 'zod';
-import { passText, roomId } from './common.js';
 import { about, count, named, text, time } from './fields.js';
+import { passText, roomId } from './shared-fields.js';
 
 export const room = named(
   'Room',
