@@ -3,7 +3,6 @@ import { flatFares } from '../../../test/sim/order-services.js';
 import { runOf } from '../../../test/sim/split-world.js';
 import { FARE, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { RailkvError, type TicketsApi } from '../../client/index.js';
-import { readRules } from '../../services/orders/rules.js';
 import { offerIdOf, orderIdOf, referenceOfOrderId, tripOfOfferId } from './ids.js';
 import { type BuyerOrder, type OrderRequest, Sales } from './sales.js';
 
@@ -163,7 +162,9 @@ describe('an order', () => {
   it('that was free is returned to a retry, although the ticket has a price by then', async () => {
     const request = { key: 'free-key', price: 0, passengers: [{ id: 'baby', kind: 'infant' }] };
     const { id } = await place(request);
-    sim.services.rules = readRules('reducedFares: { infant: 10% }', 'rules.yaml');
+    const { rules } = sim.services;
+    const halfFare = rules.reducedFares.get('child')!;
+    sim.services.rules = { ...rules, reducedFares: new Map([['infant', halfFare]]) };
     expect(await place(request)).toMatchObject({ id, order: { state: 'sold' } });
     await expect(place({ ...request, key: 'other-key' })).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
   });
