@@ -9,6 +9,8 @@ export interface RushPlan {
   readonly seats: number;
   /** The late people arrive during this time after the opening. */
   readonly lateMs: number;
+  /** The room's highest admission rate, in buyers per second. If absent, the room's default applies. */
+  readonly rateMax?: number;
   /** The largest share of the seats that the scripts may win. If absent, the bound of a fair lottery applies. */
   readonly scriptShareMax?: number;
 }
@@ -85,6 +87,7 @@ export class Crowd {
   }
 
   refused(what: string, reason: string): void {
+    if (this.isOver) return; // The end of the rush aborts the calls in progress.
     const key = `${what}: ${reason}`;
     this.refusals.set(key, (this.refusals.get(key) ?? 0) + 1);
   }

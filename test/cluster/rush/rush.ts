@@ -73,7 +73,10 @@ class Rush {
     const scripts = await Scripts.connect(stage, crowd, gateways, trip);
     this.#opensMs = Date.now() + (await this.#leadMs());
     const times = { opensMs: this.#opensMs, endsMs: this.#opensMs + DAY_MS / 24 };
-    await stage.railkv.rooms.create({ id: ROOM, date: trip.run.date, ...times }, PATIENT);
+    await stage.railkv.rooms.create(
+      { id: ROOM, date: trip.run.date, ...times, ...(plan.rateMax && { rateMax: plan.rateMax }) },
+      PATIENT,
+    );
     say(
       `${plan.buyers} buyers, a tenth of them scripts, for ${plan.seats} seats; the room opens in ${Math.round((this.#opensMs - Date.now()) / 1_000)} s`,
     );
