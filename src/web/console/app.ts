@@ -31,7 +31,10 @@ const SCREENS: Readonly<Record<string, (page: Page) => Screen | Promise<Screen>>
   '/doctor': doctorScreen,
 };
 
-/** A result of the doctor's checks that is younger than this is shown again, because the checks read every replica's status twice. */
+/**
+ * The checks of `railkv doctor` run again only if their last result is at least this old. They are costly, because they read
+ * every replica's status twice.
+ */
 const DOCTOR_PAUSE_MS = 5_000;
 
 const UNREAD: Screen = {
@@ -71,7 +74,8 @@ export function consoleApp(
   });
   const respond = async (context: Context, screen: Screen, frame = frameOf(context)): Promise<Response> =>
     context.html(await renderPage(frame, screen), screen.httpStatus ?? 200);
-  // The path of a failed request may be anything, including `//host`, so the page's own links must not repeat it.
+  // An error page builds its links from `/` and not from the request's path. That path may be anything, including `//host`, which
+  // would link to another site.
   const respondWithError = (context: Context, screen: Screen) =>
     respond(context, screen, { ...frameOf(context), path: '/', query: {} });
 

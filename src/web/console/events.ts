@@ -6,10 +6,10 @@ import { plural } from '../../text/format.js';
 
 export type Change = StateWord;
 
-/** A list of groups names this many, and counts the others. */
+/** An event names at most this many groups, and gives only the number of the others. */
 const GROUPS_NAMED = 4;
 
-/** Lists the changes with causes before their effects. */
+/** Lists the changes between two polls. Causes, such as a node's failure, come before their effects, such as elections. */
 export function changesBetween(before: ClusterStatus, after: ClusterStatus): Change[] {
   const nodesBefore = new Map(before.view.nodes.map((view) => [view.node.nodeId, view]));
   const present = new Set(after.view.nodes.map(({ node }) => node.nodeId));

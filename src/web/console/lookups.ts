@@ -19,11 +19,11 @@ import { CALL, withoutBuyers } from './poller.js';
 import { type Reading, SharedRead } from './shared-read.js';
 
 const SHARED_MS = 3_000;
-/** The number of results that are kept of each kind, such as the seats of different runs. */
+/** The maximum number of cached results for each kind of read. For example, the seats of at most this many runs are cached. */
 const RESULTS_MAX = 32;
 const HISTORY_MAX = 50;
 export const RUNS_MAX = 2_000;
-/** The seats of a longer run are not drawn, because each segment takes one read. */
+/** The seats of a run with more segments than this are not drawn, because each segment takes one read. */
 export const SEGMENTS_MAX = 64;
 const READS_IN_FLIGHT = 4;
 const RECHECK_MS = 2_000;
@@ -32,7 +32,7 @@ export type Explanation = Awaited<ReturnType<OperationsApi['explainGroup']>>;
 
 export interface RoomView {
   readonly settings: RoomSettings;
-  /** Undefined if no order service has reported the room. */
+  /** The state of the waiting room's queue. It is undefined if no order service has reported the room. */
   readonly queue: Room | undefined;
 }
 
@@ -51,7 +51,7 @@ export class Lookups {
   readonly doctor: SharedRead<DoctorReport>;
   readonly finishedMoves: () => Promise<Reading<readonly PlacementOperator[]>>;
   readonly explanation: (group: number) => Promise<Reading<Explanation>>;
-  /** Returns the date of a run of the line that has not arrived yet, if there is one among the first RUNS_MAX. */
+  /** Returns the date of a run on this rail line that has not arrived yet. Only the line's first RUNS_MAX runs are searched. */
   readonly comingDate: (line: string) => Promise<Reading<string | undefined>>;
   readonly runs: (line: string, date: string) => Promise<Reading<readonly RunSummary[]>>;
   readonly rooms: () => Promise<Reading<readonly RoomView[]>>;
@@ -101,7 +101,10 @@ export class Lookups {
     return undefined;
   }
 
-  /** The settings come from a node, so that a room is shown, and can be ended, while no order service runs. */
+  /**
+   * Reads the waiting rooms. Their settings come from a node, and only their queues from an order service. An operator can
+   * therefore see a room, and the command that ends it, even while no order service runs.
+   */
   async #readRooms(): Promise<RoomView[]> {
     const { railkv, clock } = this.gateway;
     const rooms = (await railkv.rooms.settings(CALL)).rooms.filter(({ endsMs }) => endsMs > clock.wallMs());

@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { FakeConsole, SCREENS } from '../../../test/web/fake-console.js';
 import { registerProblemMetrics } from './metrics.js';
 
-/** Returns the calls of a period in which each viewer loads every screen every two seconds, and presses the doctor's button once. */
+/**
+ * Returns the calls that the console makes to the cluster while each viewer loads every screen every two seconds, and runs the
+ * doctor's checks once.
+ */
 async function callsOf(viewers: number): Promise<string[]> {
   const fake = new FakeConsole();
   fake.makeBusy();

@@ -14,7 +14,10 @@ import { type Reading, SharedRead } from './shared-read.js';
 
 /** The pause between two samples of the traffic counters, which are cheap to read. */
 const TRAFFIC_MS = 2_000;
-/** The pauses between two polls of the status, whose cost grows with the number of groups. */
+/**
+ * The pause between two polls of the status: while the cluster is changing, while a viewer has a page open, and otherwise. The
+ * cost of a poll grows with the number of groups.
+ */
 const STATUS_MS = { changing: 1_000, watched: 5_000, unwatched: 30_000 } as const;
 /** The console counts as watched for this long after a request. */
 const WATCHED_MS = 15_000;
@@ -22,7 +25,7 @@ const TICK_MS = 500;
 export const HISTORY_MS = 15 * 60_000;
 const EVENTS_MAX = 100;
 
-/** The limit for one call. It is short, because a poll must find out quickly that a node is silent. */
+/** The timeout of one call to a node. It is short, because a poll must find out quickly that a node is unresponsive. */
 export const CALL = { timeoutMs: 2_000 } as const;
 
 export interface TrafficPoint {

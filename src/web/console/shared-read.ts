@@ -45,7 +45,10 @@ export class SharedRead<T> {
     return this.latest;
   }
 
-  /** Like `refresh`, but returns the previous result if the attempt is slow, so that a page does not wait for a silent cluster. */
+  /**
+   * Reads again like `refresh`, but returns the previous result if the attempt is slow, so that a page does not wait for an
+   * unresponsive cluster.
+   */
   async refreshBriefly(pauseMs: number): Promise<Reading<T>> {
     const refreshed = this.refresh(pauseMs);
     if (!this.isRunning) return refreshed;

@@ -36,7 +36,10 @@ interface NamedStop {
   readonly name: string;
 }
 
-/** Each station costs one cached lookup, so a train with very many stops has only its first ones translated. */
+/**
+ * The maximum number of a train's stops whose names are translated, because each costs one cached lookup. Later stops stay
+ * untranslated.
+ */
 const TRANSLATED_STATIONS_MAX = 64;
 
 export class View {
@@ -98,7 +101,10 @@ export class View {
     return new URLSearchParams(await this.context.req.text());
   }
 
-  /** Loads the translations for `nameOf`. A station whose translations do not come keeps the timetable's own name. */
+  /**
+   * Loads the translated station names that `nameOf` returns. If a station's translations cannot be read, it keeps the
+   * timetable's name.
+   */
   async translate(stops: readonly NamedStop[]): Promise<void> {
     const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
     const found = await Promise.all(codes.map((code) => optional(this.shop.sales.stations(code))));
@@ -112,7 +118,10 @@ export class View {
   }
 }
 
-/** Browsers list the visitor's languages best first. */
+/**
+ * Chooses the shop's language from the Accept-Language header, in which browsers list the visitor's most preferred language
+ * first.
+ */
 function preferredLanguage({ req }: Context): Language {
   const accepted = (req.header('accept-language') ?? '').toLowerCase().split(',');
   return accepted.map((tag) => tag.trim().split(/[-;]/)[0]).find(isLanguage) ?? 'en';

@@ -20,14 +20,14 @@ export function ago(ms: number): Html {
   return html`<span data-ago="${seconds}">${text} ago</span>`;
 }
 
-/** Shows the age of a figure, and marks it if the latest attempt to read it has failed. */
+/** Shows how old the data of a read from the cluster is, and marks the age if the latest attempt to read it has failed. */
 export function age({ value, ageMs, failure }: Reading<unknown>): Content {
   if (value === undefined) return undefined;
   return html`<span class="age${failure && ' stale'}">${failure ? 'last read' : 'read'} ${ago(ageMs)}</span>`;
 }
 
 export interface CardOptions {
-  /** The source of the card's figures, whose age is shown. */
+  /** The read from the cluster that supplied the card's data. The card shows the age of that data. */
   readonly reading?: Reading<unknown>;
   /** A link or a note beside the title. */
   readonly aside?: Content;

@@ -6,7 +6,10 @@ import { formatRate } from '../../../text/format.js';
 import type { Content, Html, Page } from '../page.js';
 import { bar, card, empty, whenRead } from './elements.js';
 
-/** @param max The number of names in each list. */
+/**
+ * Renders the lists of the busiest lines, trains and refusal reasons.
+ * @param max The maximum number of names in each list.
+ */
 export function hotLists(page: Page, max: number): Html {
   const { traffic } = page.poller;
   const list = (title: string, of: (rates: Rates) => readonly HotName[], label: (name: string) => Content) =>

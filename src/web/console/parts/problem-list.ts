@@ -13,13 +13,16 @@ const renderPassage = ({ text, isCommand }: Passage): Content =>
     ? html`<span class="command"><code>${keepingOptionsWhole(text)}</code><button type="button" data-copy aria-label="Copy ${text}">Copy</button></span>`
     : text;
 
-/** A browser would otherwise break the line after the dashes of an option. */
+/** Keeps each option of a command on one line of text, because a browser would otherwise wrap after the option's dashes. */
 const keepingOptionsWhole = (command: string): Content =>
   command
     .split(/(?<= )(--[a-z-]{1,20})(?= |$)/)
     .map((part, at) => (at % 2 === 1 ? html`<span class="option">${part}</span>` : part));
 
-/** Renders a next step as a list of its clauses, so that a command stays beside the condition under which it applies. */
+/**
+ * Renders the advice for a problem as a list with one item for each clause, so that each command stays beside the condition under
+ * which it applies.
+ */
 export function remedy(next: string): Html {
   const steps: Content[][] = [[]];
   for (const passage of splitCommands(next)) {
@@ -44,7 +47,10 @@ export function groupAlike(problems: readonly Finding[]): Alike[] {
   return [...found.values()];
 }
 
-/** @param messagesMax The number of messages that are listed above one remedy. The others are counted. */
+/**
+ * Renders problems in sets that share a remedy.
+ * @param messagesMax The maximum number of problem messages that are listed above one remedy. Further messages are only counted.
+ */
 export function problemList(groups: readonly Alike[], messagesMax = Number.POSITIVE_INFINITY): Html {
   const items = groups.map((alike) => {
     const [first] = alike;

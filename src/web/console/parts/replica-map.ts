@@ -1,4 +1,7 @@
-/** The map of nodes by Raft groups. Each cell is a replica, and shows its role, its lag and the move that involves it. */
+/**
+ * The replica map: a table with a row for each Raft group and a column for each node. Each cell is a replica, and shows its role,
+ * its lag and any move that involves it.
+ */
 import { html } from 'hono/html';
 import type { PlacementOperator } from '../../../client/index.js';
 import { type GroupView, lagOf, type NodeView } from '../../../health/cluster-view.js';
@@ -28,9 +31,15 @@ export interface MapRow {
   readonly hasProblem: boolean;
 }
 
-/** A smaller lag is not shown, because the nodes respond at different moments, and a busy group commits this many entries in between. */
+/**
+ * The smallest lag, in log entries, that the map shows. A smaller lag may not be real, because the nodes respond at different
+ * moments, and a busy group commits this many entries in between.
+ */
 const LAG_SHOWN_MIN = 50;
-/** In a larger cluster, the map has columns only for the nodes that host one of the groups shown. */
+/**
+ * Up to this many nodes, the map has a column for every node. In a larger cluster, it has columns only for the nodes that host
+ * one of the groups shown.
+ */
 const ALL_NODES_MAX = 9;
 
 /** The rows are computed once for each poll, however many viewers there are. */
@@ -67,7 +76,7 @@ function rowOf(
   return { view, cells, move, fault, rank, hasProblem: rank < STATES.indexOf('moving') };
 }
 
-/** Says what the remaining steps of a move do to each node. */
+/** Returns a label for each node that the remaining steps of a move affect: `next leader`, `arriving` or `leaving`. */
 function movedBy(move: PlacementOperator | undefined): Map<string, string> {
   const moved = new Map<string, string>();
   for (const step of (move?.steps ?? []).slice(move?.step ?? 0).map(stepFromWire)) {

@@ -21,7 +21,7 @@ function seatRows({ free }: RunSeats, { number, rows, letters, missing }: Coach)
     .map((seat) => ({ seat, taken: free.map((names) => !names.has(seatName(number, seat))) }));
 }
 
-/** A small picture of one coach, which leads to its table. */
+/** Draws a small picture of the taken seats of one coach. The picture links to the table of that coach's seats. */
 export function coachPicture(seats: RunSeats, coach: Coach, href: string, isChosen: boolean): Html {
   const rows = seatRows(seats, coach);
   const cells = rows.flatMap(({ taken }) => taken);
@@ -49,7 +49,7 @@ function stretchesOf(taken: readonly boolean[]): [start: number, length: number]
   return stretches;
 }
 
-/** The same picture as a table, with the names of the seats and stations. */
+/** Renders a table of which seats of one coach are taken on which segments, with the names of the seats and stations. */
 export function coachTable(seats: RunSeats, coach: Coach): Html {
   const { stops } = seats.detail;
   const heads = seats.free.map(

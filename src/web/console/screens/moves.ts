@@ -1,4 +1,7 @@
-/** The console's screen of the placement driver's operators: the moves of replicas and leaders that are running or have ended. */
+/**
+ * The console's screen of the running and finished moves of replicas and leaders. The placement driver calls such a move an
+ * operator.
+ */
 import { html } from 'hono/html';
 import type { PlacementOperator } from '../../../client/index.js';
 import {

@@ -1,4 +1,4 @@
-/** The console's first screen, which shows by itself how a cluster fails and heals, and the complete list of its problems. */
+/** The console's first screen, on which a viewer can follow a failure and its repair, and the screen that lists all problems. */
 import { html } from 'hono/html';
 import { clusterLevel } from '../../../health/cluster-view.js';
 import { outboxStatsOf } from '../../../health/outbox.js';
@@ -61,7 +61,7 @@ export function problemsScreen(page: Page): Screen {
   };
 }
 
-/** Puts the notes after the problems that need attention. */
+/** Sorts the problems that need attention before the notes, which are only informational. */
 const worstFirst = ({ problems }: ClusterStatus) => [
   ...problems.filter(needsAttention),
   ...problems.filter((problem) => !needsAttention(problem)),
@@ -71,7 +71,8 @@ function verdict({ status: { problems }, poller }: Page, details: Content): Html
   const urgent = problems.filter(needsAttention).length;
   const text =
     urgent === 0 ? verdictOf(problems) : `${plural(urgent, 'problem needs', 'problems need')} attention`;
-  // An old view must not look like good news.
+  // If the last poll failed, the status is outdated. It is then shown in a neutral colour, so that the cluster does not look
+  // healthy.
   const isOld = poller.status.failure !== undefined;
   const tone = isOld ? 'quiet' : urgent > 0 ? 'bad' : 'good';
   return html`<section class="card health" data-key="health">
@@ -87,7 +88,7 @@ function summary({ status, link, poller }: Page): Html {
   const short = mapRows(status).filter(lacksReplica).length;
   const placement = ifAvailable(status.placement);
   const outbox = outboxStatsOf(status.view);
-  // Only a group's leader reports its outbox.
+  // Only a group's leader reports the group's pending outbox tasks, so the count is a lower bound while some group has no leader.
   const pending = led < groups.length ? 'or more pending' : 'pending';
   const list = figures([
     {

@@ -1,6 +1,7 @@
 /**
- * Turns a draft into an order. The idempotency key decides what a retry means: it is kept while an attempt may have placed the order,
- * and replaced after a certain refusal, because the store would repeat that refusal for the old key.
+ * Turns a draft (the filled-in passenger form) into an order. A retry keeps the idempotency key as long as an earlier attempt may
+ * have placed the order. After a definite refusal the key is replaced, because the store would repeat that refusal for the old
+ * key.
  */
 import { html } from 'hono/html';
 import { RailkvError, type Reason } from '../../../client/index.js';
@@ -12,7 +13,10 @@ import { logFault, pageStatusOf } from './errors.js';
 import { passengersPage } from './passengers.js';
 import { joinEarly, placeOrWait } from './waiting-room.js';
 
-/** A waiting room refuses an order before its key is looked up, so these refusals say nothing about an earlier attempt. */
+/**
+ * The refusals after which the idempotency key is kept. A waiting room returns them before the key is looked up, so an earlier
+ * attempt with that key may still have placed the order.
+ */
 const LEAVE_KEY_OPEN: ReadonlySet<Reason> = new Set(['PASS_REQUIRED', 'ROOM_NOT_FOUND']);
 
 export async function showBooking(view: View): Promise<Response> {
@@ -29,7 +33,8 @@ export async function submitBooking(view: View): Promise<Response> {
   const edit = form.get('edit');
   const fields = edit === null ? checkDraft(view, draft) : undefined;
   if (edit !== null || fields !== undefined) {
-    // These pages show only public data and the posted form. They skip the session, so that they do not use up the buyer's rate limit.
+    // The form is shown again with only public data and the posted fields. The session is not read for that, because reading it
+    // in a POST counts against the buyer's rate limit.
     view.isSignedIn = true;
     return await passengersPage(view, editDraft(draft, edit ?? ''), { fields });
   }
@@ -48,7 +53,7 @@ async function afterFailure(view: View, draft: Draft, failure: RailkvError): Pro
   return await retryPage(view, { ...draft, uncertain: draft.uncertain || isUncertain(failure) }, failure);
 }
 
-/** The page makes no call, because the cluster may be unavailable, and offers only to send the same draft again. */
+/** Renders the page whose only action is to send the same draft again. It makes no call to the cluster, which may be unavailable. */
 function retryPage(view: View, draft: Draft, failure: RailkvError): Response | Promise<Response> {
   const { texts } = view;
   const [title, detail, action] = draft.uncertain

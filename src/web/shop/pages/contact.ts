@@ -29,7 +29,8 @@ export async function saveContact(view: View): Promise<Response> {
   const language = isLanguage(asked) ? asked : view.language;
   const isAllowed = takesAnyAddress(view) || email === '' || email === buyer.email;
   try {
-    // An address that was set through another channel can be kept, but not set here.
+    // An address that is not allowed here is ignored, and the stored address stays. A buyer can thus keep an address that was set
+    // through the API or the CLI.
     await sales.updateContact(buyer, { language, ...(isAllowed && { email }) });
   } catch (error) {
     if (!(error instanceof RailkvError) || error.reason !== 'INVALID_REQUEST') throw error;

@@ -14,7 +14,10 @@ export interface Traveller {
   readonly document: string;
   /** The kind of passenger, or undefined for the full fare. */
   readonly kind: string | undefined;
-  /** The fare that the form showed. The order service refuses the order if the sum is not its price. */
+  /**
+   * The fare that the form showed for this passenger. The order is refused if the passengers' fares do not add up to its current
+   * price.
+   */
   readonly amount: number;
   readonly preference: 'window' | 'aisle' | undefined;
 }
@@ -75,7 +78,7 @@ export function editDraft(draft: Draft, edit: string): Draft {
   return action === 'coach' ? { ...draft, coach: Number(argument) } : draft;
 }
 
-/** Returns undefined if the draft can be ordered. */
+/** Validates the draft. Returns the errors of its fields, or undefined if it can be ordered. */
 export function checkDraft({ texts }: View, { travellers, seats }: Draft): DraftErrors | undefined {
   const numbers = travellers.map(({ document }) => normalizeDocument(document));
   const documents = numbers.map((number, at) => {

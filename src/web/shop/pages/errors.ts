@@ -12,7 +12,10 @@ import { LANGUAGES, LOCALES } from '../texts/language.js';
 import { TEXTS_IN } from '../texts/texts.js';
 import { type Html, SignInRequired, type View } from '../view.js';
 
-/** An error that the buyer has not caused is a fault of the server, even if it is the gateway's own PERMISSION_DENIED. */
+/**
+ * Returns the HTTP status of an error page. An error that the buyer has not caused gets a 5xx status. For example,
+ * PERMISSION_DENIED for the gateway's own certificate becomes 503 and not 403.
+ */
 export function pageStatusOf(error: RailkvError): ContentfulStatusCode {
   const status = statusOf(error.reason);
   return (isRefusal(error) || status === 429 || status >= 500 ? status : 503) as ContentfulStatusCode;
@@ -30,7 +33,8 @@ export function notFoundPage(view: View): Response | Promise<Response> {
 export function errorPage(view: View, thrown: unknown): Response | Promise<Response> {
   const { texts, context } = view;
   if (thrown instanceof SignInRequired) {
-    // This is a link and not a redirect, because the content security policy would stop a form that ends at the identity provider.
+    // The visitor gets a link to the sign-in and not a redirect, because the content security policy would block a form
+    // submission that is redirected to the identity provider.
     const link = button(view.signInUrl() ?? view.link('/'), texts.signIn, 'primary');
     return render(view, {
       title: texts.signInFirst,

@@ -28,7 +28,10 @@ export const orderIdOf = ({ context }: View): string => context.req.param('id') 
 
 export const showOrder = async (view: View): Promise<Response> => await orderPage(view, await view.buyer());
 
-/** The buyer reaches the bank by a link and not by a form, because the content security policy stops a form at another site. */
+/**
+ * Sends the buyer to the payment provider's page. The buyer comes here by a link and not by a form, because the content security
+ * policy blocks a form submission that is redirected to another site.
+ */
 export async function goToBank(view: View): Promise<Response> {
   const { gateway, sales } = view.shop;
   const id = orderIdOf(view);
@@ -53,7 +56,8 @@ export async function actOnOrder(view: View, action: (buyer: Buyer) => Promise<R
     return await action(buyer);
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
-    // If the order cannot be read either, the first error is the one that the buyer needs, because it may be UNKNOWN.
+    // If reading the order fails too, report the action's error and not the read's. The action's error may be UNKNOWN, and the
+    // buyer must learn that the action may have taken effect.
     return await orderPage(view, buyer, error).catch(() => Promise.reject(error));
   }
 }
@@ -79,7 +83,7 @@ ${history(view, order)}
   return await render(view, { title, content, status: failure ? pageStatusOf(failure) : 200 });
 }
 
-/** What the railway has changed since the order was placed, and the state of each refund. */
+/** Renders notices about the railway's changes to the train since the order was placed, and about the state of each refund. */
 function news(view: View, order: Order): Html {
   const { texts, format } = view;
   const { withdrawn, boughtTimes, changes = [], money } = order;

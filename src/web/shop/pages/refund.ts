@@ -29,7 +29,7 @@ export const confirmRefund = (view: View): Promise<Response> =>
     }
   });
 
-/** The address names tickets by their position in the order, which keeps passenger ids out of logs. */
+/** Renders the refund page. Its URL identifies tickets by their position in the order, which keeps passenger ids out of logs. */
 async function refundPage(view: View, buyer: Buyer, failure?: RailkvError): Promise<Response> {
   const { texts, format } = view;
   const { sales } = view.shop;

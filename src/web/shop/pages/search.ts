@@ -37,9 +37,11 @@ export class Starters {
   async #load(): Promise<readonly SampleJourney[]> {
     const { gateway, sales } = this.shop;
     const journeys = await gateway.railkv.tickets.sampleJourneys();
-    // The cache keeps an error for only a second, so the first trains appear as soon as they are published.
+    // An empty list is thrown as an error, because the cache keeps an error for only a second. Journeys then appear as soon as
+    // the first trains are published.
     if (journeys.length === 0) throw new RailkvError('RUN_NOT_FOUND', 'no train will run');
-    // A journey's date is that of its next train, which may be the last of the day. The following day has a fuller list.
+    // A sample journey has the date of its next train, which may be the last train of that day. Prefer the following day if it
+    // has trains on sale, because the visitor then sees a whole day's trains.
     const fuller = async (journey: SampleJourney): Promise<SampleJourney> => {
       const date = addDays(journey.date, 1);
       const found = await optional(sales.search({ from: journey.from.code, to: journey.to.code, date }));

@@ -30,7 +30,7 @@ export async function showTrains(view: View, starters: Starters): Promise<Respon
 }
 
 function checkQuery({ texts }: View, { from, to, date }: OfferQuery): SearchErrors {
-  // Adding no days changes a date that does not exist, such as 30 February.
+  // `addDays(date, 0)` normalises a date that does not exist, such as 30 February, so such a date fails the comparison.
   const isDate = /^2\d{3}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/.test(date) && addDays(date, 0) === date;
   return {
     ...(from === '' && { from: texts.enterStation }),
@@ -95,7 +95,7 @@ ${
   return render(view, { title, content });
 }
 
-/** A week around the searched day. A phone shows only the day before and the day after. */
+/** Renders links to the week of dates around the searched day. A phone shows only the day before and the day after. */
 function days(view: View, query: OfferQuery, today: string): Html {
   const cells = [-3, -2, -1, 0, 1, 2, 3].map((offset) => {
     const date = addDays(query.date, offset);

@@ -1,6 +1,7 @@
 /**
- * Orders for trains that are sold through a waiting room. The buyer's pass is kept in a cookie, and the prepared order in the waiting
- * page, whose script submits it at the buyer's turn. A person therefore loses no time against a program.
+ * Orders for trains that are sold through a waiting room. The buyer's pass (the signed proof of a place in the queue) is kept in
+ * a cookie. The prepared order is kept in the waiting page, whose script submits it at the buyer's turn. A person therefore
+ * orders as fast as a program does.
  */
 import { getCookie, setCookie } from 'hono/cookie';
 import { html } from 'hono/html';
@@ -13,10 +14,16 @@ import { type Html, optional, type View } from '../view.js';
 import { type Draft, draftFields, draftLink, orderRequestOf, readDraft } from './draft.js';
 import { redirectToOrder } from './order.js';
 
-/** A pass outlives its room's planned end by this time, so that a clock that is a little ahead does not lose it. */
+/**
+ * The cookie with the pass expires this long after the room's planned end, so that a clock that is slightly ahead does not delete
+ * it early.
+ */
 const COOKIE_GRACE_MS = 3_600_000;
 const COOKIE_MS_MAX = 365 * 86_400_000;
-/** The pause before an order that was refused as too early is submitted again, although the gateway's copy of the room admits it. */
+/**
+ * The pause before an order is submitted again after NOT_YOUR_TURN. It applies if the gateway's cached state of the room says
+ * that the buyer is admitted, although the order service has refused.
+ */
 const RESUBMIT_MS = 1_000;
 
 /** Each room has its own cookie, because a buyer may queue for an outward and a return journey. */
@@ -42,19 +49,23 @@ async function join(view: View, buyer: Buyer, id: string): Promise<string> {
   return pass;
 }
 
-/** Takes a place when the form opens, so that typing slowly costs nothing. If that fails, the order takes the place. */
+/**
+ * Joins the queue when the passenger form opens, so that typing slowly does not cost the buyer a good place. If this join fails,
+ * the buyer joins when the order is submitted.
+ */
 export async function joinEarly(view: View, buyer: Buyer, room: Room): Promise<void> {
   if (passStanding(room, keptPass(view, room.id) ?? '', view.nowMs).state === 'invalid')
     await optional(join(view, buyer, room.id));
 }
 
 /**
- * Places the order, or shows the waiting page if it must wait. A train without a waiting room takes the same path.
- * @throws RailkvError with any other reason of `Sales.place`.
+ * Places the order, or shows the waiting page if the buyer has to wait. Orders for trains without a waiting room also use this
+ * function.
+ * @throws RailkvError if `Sales.place` fails for a reason that waiting does not resolve.
  */
 export async function placeOrWait(view: View, buyer: Buyer, draft: Draft): Promise<Response> {
   const { sales, gateway } = view.shop;
-  // A repeated order must reach the service even if its offer cannot be read.
+  // A failure to read the offer is ignored, because the retry of an existing order must still reach the order service.
   const offer = await optional(sales.offer(draft.offer));
   let pass = offer?.room && keptPass(view, offer.room.id);
   const place = () => sales.place(buyer, { ...orderRequestOf(draft), pass });
@@ -62,7 +73,8 @@ export async function placeOrWait(view: View, buyer: Buyer, draft: Draft): Promi
     const placed = await place().catch(async (error: unknown) => {
       if (!(error instanceof RailkvError) || error.reason !== 'PASS_REQUIRED') throw error;
       const room = error.metadata['room'] ?? '';
-      // If the room was not known above, its cookie has not been tried. Joining again could give a worse place.
+      // If the order was sent without a pass, the offer may not have named the room, and the buyer may still have a cookie for
+      // it. Try that cookie first, because joining again could give a worse place.
       pass = (pass === undefined && keptPass(view, room)) || (await join(view, buyer, room));
       return await place();
     });
@@ -90,7 +102,8 @@ export async function showStanding(view: View): Promise<Response> {
       standing(view, await sales.standing(room, keptPass(view, room) ?? ''), offer, 0),
     );
   } catch (error) {
-    // The room has ended, or the pass is lost. Submitting the order handles both.
+    // If the room has ended or the pass is lost, tell the script to submit the order. The order then either needs no pass or
+    // joins the queue again.
     if (!(error instanceof RailkvError) || !['ROOM_NOT_FOUND', 'PASS_REQUIRED'].includes(error.reason))
       throw error;
     return await view.context.html(html`<div data-poll-ms="0" data-submit></div>`);

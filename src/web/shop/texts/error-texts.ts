@@ -19,7 +19,10 @@ const SUBMIT_AGAIN = both(
   '订单未提交成功，请重新提交。',
 );
 
-/** An older order service does not name the limit, but only its limit on unpaid orders names an order. */
+/**
+ * Returns the text for ORDER_LIMIT. An older order service does not send `limit`. Its limit on unpaid orders is recognised by
+ * `reference`, which its other limits do not set.
+ */
 function limitOf({ limit, reference }: RailkvError['metadata']): Translated<string> {
   if (limit === 'room')
     return both(

@@ -1,4 +1,4 @@
-/** Formats money, dates, durations and the railway's own terms for one language. */
+/** Formats money, dates, durations, seat classes and kinds of passenger for one language. */
 import { currencyDigits } from '../../../client/currency.js';
 import { documentEnding } from '../../../client/index.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
