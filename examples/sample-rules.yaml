@@ -2,3 +2,4 @@
 # All other rules have the defaults shown in order-rules.yaml.
 unpaidOrders: 1000
 droppedADay: 1000
+reducedFares: { child: 50%, student: 75% }

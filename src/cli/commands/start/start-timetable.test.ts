@@ -81,6 +81,6 @@ describe('start --feed', () => {
   });
 
   it('refuses the options of a feed without a feed', async () => {
-    await expect(starter()({ layout: 'seats.yaml' })).rejects.toThrow('--layout says how to read a feed');
+    await expect(starter()({ layout: 'seats.yaml' })).rejects.toThrow('--layout applies only to a GTFS feed');
   });
 });
