@@ -12,6 +12,22 @@ import { type RoomSettings, roomSettingsFromWire } from './rooms.js';
 const PASS_SHAPE = /^([\w-]{1,32})\.([1-9]\d{0,15})\.([1-9]\d{0,14})\.([\w-]{16})\.[\w-]{22}$/;
 const POLL_MS_MIN = 1_000;
 const POLL_MS_MAX = 30_000;
+/** After the lottery, this many buyers a second are expected to ask for their place. */
+const ANNOUNCED_PER_SECOND = 500;
+
+/**
+ * Each second the admission rate grows by this share, and at least by 1. The growth is slow for the sake of fairness. A person learns
+ * of their turn a few seconds later than a script, and the scripts that are admitted in those seconds overtake that person. With a
+ * growth of 2 %, three seconds of admissions are about 6 % of all admissions so far, however long the queue is.
+ */
+export const RATE_GROWTH = 0.02;
+
+/**
+ * Returns the time between the lottery and the first admission, in which the buyers in the lottery learn their places. If they all asked
+ * at the opening, most responses would be late, and scripts that compute their own place would order first. It is 0 for a small crowd.
+ */
+export const announcementMs = (buyers: number): number =>
+  Math.min(POLL_MS_MAX, 1_000 * Math.floor(buyers / ANNOUNCED_PER_SECOND));
 
 /** The public state of a waiting room. */
 export interface Room extends RoomSettings {
@@ -116,7 +132,14 @@ export function passStanding(room: Room, pass: string, nowMs: number): PassStand
   const fields = parsePass(pass);
   if (fields?.room !== room.id || fields.serial !== room.serial) return { state: 'invalid' };
   const place = placeOf(room, fields);
-  if (place === undefined) return { state: 'early', pollMs: pollMsWithin(room.opensMs - nowMs) };
+  if (place === undefined) {
+    // The buyer's hash chooses a moment within the announcement, so that the crowd's requests are spread evenly.
+    const share = Buffer.from(fields.lot, 'base64url').readUInt16BE() / 2 ** 16;
+    return {
+      state: 'early',
+      pollMs: pollMsWithin(room.opensMs + share * announcementMs(room.joined) - nowMs),
+    };
+  }
   const distance = place - room.serving;
   if (distance <= 0) return { state: 'admitted', place };
   return {
@@ -124,8 +147,15 @@ export function passStanding(room: Room, pass: string, nowMs: number): PassStand
     place,
     ahead: distance - 1,
     ...(!room.paused && { waitMs: Math.ceil((1_000 * distance) / room.rate) }),
-    pollMs: pollMsWithin((1_000 * distance) / room.rateMax),
+    pollMs: pollMsWithin(soonestTurnMs(room, distance)),
   };
+}
+
+/** Returns the least time in which the room can admit `distance` more places, if its rate grows without interruption. */
+function soonestTurnMs({ rate, rateMax }: Room, distance: number): number {
+  // Below 1 / RATE_GROWTH the rate grows by 1 a second, which is faster than the formula assumes, so it starts from there.
+  const growingS = Math.log1p((distance * RATE_GROWTH) / Math.max(rate, 1 / RATE_GROWTH)) / RATE_GROWTH;
+  return 1_000 * Math.max(growingS, distance / rateMax);
 }
 
 const pollMsWithin = (soonestMs: number): number =>

@@ -139,10 +139,15 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
     await scene.run(1_000);
   }
   expect(90_000 / scene.decrements).toBeGreaterThan(1_000);
-  expect(passStanding(await scene.room(), waves[0]![0]!, EPOCH_MS)).toEqual({
-    state: 'early',
-    pollMs: 10_000,
-  });
+  // The buyers come back for their places evenly over the 30 s after the opening, and not all at its first moment.
+  const early = await scene.room();
+  const pollsBySecond = Array.from({ length: 31 }, () => 0);
+  for (const pass of waves[0]!) {
+    const standing = passStanding(early, pass, early.opensMs);
+    if (standing.state === 'early') pollsBySecond[Math.ceil(standing.pollMs / 1_000)]! += 1;
+  }
+  expect(mean(pollsBySecond) * 31).toBeCloseTo(10_000);
+  expect(Math.max(...pollsBySecond)).toBeLessThan(10_000 / 30 + 80);
   expect(await scene.admit(scene.a, 'wave0-0', waves[0]![0])).toBe('NOT_YOUR_TURN');
 
   // The process dies as soon as the store has its lottery, before it has received the response.
@@ -165,8 +170,25 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
     expect(Math.abs(places.filter((place) => place <= 9_000).length - 1_000)).toBeLessThan(120);
   }
 
+  // No buyer is admitted while the places are announced, and that is no fault.
+  await scene.run(28_000);
+  expect((await scene.room()).serving).toBe(0);
+  expect(scene.b.faults()).toEqual([]);
+  await scene.run(3_000);
+
   // No buyer orders, so the queue shows that it does not depend on those who leave.
-  let before = opened;
+  let before = await scene.room();
+  const watched = [40, 400, 4_000].map((place) => {
+    const pass = waves
+      .flat()
+      .find((each) => placeOf(opened, each) >= place && placeOf(opened, each) < 1.2 * place)!;
+    const standing = passStanding(before, pass, EPOCH_MS);
+    return {
+      place: placeOf(opened, pass),
+      pollMs: standing.state === 'waiting' ? standing.pollMs : Number.NaN,
+    };
+  });
+  expect(watched[1]!.pollMs).toBeGreaterThan(5_000);
   let seconds = 0;
   for (; before.waiting > 0; seconds += 2) {
     await scene.run(2_000);
@@ -174,10 +196,14 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
     expect(room.seed).toBe(seed);
     expect(room.serving).toBeGreaterThan(before.serving);
     expect(room.serving - before.serving).toBeLessThanOrEqual(3 * 400);
+    // A buyer who waits as long as the room asks does not miss the turn.
+    for (const { place, pollMs } of watched)
+      if (1_000 * (seconds + 3) < pollMs) expect(room.serving).toBeLessThan(place);
     before = room;
   }
   expect(seconds).toBeGreaterThan(100_000 / 400);
-  expect(seconds).toBeLessThan(100_000 / 400 + 30);
+  // The rate needs about 130 s to grow to 400, which delays the last buyer by about 85 s.
+  expect(seconds).toBeLessThan(100_000 / 400 + 100);
   expect(await scene.admit(scene.b, 'late9999', late.at(-1))).toBe('admitted');
 });
 
@@ -232,7 +258,7 @@ describe('admission', () => {
   async function atFullRate(): Promise<Scene> {
     const scene = new Scene(50);
     await scene.join('b', 6_000);
-    await scene.run(OPENS_AFTER_MS + 10_000);
+    await scene.run(OPENS_AFTER_MS + 42_000);
     expect((await scene.room()).rate).toBe(50);
     return scene;
   }
@@ -260,7 +286,7 @@ describe('admission', () => {
     const scene = await atFullRate();
     await scene.load(5, kind, ms, end);
     expect((await scene.room()).rate).toBe(25);
-    await scene.run(60_000);
+    await scene.run(75_000);
     expect((await scene.room()).rate).toBe(50);
   });
 

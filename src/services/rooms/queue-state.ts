@@ -6,12 +6,11 @@
  * does not stall the queue. The rate rises steadily while buyers wait and is halved on overload, as in TCP congestion control.
  */
 import { z } from 'zod';
+import { RATE_GROWTH } from '../../proto/room-pass.js';
 
 /** The rates are in buyers per second. */
 export const RATE_START = 25;
 export const RATE_MIN = 1;
-/** Each second the rate grows by this share, and at least by 1. It goes from 25 to 400 in half a minute. */
-const GROWTH = 0.1;
 /** After a slowdown the rate stays unchanged for this long, because the buyers who were admitted before it are still ordering. */
 export const CALM_MS = 5_000;
 /** One step admits buyers for at most this long, so that an outage is not followed by a burst. */
@@ -28,6 +27,8 @@ const schema = z.looseObject({
   seed: z.string().optional(),
   /** The number of passes that were given out before the lottery. */
   drawn: z.int().min(0),
+  /** How much longer the first admission waits, so that the buyers can learn their places (see `announcementMs`). */
+  announceMs: z.number().min(0),
   /** The highest place in the queue that has been admitted. It is fractional, because a step can admit a fraction of a buyer. */
   serving: z.number().min(0),
   rate: z.number().positive(),
@@ -42,6 +43,7 @@ export type QueueState = Readonly<z.output<typeof schema>>;
 export const newQueue = (secret: string, rateMax: number): QueueState => ({
   secret,
   drawn: 0,
+  announceMs: 0,
   serving: 0,
   rate: Math.min(RATE_START, rateMax),
   calmMs: 0,
@@ -54,14 +56,16 @@ export const newQueue = (secret: string, rateMax: number): QueueState => ({
  */
 export function stepped(state: QueueState, joined: number, elapsedMs: number, rateMax: number): QueueState {
   const stepMs = Math.min(elapsedMs, STEP_MS_MAX);
-  const { rate } = state;
+  const { rate, announceMs } = state;
+  if (announceMs > 0)
+    return { ...state, announceMs: Math.max(0, announceMs - stepMs), steps: state.steps + 1 };
   // `serving` may run ahead of the last buyer by one second of admissions. A lone buyer is then admitted immediately, whereas a
   // sudden crowd still has to wait.
   const serving = Math.max(state.serving, Math.min(state.serving + (rate * stepMs) / 1_000, joined + rate));
   // The rate grows only while buyers are waiting. Otherwise the current rate is not reached, so it is unknown whether the cluster
   // can handle it.
   const mayGrow = state.calmMs === 0 && serving < joined;
-  const growth = mayGrow ? (Math.max(1, rate * GROWTH) * stepMs) / 1_000 : 0;
+  const growth = mayGrow ? (Math.max(1, rate * RATE_GROWTH) * stepMs) / 1_000 : 0;
   return {
     ...state,
     serving,

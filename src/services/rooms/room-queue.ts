@@ -7,6 +7,7 @@ import type { Env, Random } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import {
+  announcementMs,
   keyedHash,
   passStanding,
   placeOf,
@@ -192,7 +193,12 @@ export class RoomQueue {
     if (state.seed !== undefined)
       return paused || this.stillMs < STEP_MS ? state : stepped(state, joined, this.stillMs, rateMax);
     // The seed is generated only after the number of lottery participants is fixed, so no buyer can know it when joining.
-    const drawn = { ...state, seed: randomText(this.env.random), drawn: joined };
+    const drawn = {
+      ...state,
+      seed: randomText(this.env.random),
+      drawn: joined,
+      announceMs: announcementMs(joined),
+    };
     return paused ? drawn : stepped(drawn, joined, STEP_MS, rateMax);
   }
 

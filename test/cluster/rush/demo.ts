@@ -7,11 +7,7 @@ import { playOn } from '../orders/play-on.js';
 import type { RushPlan } from './crowd.js';
 import { rush } from './rush.js';
 
-/**
- * People learn of their turn some seconds later than scripts, and the scripts that are admitted during those seconds overtake them. The
- * rate is therefore set so that a few seconds of admissions are a small share of the seats.
- */
-const FULL: RushPlan = { rateMax: 25, buyers: 20_000, seats: 1_000, lateMs: 10_000, scriptShareMax: 0.15 };
+const FULL: RushPlan = { buyers: 20_000, seats: 1_000, lateMs: 10_000, scriptShareMax: 0.15 };
 /** With so few seats, chance alone often gives the scripts more than 15 %, so only the lottery's own bound applies. */
 const SHORT: RushPlan = { buyers: 1_000, seats: 150, lateMs: 3_000 };
 const ALL = 'orders,payments,notifications';
@@ -22,7 +18,7 @@ const flags = developmentCommand('demo rush')
       'A gateway and a leader are killed with kill -9. The exit code is 1 if a seat or a cent is wrong, or the scripts win too much.',
   )
   .option('--short', `only ${SHORT.buyers} buyers and ${SHORT.seats} seats`)
-  .option('--rate <n>', `the most buyers that the room admits per second (default: ${FULL.rateMax})`, count)
+  .option('--rate <n>', "the most buyers that the room admits per second (default: a room's default)", count)
   .option('--keep', 'keep the data and the logs')
   .parse()
   .opts<{ readonly short?: true; readonly rate?: number; readonly keep?: true }>();
