@@ -235,7 +235,7 @@ async function confirm(client: RailkvClient, reference: string, options: StepOpt
     if (state === 'held' && money === undefined)
       throw new CommandFailed(
         'NO_FARE',
-        `line ${line} has fares, but this hold has no price: it was not confirmed`,
+        `the hold was not confirmed, because it has no price although line ${line} has fares`,
         {
           next: `release the seats, then buy them at their price: railkv cancel ${shellWord(reference)}; ${OR_NO_PRICE}`,
           metadata: { line },

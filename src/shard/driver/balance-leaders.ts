@@ -41,7 +41,10 @@ interface Search {
   readonly done: Set<string>;
 }
 
-/** Returns the next chain of leadership transfers, or an empty list if there is nothing to do now. */
+/**
+ * Returns the leadership transfers that together take one leader from an overloaded node, or an empty list if there is nothing to do
+ * now. The transfers form a chain: node A hands one group to node B, B hands another group to C, and so on.
+ */
 export function balanceLeaders(
   picture: SchedulerView,
   settings: PlacementSettings,

@@ -37,9 +37,9 @@ export interface RequestLog {
   /** Call it after raising the `untilMs` of a record that `get` returned, so that the change is stored. */
   changed(record: RequestRecord): void;
   /**
-   * Deletes some records whose time has passed, before a command is applied.
-   * @param key of the command's own record
-   * @returns the latest `notAfter` that a retry of a deleted request can have; 0 if nothing was deleted
+   * Deletes some expired request records before a command is applied.
+   * @param key The key of that command's record. An implementation may prefer expired records that are stored next to it.
+   * @returns the latest expiry time (`notAfter`) that a retry of a deleted request can carry, or 0 if nothing was deleted
    */
   sweep(nowMs: number, key: RowKey): number;
 }
