@@ -18,7 +18,15 @@ import {
   placementGroup,
 } from '../../shard/descriptor.js';
 import { Loads, placeGroup } from '../../shard/place-group.js';
-import { decodeHead, encodeHead, groupRow, HEAD_ROW, nodeRow, parseRow } from '../../shard/placement-rows.js';
+import {
+  decodeHead,
+  encodeHead,
+  groupRow,
+  HEAD_ROW,
+  nodeRow,
+  type PlacementRow,
+  parseRow,
+} from '../../shard/placement-rows.js';
 import { PlacementState } from '../../shard/placement-state.js';
 import type { NodeStore } from '../../store/node-store.js';
 import type { Rows } from '../../store/state/bucket.js';
@@ -36,6 +44,23 @@ export interface RestorePlan {
 }
 
 type Chunk = pb.SnapshotChunk.$Properties;
+
+/**
+ * Which rows of group 0 the new cluster gets unchanged. The others describe the old nodes and their replicas, so they are rebuilt
+ * or dropped. The table lists every kind, so that the compiler asks for a decision when a kind is added.
+ */
+const IS_COPIED: Readonly<Record<PlacementRow['kind'], boolean>> = {
+  line: true,
+  station: true,
+  settings: true,
+  fares: true,
+  rooms: true,
+  head: false,
+  node: false,
+  group: false,
+  counters: false,
+  operator: false,
+};
 
 /** Collects the placement rows from one chunk of group 0's snapshot. */
 export function takePlacementRows(into: Map<string, Uint8Array>, chunk: Chunk): void {
@@ -94,8 +119,7 @@ export function planRestore(
   });
   const { clusterId, defaultReplicas, defaultAckQuorum } = config;
   const placementRows = new Map<string, Uint8Array>();
-  for (const [key, value] of rows)
-    if (['line', 'station', 'settings', 'rooms'].includes(parseRow(key).kind)) placementRows.set(key, value);
+  for (const [key, value] of rows) if (IS_COPIED[parseRow(key).kind]) placementRows.set(key, value);
   placementRows.set(
     HEAD_ROW,
     encodeHead({
