@@ -6,9 +6,10 @@ import { checkedBody } from '../../../test/web/openapi-check.js';
 import { FARE, headerIdentity, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { formatOrderReference, RailkvError } from '../../client/index.js';
 import { pb } from '../../proto/index.js';
+import { BODY_TOO_LARGE, BUSY, RequestGuard } from '../http/request-guard.js';
 import { offerIdOf, orderIdOf, tripOfOfferId } from '../sales/ids.js';
 import { Sales } from '../sales/sales.js';
-import { apiApp } from './app.js';
+import { apiApp, refusalProblem } from './app.js';
 import type { Json } from './resources.js';
 
 const SEARCH = '/offers?from=VNP&to=AOH&date=2026-12-02';
@@ -101,6 +102,21 @@ describe('public reads', () => {
     for (const path of ['/orders', '/orders/x', '/contact', '/orders/x/cancel'])
       for (const method of ['GET', 'POST', 'OPTIONS']) expect(await origins(method, path), path).toBeNull();
     expect((await send('GET', '/orders')).headers['cache-control']).toBe('no-store');
+  });
+
+  it("let other origins read the listener's 429 and 503, so that their pages can back off", () => {
+    const settings = { ...sim.gateway, loopback: false, trustedProxies: [], requestsPerAddress: 1 };
+    const guard = new RequestGuard(settings, sim.gateway.clock);
+    const request = { method: 'GET', peer: '192.0.2.1', headers: {} };
+    const tooFast = Array.from({ length: 10 }, () => guard.check(request, true)).at(-1)!;
+    const responses = [tooFast, BUSY, BODY_TOO_LARGE].map((each) => refusalProblem(sim.gateway, each));
+    expect(
+      responses.map(({ status, headers }) => [status, headers.get('access-control-allow-origin')]),
+    ).toEqual([
+      [429, '*'],
+      [503, '*'],
+      [413, null],
+    ]);
   });
 
   it.each([SEARCH, SEARCH.replace('VNP', 'Nowhere')])(

@@ -1,6 +1,7 @@
 /** The HTTP API: the operations under `/v1`, the OpenAPI document and the reference page. docs/http.md is its manual. */
 import { type Context, Hono } from 'hono';
 import type { Gateway, Identity } from '../gateway.js';
+import type { Refusal } from '../http/request-guard.js';
 import type { Sales } from '../sales/sales.js';
 import { openApiDocument } from './openapi.js';
 import { CORS, PublicBody } from './operation.js';
@@ -42,6 +43,15 @@ export function apiApp(gateway: Gateway, sales: Sales, identity: Identity): Hono
   app.notFound((context) => unmatched(gateway, routes, context));
   app.onError((error) => problemResponse(gateway, error));
   return app;
+}
+
+/**
+ * The response to a request that the listener refused before the API saw it. A page of another origin may read a 429 or a 503,
+ * because it needs `Retry-After` to back off. Neither depends on the path or the credentials, so they reveal nothing private.
+ */
+export function refusalProblem(gateway: Gateway, { cause, status, error }: Refusal): Response {
+  const headers = cause === 'rate' || cause === 'busy' ? CORS : {};
+  return problemResponse(gateway, new RequestError(error.reason, error.message, { status }), headers);
 }
 
 /** A document is rendered on its first request, so that it does not delay the start of the gateway. */

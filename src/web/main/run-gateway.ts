@@ -7,14 +7,12 @@ import type { RailkvClient } from '../../client/index.js';
 import { HttpServer, type ServerCertificate } from '../../edge/http/http-server.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
-import { apiApp } from '../api/app.js';
-import { problemResponse, RequestError } from '../api/problem.js';
+import { apiApp, refusalProblem } from '../api/app.js';
 import { consoleApp } from '../console/app.js';
 import { registerProblemMetrics } from '../console/metrics.js';
 import { ClusterPoller } from '../console/poller.js';
 import type { Gateway } from '../gateway.js';
 import { assetsApp } from '../http/assets.js';
-import type { Refusal } from '../http/request-guard.js';
 import { guardConsole } from '../identity/console-guard.js';
 import { type IdentitySettings, shopIdentity } from '../identity/shop-identity.js';
 import { Sales } from '../sales/sales.js';
@@ -127,10 +125,14 @@ class GatewayRun {
     const { identity, auth } = shopIdentity(gateway, this.options);
     const sales = new Sales(gateway);
     this.#metrics.watchCache(() => sales.cacheCounters());
-    const refusal = ({ error, status }: Refusal): Response =>
-      problemResponse(gateway, new RequestError(error.reason, error.message, { status }));
     return [
-      { name: 'api', prefix: '/v1', app: apiApp(gateway, sales, identity), forPrograms: true, refusal },
+      {
+        name: 'api',
+        prefix: '/v1',
+        app: apiApp(gateway, sales, identity),
+        forPrograms: true,
+        refusal: (refused) => refusalProblem(gateway, refused),
+      },
       ...(auth ? [{ name: 'auth', prefix: '/auth', app: auth }] : []),
       {
         name: 'shop',
