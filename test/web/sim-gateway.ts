@@ -2,7 +2,7 @@
  * A `Gateway` for fast tests: the real SDK on a simulated cluster, with the real order and payment services and an in-memory bank.
  * Virtual time runs by itself while an SDK call is pending, so a test can simply await `app.request()`.
  */
-import { generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type { Attempt } from '../../src/client/client-transport.js';
 import { connectOver } from '../../src/client/connect.js';
 import { BarcodeVerifier, type RailkvClient, RailkvError } from '../../src/client/index.js';
@@ -48,6 +48,12 @@ export interface SimGateway {
 
 const SERVICES_ADDRESS = 'services.sim:7400';
 const CALLER: Caller = { id: 'gateway', role: 'shop' };
+/** An Ed25519 key with a seed of zeros. It is fixed, so that a test gets the same barcodes, and pages of the same size, in every run. */
+const BARCODE_KEY = createPrivateKey({
+  key: Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), Buffer.alloc(32)]),
+  format: 'der',
+  type: 'pkcs8',
+});
 
 export async function simGateway(
   options: Partial<ClusterOptions> & { readonly publicUrl?: string } = {},
@@ -57,13 +63,7 @@ export async function simGateway(
     runOf('G1'),
     runOf('G3'),
   ]);
-  const keys = generateKeyPairSync('ed25519');
-  const services = await OrderServices.start(
-    cluster,
-    undefined,
-    undefined,
-    new BarcodeSigner(keys.privateKey),
-  );
+  const services = await OrderServices.start(cluster, undefined, undefined, new BarcodeSigner(BARCODE_KEY));
   services.rules = readRules('reducedFares: { child: 50%, infant: free }', 'rules.yaml');
   const clock = new NodeClock(cluster.time);
   const env = { clock, random: cluster.random.fork(), log: silentLogger };
@@ -86,7 +86,9 @@ export async function simGateway(
     cluster,
     services,
     railway: driver.client(await connect(cluster, 'railway')),
-    barcodes: new BarcodeVerifier(keys.publicKey.export({ type: 'spki', format: 'pem' }).toString()),
+    barcodes: new BarcodeVerifier(
+      createPublicKey(BARCODE_KEY).export({ type: 'spki', format: 'pem' }).toString(),
+    ),
     payAtBank: async (payment, card) => {
       await driver.drive(services.bank.pay(payment.split('/').at(-1) ?? '', card));
     },

@@ -1,20 +1,10 @@
 /** The printable card of one ticket. Its QR code holds the signed barcode that `railkv check` verifies. */
 import { html } from 'hono/html';
-import { correction, generate } from 'lean-qr';
-import { toSvgPath } from 'lean-qr/extras/svg';
 import type { PlacedOrder, Ticket } from '../../../client/index.js';
 import type { Html, View } from '../view.js';
 import { departureDate, timeline } from './journey.js';
 import { badge, mark } from './layout.js';
-
-/** The blank border that scanners need around a QR code, in modules (ISO/IEC 18004). */
-const QUIET_ZONE = 4;
-
-function qrCode(text: string, label: string): Html {
-  const code = generate(text, { minCorrectionLevel: correction.M });
-  const size = code.size + 2 * QUIET_ZONE;
-  return html`<svg class="qr" role="img" aria-label="${label}" viewBox="${-QUIET_ZONE} ${-QUIET_ZONE} ${size} ${size}" shape-rendering="crispEdges"><path d="${toSvgPath(code)}"/></svg>`;
-}
+import { qrCode } from './qr-code.js';
 
 export function ticketCard(view: View, { order, barcodes }: PlacedOrder, ticket: Ticket): Html {
   const { texts, format } = view;

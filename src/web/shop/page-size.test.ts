@@ -1,0 +1,54 @@
+/** Checks the shop's budget of 50 KB for a first visit to a page, with the trains and coaches of the sample timetable. */
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { projectRoot } from '../../../test/cluster/project-root.js';
+import { EPOCH_MS } from '../../../test/sim/virtual-clock.js';
+import { headerIdentity, JOURNEY, simGateway } from '../../../test/web/sim-gateway.js';
+import { readSource } from '../../timetable/publish/source.js';
+import { readAssets } from '../main/asset-files.js';
+import { shopApp } from './app.js';
+import { Visitor } from './testing/visitor.js';
+
+const PAGE_BYTES_MAX = 50 * 1024;
+const assets = readAssets();
+
+/** The bytes that a browser with an empty cache receives: the markup, and every asset of the shop with gzip. */
+function bytesOf({ markup }: Visitor): number {
+  const files = [...assets].filter(
+    ([name]) => name.startsWith('shop') || markup.includes(`/assets/${name}"`),
+  );
+  return files.reduce((sum, [, { gzipped }]) => sum + gzipped.length, Buffer.byteLength(markup));
+}
+
+it('keeps every page of a purchase for five passengers within 50 KB', async () => {
+  const sim = await simGateway();
+  onTestFinished(() => sim.cluster.shutDown());
+  const path = join(projectRoot, 'examples/sample-feed');
+  const date = '2026-12-03';
+  const plan = await readSource({ path, from: date, days: 1, layout: undefined, nowMs: EPOCH_MS });
+  await sim.railway.tickets.registerLines(plan.lines);
+  await Promise.all([...plan.runs()].map((run) => sim.railway.tickets.publish(run)));
+
+  // A barcode contains the order's key, so the key has the length of a real one.
+  const gateway = { ...sim.gateway, newKey: () => '0123456789abcdef01234567' };
+  const visitor = new Visitor(shopApp(gateway, sim.sales, headerIdentity));
+  const check = (text: string): void => {
+    expect(visitor.text).toContain(text);
+    expect.soft(bytesOf(visitor), visitor.url).toBeLessThanOrEqual(PAGE_BYTES_MAX);
+  };
+  await visitor.open('/en/');
+  check('one of these journeys');
+  await visitor.open(`/en/trains?from=Nanjing&to=Shanghai&date=${date}`);
+  check('Shanghai');
+  await visitor.open(`/en/trains?${new URLSearchParams({ ...JOURNEY, date })}`);
+  check('Beijing South');
+  await visitor.follow('Second class');
+  for (const _ of [2, 3, 4, 5]) await visitor.press('Add a passenger');
+  check('Passenger 5');
+  const document = [1, 2, 3, 4, 5].map((number) => `E1234567${number}`);
+  const { url: order } = await visitor.press('Reserve and continue', { document });
+  check('Your seats are reserved');
+  await sim.payAtBank((await visitor.follow('Pay ¥')).url);
+  await visitor.open(order);
+  check('You are ready to travel');
+});
