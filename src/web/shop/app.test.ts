@@ -4,6 +4,7 @@ import { runOf } from '../../../test/sim/split-world.js';
 import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { RailkvError, type Reason } from '../../client/index.js';
 import { pb } from '../../proto/index.js';
+import { apiApp } from '../api/app.js';
 import type { Identity } from '../gateway.js';
 import { BUSY } from '../http/request-guard.js';
 import { shopApp } from './app.js';
@@ -179,6 +180,29 @@ describe('the passenger form', () => {
     await alice.press(RESERVE, { document: 'AAAAA1' });
     expect(alice.text).toMatch(/The price has changed to ¥600.*Total ¥600/);
     expect((await alice.press(RESERVE)).text).toContain('Pay ¥600');
+  });
+
+  it('gives a document one seat on a train, across the shop, the API and the SDK', async () => {
+    await buy('e1234-5678');
+    const offer = (await sim.sales.search(JOURNEY)).offers[0]!;
+    const order = { class: 'second', price: FARE };
+    const response = await apiApp(sim.gateway, sim.sales, headerIdentity).request('/v1/orders', {
+      method: 'POST',
+      headers: {
+        'content-type': 'application/json',
+        'idempotency-key': 'bobs-key',
+        'x-railkv-caller': 'bob',
+      },
+      body: JSON.stringify({ ...order, offer: offer.id, passengers: [{ document: 'E 12345678' }] }),
+    });
+    expect(await response.json()).toMatchObject({ status: 409, reason: 'PASSENGER_HOLDS_TRAIN' });
+    const { orders } = sim.gateway.railkv;
+    const passengers = (await orders.passengerIds(['E12345678'])).map((id) => ({ id }));
+    await expect(orders.place({ ...order, offer, passengers, buyer: 'carol' })).rejects.toMatchObject({
+      reason: 'PASSENGER_HOLDS_TRAIN',
+    });
+    const other = await (await openForm(bob())).press(RESERVE, { document: 'E12345678' });
+    expect(other.text).toContain('5678 already has a seat on this train');
   });
 
   it('links to the unpaid order that blocks another one', async () => {
