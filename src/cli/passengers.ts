@@ -1,9 +1,12 @@
 /** Passengers on the command line: `--passenger ID[:window|aisle]`, one to five times, with `--seat` and `--kind`. */
 import type { Passenger } from '../client/index.js';
-import { PASSENGER_KIND, PASSENGER_KIND_SHAPE, parseSeatName } from '../proto/passenger-choices.js';
+import {
+  PASSENGER_KIND,
+  PASSENGER_KIND_SHAPE,
+  PASSENGERS_MAX,
+  parseSeatName,
+} from '../proto/passenger-choices.js';
 import { UsageError } from '../text/usage-error.js';
-
-const PASSENGERS_MAX = 5;
 
 export function parsePassengers(texts: readonly string[]): Passenger[] {
   if (texts.length === 0 || texts.length > PASSENGERS_MAX) {

@@ -1,6 +1,9 @@
 /** The formats of the choices that a passenger can make in a purchase: a particular seat, and a kind of passenger such as `child`. */
 import type { pb } from './index.js';
 
+/** The most passengers of one order. The state machine enforces it, so changing it requires a new entry format. */
+export const PASSENGERS_MAX = 5;
+
 const SEAT_NAME = /^(0|[1-9]\d{0,4})-([1-9]\d{0,2})([A-Z])$/;
 
 /** A kind of passenger is an identifier. It is ASCII, so that every replica validates it alike. */

@@ -8,12 +8,11 @@ import type { CallOptions, KvApi } from '../../client/index.js';
 import type { Random } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { SERVICE_KEYS } from '../../proto/keys.js';
+import { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
 import { DOCUMENT_SHAPE, normalizeDocument, PassengerKey } from '../../proto/passenger-document.js';
 import type { Fault } from '../services.js';
 
 export const PASSENGER_KEY = `${SERVICE_KEYS.from}passenger-key`;
-/** The number of passengers that one order can have. */
-const DOCUMENTS_MAX = 5;
 const SALT_BYTES = 32;
 
 const storedSchema = z.object({ salt: z.string().min(1), fingerprint: z.string() });
@@ -38,10 +37,10 @@ export class PassengerIds {
 
   /** @throws RailkvError INVALID_REQUEST, whose message never quotes a number, or SERVICES_AWAY if this process has the wrong secret. */
   async of(documents: readonly string[], call: CallOptions): Promise<string[]> {
-    if (documents.length === 0 || documents.length > DOCUMENTS_MAX)
+    if (documents.length === 0 || documents.length > PASSENGERS_MAX)
       throw new RailkvError(
         'INVALID_REQUEST',
-        `the request has ${documents.length} document numbers: send 1 to ${DOCUMENTS_MAX}`,
+        `the request has ${documents.length} document numbers: send 1 to ${PASSENGERS_MAX}`,
         { metadata: { field: 'documents' } },
       );
     const canonical = documents.map((text, index) => normalizeDocument(text) ?? rejectDocument(index));

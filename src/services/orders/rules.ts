@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import type { RefundTerms } from '../../client/index.js';
+import { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
 import { FileError } from '../../text/file-error.js';
 import { formatDuration } from '../../text/quantities.js';
 import { isTimezone } from '../../text/time-zones.js';
@@ -12,7 +13,6 @@ import { reducedFares } from './reduced-fares.js';
 import { count, duration, isOff, percent } from './rule-values.js';
 
 /** These limits are imposed by the store. An order has room for the refund fees of `ROWS_MAX` rows. */
-const PASSENGERS_MAX = 5;
 const HOLD_MS_MAX = 24 * 3_600_000;
 const ROWS_MAX = 50;
 

@@ -4,13 +4,13 @@
  */
 
 // --- shapes (format) ---
+export { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
 export { STOP_TIME_S_MAX, STOPS_MAX } from '../../proto/run-limits.js';
 export const COACHES_MAX = 64;
 export const ROWS_MAX = 200;
 export const LETTERS_MAX = 10;
 export const RUN_SEATS_MAX = 10_000;
 export const CLASSES_MAX = 16;
-export const PASSENGERS_MAX = 5;
 export const NAME_LENGTH_MAX = 64;
 export { PLAIN_VALUE_BYTES_MAX } from '../../proto/keys.js';
 export const CALLER_LENGTH_MAX = 128;

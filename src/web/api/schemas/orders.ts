@@ -1,6 +1,6 @@
 /** The schemas of orders, payments and refunds. */
 import { z } from 'zod';
-import { PASSENGER_KIND } from '../../../proto/passenger-choices.js';
+import { PASSENGER_KIND, PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
 import { about, count, list, name, named, text, time } from './fields.js';
 import { journey } from './offers.js';
 import {
@@ -45,7 +45,7 @@ export const orderRequest = named(
     passengers: z
       .array(passengerRequest)
       .min(1)
-      .max(5)
+      .max(PASSENGERS_MAX)
       .meta({
         description: 'Either all passengers get a seat or none does.',
         examples: [[{ document: 'E1234123X' }]],
@@ -160,7 +160,7 @@ export const payment = named(
   }),
 );
 
-const passengerIds = z.array(name('The id of a passenger.', EXAMPLE_PASSENGER_ID)).min(1).max(5);
+const passengerIds = z.array(name('The id of a passenger.', EXAMPLE_PASSENGER_ID)).min(1).max(PASSENGERS_MAX);
 
 export const refundQuoteQuery = z.strictObject({
   passenger: passengerIds

@@ -4,11 +4,10 @@
  */
 import { html } from 'hono/html';
 import { normalizeDocument } from '../../../client/index.js';
+import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
 import type { OrderRequest } from '../../sales/sales.js';
 import { hidden } from '../parts/layout.js';
 import type { Html, View } from '../view.js';
-
-export const PASSENGERS_MAX = 5;
 
 export interface Traveller {
   readonly document: string;

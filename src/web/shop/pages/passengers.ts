@@ -2,6 +2,7 @@
 import { html } from 'hono/html';
 import { currencyDigits } from '../../../client/currency.js';
 import { type CoachSeats, RailkvError } from '../../../client/index.js';
+import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
 import { timeIn } from '../../../text/time-zones.js';
 import type { OfferDetail, PricedClass } from '../../sales/sales.js';
 import { icon } from '../parts/icons.js';
@@ -10,14 +11,7 @@ import { errorNotice, field, hidden, message, notice, render, select, steps } fr
 import { seatMap } from '../parts/seat-map.js';
 import { errorText } from '../texts/error-texts.js';
 import { type Html, optional, type View } from '../view.js';
-import {
-  type Draft,
-  type DraftErrors,
-  draftLink,
-  fareValue,
-  PASSENGERS_MAX,
-  type Traveller,
-} from './draft.js';
+import { type Draft, type DraftErrors, draftLink, fareValue, type Traveller } from './draft.js';
 import { pageStatusOf } from './errors.js';
 import { obstacleOf } from './trains.js';
 
