@@ -14,7 +14,7 @@ services:
   http: '10.79.0.21:7402'
   cert: certs/services.crt
   fares: fares
-  bank: { address: 'http://10.79.0.31:7500', secret: bank/secret }
+  bank: { address: 'http://10.79.0.31:7600', secret: bank/secret }
   console: true
 web:
   shop: '10.79.0.41:7500'

@@ -68,7 +68,7 @@ services:
   # It takes no real money.
   bank:
     <<: *railkv
-    command: [payments, sandbox, --directory, /etc/railkv/bank, --listen, '10.79.0.31:7500']
+    command: [payments, sandbox, --directory, /etc/railkv/bank, --listen, '10.79.0.31:7600']
     healthcheck: { disable: true }
     networks: { railkv: { ipv4_address: 10.79.0.31 } }
     volumes: ['./site/bank:/etc/railkv/bank']

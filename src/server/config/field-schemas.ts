@@ -20,7 +20,7 @@ export const file = (what: string) =>
 
 export const webAddress = (what: string) =>
   z.string(`must be ${what}`).refine((text) => /^https?:\/\//.test(text) && URL.canParse(text), {
-    error: ({ input }) => `must be ${what}, such as http://127.0.0.1:7500, not "${String(input)}"`,
+    error: ({ input }) => `must be ${what}, such as http://127.0.0.1:7600, not "${String(input)}"`,
   });
 
 /** The source of a secret: the path of a file, or `env:NAME`. */

@@ -68,7 +68,7 @@ async function serveBank(values: SandboxValues, { terminal, json }: Invocation):
   const { directory, listen } = values;
   const address = parseAddress(listen);
   if (address === undefined)
-    throw new UsageError(`--listen ${listen} is not a valid address`, 'write it as 127.0.0.1:7400');
+    throw new UsageError(`--listen ${listen} is not a valid address`, 'write it as 127.0.0.1:7600');
   const trouble = parseCount(values.faultRate, '--fault-rate', 0, 100) / 100;
   const seed = parseCount(values.seed, '--seed', 0, SEED_MAX);
   const secretFile = values.secret ?? join(directory, 'secret');

@@ -15,7 +15,7 @@ import { withRetries } from '../provider-calls.js';
 import { checkWebhook } from './signature.js';
 
 export interface SandboxOptions {
-  /** The bank's base URL, such as `http://127.0.0.1:7300`. */
+  /** The bank's base URL, such as `http://127.0.0.1:7600`. */
   readonly address: string;
   /** The `whsec_...` secret that authenticates calls to the bank and signs its webhooks. */
   readonly secret: string;
