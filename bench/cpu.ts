@@ -17,7 +17,7 @@ const { against, atOnce, turns } = developmentCommand('bench --cpu')
   .parse()
   .opts<{ readonly against?: string; readonly atOnce: number; readonly turns: number }>();
 
-/** `warmup` sales come first and are not counted: until then the compiler is at work. */
+/** The cases to measure. Each starts with `warmup` sales that are not counted, because the JIT compiler is still working then. */
 const CASES = [
   { name: 'hot train', lines: 1, sales: 1_500, warmup: 7_500, by: 'sdk' },
   { name: '40 lines', lines: 40, sales: 800, warmup: 3_000, by: 'sdk' },
@@ -25,7 +25,7 @@ const CASES = [
 ] as const;
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
-/** The next message of a process that must not end before it. */
+/** Resolves with the child's next message, or rejects if the child exits first. */
 function next(child: ChildProcess): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const ended = (code: number | null): void => reject(new Error(`a process of nodes ended with ${code}`));
@@ -46,14 +46,14 @@ async function start(dist: string): Promise<ChildProcess> {
   return child;
 }
 
-/** @returns microseconds a sale */
+/** Returns the CPU time per sale, in microseconds. */
 async function measure(child: ChildProcess, sell: Sell): Promise<number> {
   child.send(sell);
   const { cpuUs } = (await next(child)) as Sold;
   return cpuUs / sell.sales;
 }
 
-/** Whoever else runs can only add to a turn: the lowest one says most. */
+/** Shows the lowest round first. It is the most reliable one, because other load on the machine can only add CPU time. */
 const shown = ({ lowest, median }: Spread): string => `${lowest.toFixed(0)} (median ${median.toFixed(0)})`;
 
 say(`us of CPU a sale, ${atOnce} under way: the lowest of ${turns} turns, and their median`);

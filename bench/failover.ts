@@ -33,16 +33,16 @@ interface Kill {
   /** The longest that any line went without a sale. */
   readonly pauseMs: number;
   readonly answered: number;
-  /** After the SDK's retries. */
+  /** The number of purchases that still failed after the SDK's retries. */
   readonly failed: number;
   readonly sold: number;
 }
 
-/** Each buyer keeps to one line, so that those of a line that stands still take nothing from the others. */
+/** The buyers' load. Each buyer uses only one railway line, so that a stalled line does not reduce the load on the other lines. */
 class Sale {
   answered = 0;
   failed = 0;
-  /** Since the kill. */
+  /** The longest time that any line has gone without a sale since the kill. */
   pauseMs = 0;
   #killedMs = Number.POSITIVE_INFINITY;
   #bought = 0;
@@ -62,7 +62,7 @@ class Sale {
     this.#killedMs = performance.now();
   }
 
-  /** Purchases under way are waited for, so a pause counts whole. */
+  /** Stops the buyers. It waits for the purchases in flight, so that a pause in progress is measured in full. */
   async end(): Promise<void> {
     this.#isOver = true;
     await Promise.all(this.#buyers);
@@ -108,7 +108,7 @@ async function killLeader(cluster: BenchCluster, names: readonly string[], turn:
   return { lines: names.length, pauseMs: Math.round(pauseMs), answered, failed, sold };
 }
 
-/** What failed may have been done all the same. */
+/** The seats sold must cover all acknowledged purchases. They may also include failed purchases, which may have been applied. */
 const isWrong = ({ answered, failed, sold }: Kill): boolean => sold < answered || sold > answered + failed;
 
 function row(ofLines: readonly Kill[]): string[] {

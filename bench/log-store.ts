@@ -20,7 +20,7 @@ const env = { ...realEnv('error', 'n1'), log: silentLogger };
 
 const data = new Uint8Array(ENTRY_BYTES).map((_, at) => (at * 7919) & 0xff);
 
-/** Each group appends `each` entries; the next ones once all of the round are durable. */
+/** Appends `each` entries to every group's log, and resolves once all of them are durable. */
 async function round(store: NodeStore, last: number[], groups: number, each: number): Promise<void> {
   await new Promise<void>((resolve) => {
     let waiting = groups;
@@ -80,7 +80,7 @@ try {
         ((rate * ENTRY_BYTES) / 1e6).toFixed(1).padStart(5),
       ].join(' '),
     );
-    // What a compacting host does, so that the later rows do not pay for the earlier ones.
+    // Compact the logs as a node would, so that the entries of earlier measurements do not slow down later ones.
     for (let at = 0; at < groups; at += 1)
       store.log.submit({
         group: at + 2,

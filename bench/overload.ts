@@ -43,30 +43,33 @@ const { seconds, times, turns, every, against, output } = developmentCommand('be
   }>();
 
 const CALLERS = 20;
-/** Under way at the peak, all callers together. */
+/** The number of purchases in flight, over all callers, while the peak rate is measured. */
 const PEAK_AT_ONCE = 1_000;
 const GREEDY = 50;
 const WARMUP_MS = 1_500;
 const WARMUP_STEPS = 3;
-/** At the peak, what was answered is replaced this soon. */
+/** While the peak rate is measured, answered purchases are replaced with new ones at this interval. */
 const REFILL_MS = 2;
 const LOOK_MS = 250;
 const measureMs = seconds * 1_000;
 
 interface Step {
   readonly name: string;
-  /** As many requests as there is room for. */
+  /** True for a closed loop, which sends a new request only when an earlier one has been answered. */
   readonly isClosed: boolean;
   readonly callers: readonly CallerResult[];
-  /** CPU of all nodes, of one core. */
+  /** The CPU usage of all nodes together, in cores. */
   readonly nodeCores: number;
-  /** The most that any node took meanwhile. */
+  /** The highest memory usage of any node during the step. */
   readonly memoryMb: number;
-  /** Terms that began, over all groups. */
+  /** The number of Raft terms that began during the step, summed over all groups. */
   readonly elections: number;
-  /** How often a node did not hear another one in time. */
+  /** How many times a node considered a peer unresponsive during the step. */
   readonly silences: number;
-  /** Its sales, to those of the peaks just before and after it: the speed of a machine drifts. */
+  /**
+   * This step's sales as a fraction of the peak rate. The peak is measured just before and after the step, because the speed of a
+   * machine drifts.
+   */
   readonly ofPeak?: number;
   readonly wrong?: string;
 }
@@ -129,7 +132,7 @@ class Overload {
     };
   }
 
-  /** Of all groups, added up. */
+  /** Returns the sum of the Raft terms of all groups. */
   private async terms(): Promise<number> {
     const { groups } = await this.client.cluster.nodeStatus('n1', { groups: true, timeoutMs: 30_000 });
     return groups.reduce((all, { term }) => all + term, 0);
@@ -142,7 +145,10 @@ class Overload {
   }
 }
 
-/** One for all loads, so that its code is compiled. Its buffers are collected young, in pauses that wait for no other thread. */
+/**
+ * One generator process serves all loads, so that its code stays JIT-compiled. The flags make V8 collect its buffers in the young
+ * generation, in pauses that do not wait for other threads.
+ */
 const generator = fork(join(import.meta.dirname, 'load/stream-load.js'), {
   execArgv: ['--single-threaded-gc', '--max-semi-space-size=2'],
 });
@@ -161,7 +167,7 @@ async function offer(load: StreamLoad): Promise<CallerResult[]> {
 const crowd = (rate: number): CallerLoad[] =>
   Array.from({ length: CALLERS }, (_, i) => ({ name: `caller-${i + 1}`, rate: rate / CALLERS }));
 
-/** @param steps the same one of each turn */
+/** Formats one table row. `steps` holds the results of the same step from each round. */
 function row(steps: readonly Step[]): string[] {
   const callers = steps.flatMap((step) => step.callers);
   const ms = (of: (result: CallerResult) => CallerResult['soldMs']): string => {
@@ -195,7 +201,7 @@ const HEADINGS = [
   ...['sent late', 'no answer', 'cores of nodes', 'MB of a node, each turn', 'elections', 'peers silent'],
 ];
 
-/** The last asks for GREEDY times as much as each of the others. */
+/** Divides `rate` among the callers so that the last caller sends GREEDY times as much as each of the others. */
 function withGreedy(rate: number): CallerLoad[] {
   const others = crowd((rate * CALLERS) / (CALLERS - 1 + GREEDY)).slice(1);
   return [...others, { name: 'greedy', rate: GREEDY * others[0]!.rate }];
@@ -214,16 +220,16 @@ async function measure(dist: string): Promise<{ readonly peak: number; readonly 
   const cluster = await BenchCluster.start(directory, dist, 1, 2);
   try {
     const client = await cluster.connect();
-    // The generator does not follow a line that is split.
+    // Prevent load-based splits, because the generator does not update its route after a split.
     await client.operations.setSettings({ splitCommandsPerSecond: 10_000_000 });
-    // Nor is a leader that placement moves an election.
+    // Stop the placement driver from transferring leaders, because a transfer would be counted as an election.
     await client.operations.setMaintenance({ on: true });
     const overload = new Overload(cluster, client);
     const closed = crowd((PEAK_AT_ONCE * 1_000) / REFILL_MS).map((caller) => ({
       ...caller,
       atOnce: PEAK_AT_ONCE / CALLERS,
     }));
-    // Until the groups of a new cluster were handed to who should lead them.
+    // Warm up until the groups of the new cluster have been transferred to their intended leaders.
     for (let i = 0; i < WARMUP_STEPS; i += 1) await overload.step('warm-up', closed);
     const steps: Step[] = [];
     const peaks: number[] = [];

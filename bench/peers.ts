@@ -31,10 +31,10 @@ interface Flags {
 /** railkv always takes part. It is in the list so that it can be selected alone. */
 const NAMES = ['railkv', ...PEERS.map(({ name }) => name)];
 const WORK_NAMES = WORKS.map(({ name }) => name);
-/** Of each measurement, before what counts. */
+/** The length of the warm-up before each measurement, as a fraction of the measured time. */
 const WARMUP_SHARE = 0.25;
 
-/** For an option: some of them, separated by commas. */
+/** Returns a parser for an option whose value is a comma-separated subset of `names`. */
 const among =
   (names: readonly string[]) =>
   (text: string): readonly string[] => {
@@ -104,5 +104,5 @@ const text = flags.output === 'json' ? JSON.stringify({ machine, ...figures }, u
 const isWrong = figures.works.some(({ ways }) =>
   ways.some(({ turns }) => turns.some(({ wrong }) => wrong !== undefined)),
 );
-// The client of a system that did not start may still be trying.
+// Exit explicitly, because the client of a system that failed to start may still be retrying.
 process.stdout.write(`${text}\n`, () => process.exit(isWrong ? 1 : 0));

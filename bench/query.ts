@@ -32,7 +32,7 @@ const values = developmentCommand('bench:query')
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 const LEVELS: readonly ReadLevel[] = ['stale', 'linearizable'];
 const WARMUP_MS = 2_000;
-/** More than the nodes let one caller ask for: what is measured is not the rate limit. */
+/** Raises the per-caller query rate limit, so that the benchmark does not just measure that limit. */
 const LIMITS = 'limits:\n  queriesPerSecond: 1000000\n  queriesBurst: 1000000\n';
 
 const builds = [{ name: 'this', dist: ownDist }];

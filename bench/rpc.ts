@@ -16,9 +16,9 @@ import { spreadOf } from './statistics.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
 const STOPS = 33;
-/** Of the SDK's CPU time. Short, so that whatever else the machine does meets both builds alike. */
+/** The SDK's CPU time in one slice of the measurement. Slices are short, so that other load affects both builds equally. */
 const SLICE_MS = 150;
-/** Until both processes run compiled code. */
+/** The number of slices that are discarded, until both processes run JIT-compiled code. */
 const WARMUP_SLICES = 8;
 
 type Work = 'buy' | 'hold' | 'run' | 'get';
@@ -33,7 +33,7 @@ interface Cost {
   readonly nodeUs: number;
 }
 
-/** Tells its CPU time in us whenever it is asked, until nobody is there to ask. */
+/** Reports this process's CPU time in microseconds whenever the parent asks, and exits when the parent disconnects. */
 function tellCpu(): void {
   process.on('disconnect', () => process.exit(0));
   process.on('message', (message) => {
@@ -47,7 +47,7 @@ function tellCpu(): void {
 
 const station = (at: number): string => `S${at}`;
 
-/** As a node answers it, with what differs between two orders differing. */
+/** Builds a realistic response to a purchase. The fields that differ between real orders differ here too. */
 function sold(n: number, from: number): pb.Answer.$Properties {
   const id = `${String(n).padStart(10, '0')}abcdefghjkmnpq`;
   return {
@@ -112,7 +112,7 @@ async function answerAtOnce(dist: string): Promise<void> {
   const load = (module: string): Promise<unknown> => import(pathToFileURL(join(dist, module)).href);
   const testing = (await load('src/server/grpc/testing.js')) as { TestServer: typeof TestServer };
   const methods = (await load('src/proto/services.js')) as typeof services;
-  // `--against` may name a build without this function, which encodes an answer for each who asks.
+  // `--against` may name a build that lacks this function. Such a build encodes the response again for each request.
   const encodesOnce = 'answeredInBytes' in methods;
   const run = encodesOnce ? methods.TICKETS.getRun.responseSerialize(plan) : (plan as Buffer);
   let sales = 0;
@@ -147,7 +147,7 @@ async function answerAtOnce(dist: string): Promise<void> {
   process.send?.(address);
 }
 
-// --- those who ask ---
+// --- the clients ---
 
 function request(client: RailkvClient, work: Work, n: number): Promise<unknown> {
   const from = (n * 7) % (STOPS - 1);
@@ -206,7 +206,7 @@ interface Flags {
   readonly against?: string;
 }
 
-/** The next thing that it says. */
+/** Resolves with the child's next message, or rejects if the child exits first. */
 const heard = (child: ChildProcess): Promise<unknown> =>
   new Promise((settle, reject) => {
     const ended = (code: number | null): void => reject(new Error(`a process ended with ${code}`));

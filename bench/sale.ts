@@ -44,7 +44,7 @@ interface Variant {
 }
 
 const own: Variant = { name: 'this', dist: ownDist, secure: false };
-/** One after the other in each turn. */
+/** The variants to compare. Each round runs them one after the other. */
 const variants: Variant[] = [own];
 if (values.against !== undefined) variants.unshift({ name: 'other', dist: values.against, secure: false });
 if (values.tls) variants.push({ ...own, name: 'TLS', secure: true });

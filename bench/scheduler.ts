@@ -22,7 +22,7 @@ const { nodes, groups } = developmentCommand('bench:scheduler')
   .opts<{ nodes: number; groups: number }>();
 const LIMITS = { checksMax: 4_096, decisionsMax: 1_024 };
 
-/** A tenth of them joins the others, and a zone has a quarter. */
+/** Parses the number of nodes. It must be at least 10, because the scenarios add a tenth of the nodes and put a quarter in a zone. */
 function atLeast10(text: string): number {
   const nodes = count(text);
   if (nodes < 10) throw new InvalidArgumentError('It has to be at least 10.');
@@ -57,7 +57,7 @@ function measure(make: () => Scenario): void {
   );
 }
 
-/** In milliseconds. */
+/** Formats percentiles of `times`, which are in milliseconds. */
 function said(times: number[]): string {
   times.sort((a, b) => a - b);
   const at = (part: number): string => (times[Math.floor((times.length - 1) * part)] ?? 0).toFixed(1);

@@ -6,7 +6,7 @@ export interface Spread {
   readonly highest: number;
 }
 
-/** @param figures in any order; none: all NaN */
+/** Returns the median, lowest and highest of `figures`, which need not be sorted. All three are NaN if it is empty. */
 export function spreadOf(figures: readonly number[]): Spread {
   const sorted = [...figures].sort((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;
@@ -20,7 +20,7 @@ export function spreadOf(figures: readonly number[]): Spread {
 
 export const median = (figures: readonly number[]): number => spreadOf(figures).median;
 
-/** The ratio of the medians, between the lowest and the highest ratio of one turn. */
+/** Returns the ratio of the two medians. Its spread is the lowest and the highest ratio within a single round. */
 export function ratioOf(figures: readonly number[], to: readonly number[]): Spread {
   const turns = spreadOf(
     figures.flatMap((figure, turn) => (to[turn] === undefined ? [] : figure / to[turn])),

@@ -41,8 +41,12 @@ export class BenchCluster {
     readonly runs: readonly RunKey[],
   ) {}
 
-  /** @param dist of the build under test @param lines each with one train
-   *  @param secure with TLS between nodes and towards clients */
+  /**
+   * Starts the cluster.
+   * @param dist The dist/ directory of the build under test.
+   * @param lines The number of railway lines, each with one train.
+   * @param secure Whether to use TLS between nodes and for clients.
+   */
   static async start(
     directory: string,
     dist: string,
@@ -70,7 +74,10 @@ export class BenchCluster {
     return new BenchCluster(processes, dist, tls, runs);
   }
 
-  /** @param lines of which trains are sold or asked for */
+  /**
+   * Runs a load through the SDK and measures it.
+   * @param lines The number of railway lines whose trains are sold or queried.
+   */
   async measure(
     { work, read, ...loop }: Pick<SdkOptions, 'work' | 'read'> & Omit<Loop, 'module' | 'options'>,
     lines: number,
@@ -100,7 +107,7 @@ export class BenchCluster {
     return connect({ seeds: this.processes.seeds, caller: 'bench', ...(tls && { tls }) });
   }
 
-  /** Whom a caller without the SDK has to ask, and what it has to say of the line's group. */
+  /** Returns the address of the line's leader, and the group id and epoch that a caller without the SDK must send to it. */
   async leaderOf(line: string): Promise<{ readonly address: string } & Pick<Route, 'group' | 'epoch'>> {
     const client = await this.connect();
     const { nodeId, ...routed } = await leaderOf(client, line);

@@ -6,7 +6,12 @@ import { projectRoot } from '../../test/cluster/project-root.js';
 
 export const ownDist = join(projectRoot, 'dist');
 
-/** For an option. @param text a built tree, or its dist/ @returns the dist/ @throws InvalidArgumentError */
+/**
+ * Parses a command-line option that names a build.
+ * @param text The path of a built source tree, or of its dist/ directory.
+ * @returns The path of the dist/ directory.
+ * @throws InvalidArgumentError
+ */
 export function builtTree(text: string): string {
   const dist = [join(resolve(text), 'dist'), resolve(text)].find((path) =>
     existsSync(join(path, 'src/cli/main.js')),
@@ -16,7 +21,10 @@ export function builtTree(text: string): string {
   return dist;
 }
 
-/** RAILKV_BENCH_PROFILE=DIR: each process that runs nodes leaves a CPU profile there when it stops. @returns flags of node */
+/**
+ * Returns the Node.js flags for profiling. With RAILKV_BENCH_PROFILE=DIR, each process that runs nodes writes a CPU profile to
+ * DIR when it stops.
+ */
 export function profileFlags(): string[] {
   const directory = process.env['RAILKV_BENCH_PROFILE'];
   return directory === undefined ? [] : ['--cpu-prof', `--cpu-prof-dir=${directory}`];

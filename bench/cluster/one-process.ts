@@ -12,16 +12,16 @@ import type { Requests } from '../load/load-process.js';
 import { open as openPlainSale } from '../peers/plain-sale.js';
 import { leaderOf, publishTrain, purchase, registerLines } from './trains.js';
 
-/** A message of the parent. */
+/** A request from the parent process to run a number of sales. */
 export interface Sell {
   readonly lines: number;
   readonly sales: number;
   readonly atOnce: number;
-  /** How buyers ask: over the SDK, or with a plain gRPC call each. */
+  /** How buyers send purchases: through the SDK, or as one plain gRPC call each. */
   readonly by: 'sdk' | 'plain calls';
 }
 
-/** Answers it. */
+/** The reply to a `Sell` request. */
 export interface Sold {
   readonly cpuUs: number;
 }
@@ -30,7 +30,7 @@ const NODES = 3;
 const dist = process.argv[2] ?? '';
 const linesMax = Number(process.argv[3]);
 
-/** What a build has to have at these places, now and in time to come. */
+/** The exports that are loaded from the build under test. Future builds must keep them at the same module paths. */
 interface Build {
   readonly connect: typeof connect;
   readonly readClusterFile: typeof import('../../src/local-cluster/cluster-file.js').readClusterFile;
@@ -57,7 +57,10 @@ async function load(): Promise<Build> {
   return Object.assign({}, ...modules) as Build;
 }
 
-/** @returns where clients reach them, by their ids */
+/**
+ * Starts the nodes.
+ * @returns The client address of each node, by node id.
+ */
 async function startNodes(build: Build, directory: string): Promise<Map<string, string>> {
   const yaml = 'logLevel: error';
   const options = { directory, dist, nodes: NODES, replicas: 3, ackQuorum: 2, yaml, made: () => {} };
@@ -75,7 +78,7 @@ async function startNodes(build: Build, directory: string): Promise<Map<string, 
   return new Map(await Promise.all(running));
 }
 
-/** For a machine on which others work: a purchase given up would end the measurement. */
+/** The timeout of a purchase. It is long because the machine may be busy, and a purchase that times out ends the measurement. */
 const PATIENCE_MS = 60_000;
 const REST_MS = 200;
 
@@ -87,7 +90,7 @@ const bySdk = (client: RailkvClient, runs: readonly RunKey[]): Buy => {
   return (n) => client.tickets.buy({ ...purchase(runs, n, `passenger-${n}`), timeoutMs: PATIENCE_MS });
 };
 
-/** A call that fails is made anew, as the SDK would: the leader may have been too busy, or be another by then. */
+/** Buys with plain gRPC calls. Like the SDK, it retries a failed call, because the leader may have been too busy or have changed. */
 function byPlainCalls(client: RailkvClient, run: RunKey, addresses: ReadonlyMap<string, string>): Buy {
   let opened = 0;
   const open = async (): Promise<Requests> => {

@@ -26,7 +26,7 @@ export function line(name: string, measured: Measured): string {
   ].join(' ');
 }
 
-/** Of medians: one noisy turn says nothing. */
+/** Compares two builds by the ratio of their medians, because a single round is too noisy. */
 export function ratio(name: string, before: readonly Measured[], after: readonly Measured[]): string {
   const of = (pick: (one: Measured) => number): string =>
     (median(after.map(pick)) / median(before.map(pick))).toFixed(2);

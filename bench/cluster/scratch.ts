@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Servers may still write while they end. */
+/** The removal is retried, because servers may still write files while they shut down. */
 const RETRIES = { maxRetries: 10, retryDelay: 100 };
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
@@ -15,6 +15,6 @@ export function scratchDirectory(): string {
   return directory;
 }
 
-/** Before the process ends, to make room for the next one. */
+/** Removes a temporary directory before the process exits, to free disk space for the next directory. */
 export const removeScratch = (directory: string): void =>
   rmSync(directory, { recursive: true, force: true, ...RETRIES });

@@ -16,20 +16,20 @@ import { inParallel } from '../../src/env/in-parallel.js';
 
 /** Calls in flight while a benchmark is set up or audited. */
 export const SETUP_CONCURRENCY = 32;
-/** For those calls, which may have to wait for hundreds of first elections or for a cold cache. */
+/** A long timeout for setup and audit calls, which may have to wait for hundreds of first elections or for a cold cache. */
 export const PATIENT = { timeoutMs: 60_000 } as const;
 export const PATIENT_READ = { ...PATIENT, read: 'linearizable' } as const;
 
 const STOPS = 33;
-/** What one buyer takes: a seat from a stop to the next. */
+/** The number of legs of a train. Each buyer takes a seat on one leg, from one stop to the next. */
 export const LEGS = STOPS - 1;
-/** As many seats as a run may have: the hot train must outlast a measurement. */
+/** A train gets the maximum number of seats that a run may have, so that the hot train does not sell out during a measurement. */
 const COACHES = 40;
 const ROWS = 50;
 const LETTERS = 'ABCDF';
 export const SEATS = COACHES * ROWS * LETTERS.length;
 export const CLASS = 'second';
-/** Coprime to the legs, so that all of them are sold alike. */
+/** The step from one buyer's leg to the next buyer's. It is coprime to `LEGS`, so that all legs are sold equally often. */
 const LEG_STEP = 7;
 
 const stops: StopTime[] = Array.from({ length: STOPS }, (_, i) => ({
@@ -47,10 +47,13 @@ const FULL: readonly Coach[] = Array.from({ length: COACHES }, (_, i) => ({
   windows: 'AF',
   aisles: 'CD',
 }));
-/** Where more lines than this share the buyers, a train has a tenth of the coaches: it still outlasts a measurement. */
+/**
+ * With more lines than this, each train has only a tenth of the coaches. It still does not sell out during a measurement, because
+ * the buyers are spread over all lines.
+ */
 const FULL_TRAINS_MAX = 100;
 const SHORT = FULL.slice(0, COACHES / 10);
-/** One seat: sold out once each leg was bought. */
+/** A layout with a single seat. The train is sold out once each leg has been bought. */
 const ONE_SEAT: readonly Coach[] = [{ number: 1, class: CLASS, rows: 1, letters: 'A' }];
 
 const planOf = (run: RunKey, coaches: readonly Coach[], dayStartMs: number): RunPlan => ({
@@ -61,7 +64,7 @@ const planOf = (run: RunKey, coaches: readonly Coach[], dayStartMs: number): Run
   timezone: 'UTC',
 });
 
-/** @param lines so many, each with a group of its own @returns their names */
+/** Registers `lines` railway lines, each with its own Raft group, and returns their names. */
 export async function registerLines({ tickets }: RailkvClient, lines: number): Promise<string[]> {
   const names = Array.from({ length: lines }, (_, i) => `bench-${i + 1}`);
   const stations = stops.map(({ station, name }) => ({ code: station, name }));
@@ -89,13 +92,17 @@ export async function publishTrain(
   return runs;
 }
 
-/** What the nth buyer of a process wants, of so many trains. */
+/** Returns the train and the leg that the nth buyer of a process asks for, out of `trains` trains. */
 export const wanted = (n: number, trains: number): { readonly train: number; readonly leg: number } => ({
   train: n % trains,
   leg: (n * LEG_STEP) % LEGS,
 });
 
-/** @param n counts a caller's purchases @param passenger never the same twice */
+/**
+ * Builds a purchase request.
+ * @param n The sequence number of the purchase among those of its caller.
+ * @param passenger Must differ for every purchase.
+ */
 export function purchase(
   runs: readonly RunKey[],
   n: number,
@@ -113,7 +120,7 @@ export function purchase(
   };
 }
 
-/** Seats sold on these trains: on one leg each, hence as many as there are orders. */
+/** Counts the seats sold on these trains, over all legs. This equals the number of orders, because each order covers one leg. */
 export async function soldOn({ tickets }: RailkvClient, runs: readonly RunKey[]): Promise<number> {
   const details = await Promise.all(runs.map((run) => tickets.run(run, PATIENT_READ)));
   return details
@@ -121,7 +128,7 @@ export async function soldOn({ tickets }: RailkvClient, runs: readonly RunKey[])
     .reduce((sum, seats) => sum + seats, 0);
 }
 
-/** Whom a caller without the SDK has to ask, and what it has to say of the line's group. */
+/** Looks up the line's leader, and the group id and epoch that a caller without the SDK must send to it. */
 export async function leaderOf(
   { cluster }: RailkvClient,
   line: string,

@@ -8,21 +8,24 @@ export interface Driven {
   readonly perSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
-  /** Answered in all, warm-up and end included. */
+  /** The total number of answered requests, including those before and after the measured interval. */
   readonly answered: number;
   readonly failures: Readonly<Record<string, number>>;
   readonly shed: number;
-  /** CPU a request, within the time that is measured: of each server, and of each process that makes the load. */
+  /** CPU time per request in the measured interval: `serverUs` for each server, and `clientUs` for each load generator process. */
   readonly serverUs: readonly number[];
   readonly clientUs: readonly number[];
 }
 
 export type Loop = Omit<Load, 'caller'>;
 
-/** Callers' names are scopes of request ids: none comes twice in a run. */
+/** Counts the loads, to give each one new caller names. A name must not be reused, because request ids are scoped by caller. */
 let loads = 0;
 
-/** Kept from one load to the next, as the servers are: until its code is compiled, a new process takes several times the CPU a call. */
+/**
+ * Load generator processes are reused from one load to the next, like the servers, because a new process takes several times the
+ * CPU per call until its code is JIT-compiled.
+ */
 const kept = new Map<string, LoadChild>();
 
 function childFor(name: string): LoadChild {
@@ -31,12 +34,16 @@ function childFor(name: string): LoadChild {
   return child;
 }
 
-/** These servers get no more load: the processes that made it end. */
+/** Stops the load generator processes of these servers. Call it when the servers will get no more load. */
 export function dismissLoadOf(servers: readonly number[]): void {
   for (const [name, child] of kept) if (name.startsWith(`${servers}:`)) child.end();
 }
 
-/** @param processes share the load @param servers their process ids */
+/**
+ * Runs one load and measures it.
+ * @param processes The number of generator processes that share the load.
+ * @param servers The process ids of the servers.
+ */
 export async function drive(load: Loop, processes: number, servers: readonly number[]): Promise<Driven> {
   loads += 1;
   const children = Array.from({ length: processes }, (_, i) => childFor(`${servers}: ${load.module} ${i}`));
@@ -68,7 +75,7 @@ export async function drive(load: Loop, processes: number, servers: readonly num
   };
 }
 
-/** CPU time of processes in the time that is measured, which begins once the warm-up is over. */
+/** Returns the CPU time that each process uses in the measured interval, which begins after the warm-up. */
 export async function cpuWithin(
   pids: readonly number[],
   { warmupMs, measureMs }: Pick<Load, 'warmupMs' | 'measureMs'>,
@@ -86,7 +93,7 @@ export function percentiles(latenciesMs: readonly number[]): Pick<Driven, 'p50Ms
   return { p50Ms: at(0.5), p99Ms: at(0.99) };
 }
 
-/** Ends with this process, and keeps it alive only while it works. */
+/** A load generator process. It exits when this process does, and keeps this process alive only while it runs a load. */
 class LoadChild {
   private readonly process: ChildProcess = fork(join(import.meta.dirname, 'load-process.js'));
 

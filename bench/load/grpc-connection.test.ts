@@ -7,7 +7,7 @@ afterEach(() => {
   for (const clean of CLEANUP.splice(0)) clean();
 });
 
-/** Answers with the message's bytes as often as its first one says; none: the call fails. */
+/** Starts a server that echoes a message as many times as its first byte specifies. If that byte is 0, the call fails. */
 async function echo(): Promise<GrpcConnection> {
   const server = new Server();
   const same = (bytes: Buffer): Buffer => bytes;

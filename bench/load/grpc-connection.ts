@@ -11,7 +11,7 @@ const FRAME_HEAD = 9;
 const MESSAGE_HEAD = 5;
 const FRAME_BYTES_MAX = 16_384;
 const SETTING_BYTES = 6;
-/** What both sides may send before they are given more. */
+/** HTTP/2's initial flow-control window: the bytes that each side may send before it receives a window update. */
 const WINDOW = 65_535;
 const WINDOW_MAX = 2 ** 31 - 1;
 const SETTING_INITIAL_WINDOW = 4;
@@ -20,16 +20,16 @@ const NOTHING = Buffer.alloc(0);
 
 export interface Answers {
   message(message: Buffer): void;
-  /** @param error of the connection; the status of a call is not read */
+  /** Called when the call ends. `error` is set only if the connection failed, because the call's gRPC status is not read. */
   ended(error?: Error): void;
 }
 
 export interface Call {
   readonly stream: number;
   readonly answers: Answers;
-  /** What it may send beyond the window that every call begins with. */
+  /** The number of bytes that this call may send in addition to the initial flow-control window. */
   credit: number;
-  /** Of a message that has not come whole. */
+  /** The bytes received so far of an incomplete message. */
   rest: Buffer;
 }
 
@@ -57,7 +57,10 @@ const uint32 = (value: number): Buffer => {
   return bytes;
 };
 
-/** HPACK (RFC 7541): the first request enters its headers into the table of the connection, the others point there. */
+/**
+ * Encodes two HPACK (RFC 7541) header blocks. The block for the first request adds the headers to the connection's dynamic table,
+ * and the block for all later requests refers to those entries.
+ */
 function headerBlocks(path: string, headers: readonly (readonly [string, string])[]): [Buffer, Buffer] {
   const POST = 0x83;
   const HTTP = 0x86;
@@ -77,9 +80,9 @@ export class GrpcConnection {
   private stream = 1;
   private window = WINDOW;
   private callWindow = WINDOW;
-  /** What goes with the next write. */
+  /** The buffers that the next socket write will send. */
   private writing: Buffer[] = [];
-  /** What waits for room, in order. */
+  /** Messages that wait for flow-control credit, in the order in which they must be sent. */
   private readonly unsent: Unsent[] = [];
   private rest: Buffer = NOTHING;
 
@@ -101,7 +104,11 @@ export class GrpcConnection {
     socket.on('error', (error) => this.fail(error));
   }
 
-  /** @param address host:port @param path of the method */
+  /**
+   * Opens a connection.
+   * @param address The server, as host:port.
+   * @param path The HTTP/2 path of the gRPC method.
+   */
   static async open(
     address: string,
     path: string,
@@ -117,7 +124,7 @@ export class GrpcConnection {
     return new GrpcConnection(socket, path, headers);
   }
 
-  /** Messages for which the server has no room yet. */
+  /** The number of messages that wait for flow-control credit from the server. */
   get waiting(): number {
     return this.unsent.length;
   }
@@ -131,7 +138,7 @@ export class GrpcConnection {
     return call;
   }
 
-  /** @param message is copied */
+  /** Sends a message on a call. The message is copied, so the caller may reuse its buffer. */
   send(call: Call, message: Uint8Array, isLast: boolean): void {
     const bytes = Buffer.allocUnsafe(MESSAGE_HEAD + message.length);
     bytes[0] = 0;
@@ -141,8 +148,12 @@ export class GrpcConnection {
     this.sendWhatFits();
   }
 
-  /** A unary call: h2load can only repeat one message, which is no second sale. @returns the answer's message
-   *  @throws Error when it has none */
+  /**
+   * Makes a unary call. h2load cannot be used for sales, because it only repeats one message, and a repeated purchase sells
+   * nothing.
+   * @returns The response message.
+   * @throws Error if the response has no message.
+   */
   call(request: Uint8Array): Promise<Buffer> {
     return new Promise((answered, failed) => {
       let answer: Buffer | undefined;
@@ -177,7 +188,7 @@ export class GrpcConnection {
     }
   }
 
-  /** All frames of a turn go at once. */
+  /** Queues a frame. All frames queued in one turn of the event loop are sent in a single write. */
   private write(type: number, flags: number, stream: number, payload: Buffer): void {
     if (this.writing.length === 0)
       process.nextTick(() => {
@@ -237,7 +248,7 @@ export class GrpcConnection {
   }
 }
 
-/** @returns what follows the last whole one */
+/** Passes each complete message in `bytes` to `answers`, and returns the bytes that follow the last complete message. */
 function tellMessages(bytes: Buffer, answers: Answers): Buffer {
   let at = 0;
   while (at + MESSAGE_HEAD <= bytes.length) {

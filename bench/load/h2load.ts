@@ -16,11 +16,11 @@ export interface RepeatedCall {
 }
 
 const CONNECTIONS_MAX = 4;
-/** It runs on until its CPU time was looked at. */
+/** h2load runs this much longer than the measured interval, so that it is still alive when its CPU time is read. */
 const MORE_MS = 300;
 const MESSAGE_HEAD = 5;
 
-/** One such call, and its answer's message. */
+/** Makes the call once, and returns the response message. */
 export async function answerTo({ address, path, message, headers }: RepeatedCall): Promise<Buffer> {
   const calls = await GrpcConnection.open(address, path, headers);
   const answer = await calls.call(message);
@@ -28,7 +28,10 @@ export async function answerTo({ address, path, message, headers }: RepeatedCall
   return answer;
 }
 
-/** @throws Error when calls failed */
+/**
+ * Repeats the call with h2load and measures it.
+ * @throws Error if calls failed.
+ */
 export async function h2load(
   call: RepeatedCall,
   { atOnce, warmupMs, measureMs }: Pick<Load, 'atOnce' | 'warmupMs' | 'measureMs'>,
@@ -65,7 +68,7 @@ export async function h2load(
   rmSync(directory, { recursive: true });
   if (code !== 0) throw new Error(`h2load ended with ${String(code)}:\n${said}`);
   const done = latenciesMs.length;
-  // It counts failed calls too, but those have no message.
+  // h2load counts failed gRPC calls as done too. They carry no message, so they show up as missing data bytes.
   const dataBytes = Number(/(\d+)\) data/.exec(said)?.[1] ?? 0);
   if (dataBytes < 0.9 * done * (answerBytes + MESSAGE_HEAD))
     throw new Error(`${path} at ${address} did not answer every call:\n${said}`);
@@ -82,7 +85,10 @@ export async function h2load(
   };
 }
 
-/** @param log a line a call: when it began, status, and how long it took in us. What was cut off at the end has status 0 */
+/**
+ * Extracts the latencies of the answered calls from h2load's log. The log has one line per call: start time, status and duration
+ * in microseconds. A call that was cut off at the end of the run has status 0.
+ */
 export const answeredIn = (log: string): number[] =>
   log.split('\n').flatMap((line) => {
     const [, status, us] = line.split('\t');

@@ -2,9 +2,9 @@
  * A latency histogram with buckets of 0.1 ms. It holds millions of samples in little memory, and can be merged across processes.
  */
 
-const TENTHS_MAX = 100_000; // 10 s: what takes longer counts as that
+const TENTHS_MAX = 100_000; // 10 s: longer latencies are counted as 10 s
 
-/** Tenths of a millisecond, and how many took so long. */
+/** Maps a latency, in tenths of a millisecond, to the number of requests that had this latency. */
 export type Latencies = Readonly<Record<number, number>>;
 
 export class LatencyCounts {
@@ -25,7 +25,10 @@ export class LatencyCounts {
   }
 }
 
-/** @param share 0.99: the time within which so many were over @returns ms; none: NaN */
+/**
+ * Returns a percentile of the latencies in milliseconds, or NaN if there are no samples.
+ * @param share For example 0.99 for the 99th percentile.
+ */
 export function percentile(latencies: readonly Latencies[], share: number): number {
   const counts = new Map<number, number>();
   for (const each of latencies)

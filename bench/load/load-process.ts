@@ -4,38 +4,38 @@
  */
 import { pathToFileURL } from 'node:url';
 
-/** How a system is asked, by one process. Modules that can export a function `open` of type `Open`. */
+/** Sends the requests of one load process to a system. A module provides it by exporting a function `open` of type `Open`. */
 export interface Requests {
-  /** The nth request of this process. Resolves once it is answered as it should be. */
+  /** Sends the nth request of this process. Resolves once the expected response has arrived. */
   send(n: number): Promise<unknown>;
   close(): Promise<void> | void;
 }
 
-/** @param caller no other process of load bears this name */
+/** Connects to the system. `caller` is a name that no other load process uses. */
 export type Open<Options> = (options: Options, caller: string) => Promise<Requests>;
 
 export interface Load {
-  /** Path of a module with an `open`, and what that is told. */
+  /** The path of a module that exports `open`. That function is called with `options` and `caller`. */
   readonly module: string;
   readonly options: object;
   readonly caller: string;
-  /** Closed loop: requests at a time. Open loop: at most so many, beyond which one counts as shed. */
+  /** In a closed loop, the number of requests in flight. In an open loop, the maximum: further requests are counted as shed. */
   readonly atOnce: number;
-  /** Open loop: requests a second; 0: closed loop. */
+  /** Requests per second of an open loop. 0 selects a closed loop. */
   readonly rate: number;
   readonly warmupMs: number;
   readonly measureMs: number;
 }
 
 export interface LoadResult {
-  /** Answered within the time that is measured. */
+  /** The number of requests answered in the measured interval. */
   readonly done: number;
   readonly latenciesMs: readonly number[];
-  /** Answered in all. */
+  /** The total number of answered requests, including those outside the measured interval. */
   readonly answered: number;
   readonly failures: Readonly<Record<string, number>>;
   readonly shed: number;
-  /** CPU of this process within the time that is measured. */
+  /** The CPU time of this process in the measured interval. */
   readonly cpuUs: number;
 }
 
@@ -117,7 +117,10 @@ class LoadRun {
 
 const told = (): Promise<unknown> => new Promise((resolve) => process.once('message', resolve));
 
-/** One load after the other: a message says what to do, the next that all others are ready too. */
+/**
+ * Runs one load after another. For each, the parent sends two messages: the first describes the load, and the second starts it
+ * once all load processes are ready.
+ */
 async function serve(): Promise<void> {
   for (;;) {
     const load = (await told()) as Load;

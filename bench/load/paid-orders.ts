@@ -1,5 +1,7 @@
-/** Orders through the order service, each by a buyer of its own. A paid order is placed, paid by card at the sandbox bank, and complete
- *  when its notification arrives at the buyer's webhook, which this process serves. */
+/**
+ * Places orders through the order service, each for a different buyer. A paid order is placed and then paid by card at the
+ * sandbox bank. It is complete when its notification arrives at the buyer's webhook, which this process serves.
+ */
 import { once } from 'node:events';
 import { Agent, createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -99,7 +101,7 @@ const buyers = new Buyers();
 const agent = new Agent({ keepAlive: true, maxSockets: 32, timeout: 4_000 });
 const CARD_FORM = { accept: 'application/json', 'content-type': 'application/x-www-form-urlencoded' };
 
-/** Uses node:http because `fetch` takes several times the CPU, which the servers would lack. */
+/** Uses node:http because `fetch` takes several times the CPU, which would be taken away from the servers on the same machine. */
 function payByCard(url: string): Promise<void> {
   return new Promise((resolve, reject) => {
     request(url, { agent, method: 'POST', headers: CARD_FORM }, (response) => {

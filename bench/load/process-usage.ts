@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 
-/** Of the kernel's clock that /proc counts CPU time in. */
+/** The frequency of the kernel clock ticks in which /proc reports CPU time. */
 const TICKS_PER_SECOND = 100;
 
 interface Stat {
   readonly parent: number;
-  /** Its own, and that of children that have ended. */
+  /** The CPU time of the process itself, plus that of its children that have exited. */
   readonly cpuUs: number;
 }
 
@@ -21,11 +21,11 @@ function statOf(pid: number): Stat | undefined {
     const ticks = fields.slice(11, 15).reduce((sum, each) => sum + each, 0);
     return { parent: fields[1] ?? 0, cpuUs: (ticks * 1e6) / TICKS_PER_SECOND };
   } catch {
-    return undefined; // it ended meanwhile
+    return undefined; // the process has exited in the meantime
   }
 }
 
-/** @returns for each root the processes that descend from it, itself included */
+/** Returns, for each root process, that process and all its descendants. */
 function families(roots: readonly number[]): Map<number, Stat>[] {
   const all = new Map<number, Stat>();
   for (const name of readdirSync('/proc')) {
@@ -48,7 +48,7 @@ export const cpuUsOf = (pids: readonly number[]): number[] =>
 
 const QUIET = { lookMs: 200, cores: 0.25, waitMsMax: 3_000 } as const;
 
-/** Resolves once they have done what a load left them with, such as compactions; or do not seem to get there. */
+/** Waits until the processes have finished the background work left by a load, such as compactions. Gives up after a time limit. */
 export async function quiet(pids: readonly number[]): Promise<void> {
   const usedUs = (): number => cpuUsOf(pids).reduce((sum, us) => sum + us, 0);
   for (let waitedMs = 0; waitedMs < QUIET.waitMsMax; waitedMs += QUIET.lookMs) {
@@ -58,12 +58,14 @@ export async function quiet(pids: readonly number[]): Promise<void> {
   }
 }
 
-/** Memory of each process and its descendants, where what they share counts once. */
+/** The memory of each process and its descendants. Memory that they share is counted once. */
 export const memoryMbOf = (pids: readonly number[]): number[] =>
   families(pids).map((family) => [...family.keys()].reduce((sum, pid) => sum + memoryMb(pid), 0));
 
-/** Of one process, without mapped files such as the tables of LevelDB, which the system takes back when it needs the room.
- *  The kernel keeps this count, so that asking often disturbs nobody. */
+/**
+ * The resident memory of one process. It excludes mapped files such as LevelDB's tables, which the kernel reclaims when it needs
+ * memory. The kernel maintains this counter anyway, so frequent polling does not slow the process down.
+ */
 export const residentMb = (pid: number): number => readMb(pid, 'status', /^RssAnon:\s+(\d+)/m);
 
 /** The most memory that one process has had resident, mapped files included. */
@@ -76,6 +78,6 @@ function readMb(pid: number, file: string, kibPattern: RegExp): number {
     const kib = kibPattern.exec(readFileSync(`/proc/${pid}/${file}`, 'utf8'))?.[1];
     return Number(kib ?? 0) / 1_024;
   } catch {
-    return 0; // it ended meanwhile
+    return 0; // the process has exited in the meantime
   }
 }

@@ -6,7 +6,7 @@ import type { Epoch, RunKey } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { CLASS, LEGS, wanted } from '../cluster/trains.js';
 
-/** All numbers take as many bytes: four as a varint, ten as digits. */
+/** Sequence numbers start here so that all have the same length: four bytes as a varint, and ten bytes as decimal digits. */
 export const FIRST_SEQUENCE = 2 ** 21;
 const DIGITS = 10;
 const PLACE = '9876543210';
@@ -15,7 +15,7 @@ const LIFE_MS = 10 * 60_000;
 interface Template {
   readonly bytes: Buffer;
   readonly sequenceAt: number;
-  /** Of the request's id and of the passenger's. */
+  /** The offsets in `bytes` of the digits in the request id and in the passenger id. */
   readonly digitsAt: readonly number[];
 }
 
@@ -54,8 +54,11 @@ export class PurchaseBytes {
     this.templates = Array.from({ length: LEGS }, (_, n) => template(caller, run, routed, wanted(n, 1).leg));
   }
 
-  /** Messages of a batch are its purchases one behind the other. @param from the first of them, counted from 0
-   *  @returns bytes that the next batch overwrites */
+  /**
+   * Builds a batch message, which is the concatenation of its encoded purchases.
+   * @param from The number of the first purchase, counted from 0.
+   * @returns A buffer that the next call overwrites.
+   */
   batch(from: number, count: number): Buffer {
     const { templates } = this;
     let length = 0;

@@ -6,10 +6,13 @@ import { purchase } from '../cluster/trains.js';
 import type { Open } from './load-process.js';
 
 export interface SdkOptions {
-  /** Of the build whose SDK it is. */
+  /** The dist/ directory of the build whose SDK is used. */
   readonly dist: string;
   readonly seeds: readonly string[];
-  /** Absent: plain text. With it the certificate says the caller; the given one still tells the passengers apart. */
+  /**
+   * If absent, connections are plaintext. With TLS the certificate identifies the caller, and the caller name that is passed to
+   * `open` only keeps the passenger ids distinct.
+   */
   readonly tls?: TlsOptions | undefined;
   /** `sold-out`: purchases that have to be refused. */
   readonly work: 'buy' | 'query' | 'sold-out';

@@ -13,12 +13,12 @@ import { type Latencies, LatencyCounts } from './latencies.js';
 import { FIRST_SEQUENCE, PurchaseBytes, type Routed } from './purchase-bytes.js';
 
 export interface StreamLoad {
-  /** Of the node that leads the line. */
+  /** The address of the node that leads the line. */
   readonly address: string;
   readonly routed: Routed;
   readonly run: RunKey;
   readonly callers: readonly CallerLoad[];
-  /** Each caller writes what is due this often; the wait counts in its latencies. */
+  /** The interval at which each caller sends the purchases that are due. The wait for the next send counts towards their latency. */
   readonly everyMs: number;
   readonly warmupMs: number;
   readonly measureMs: number;
@@ -28,36 +28,42 @@ export interface CallerLoad {
   readonly name: string;
   /** Purchases a second. */
   readonly rate: number;
-  /** At most so many unanswered: a closed loop, when the rate is more than that allows. Absent: however many. */
+  /** The maximum number of unanswered purchases. If `rate` exceeds what this allows, the load is a closed loop. Absent: no limit. */
   readonly atOnce?: number;
 }
 
-/** Within the time that is measured. Of purchases that were due then, but for `sold`, which were answered then. */
+/**
+ * The results of one caller. Unless stated otherwise, they cover the purchases that were due in the measured interval. `sold`
+ * instead counts the purchases that were answered in that interval.
+ */
 export interface CallerResult {
   readonly name: string;
   readonly offered: number;
   readonly sold: number;
   readonly granted: number;
-  /** Answered with an order at any time. */
+  /** The number of purchases answered with an order, including those outside the measured interval. */
   readonly orders: number;
-  /** By reason. */
+  /** The number of refused purchases, by reason. */
   readonly refused: Readonly<Record<string, number>>;
-  /** Due, and not written: the node read no further. */
+  /** The number of purchases that were due but not sent, because the node had stopped reading the stream. */
   readonly unread: number;
-  /** Written at any time, and still without an answer in the end. */
+  /** The number of purchases that were sent, at any time, and still had no response at the end. */
   readonly unanswered: number;
   readonly soldMs: Latencies;
   readonly refusedMs: Latencies;
-  /** The same from when they were written. */
+  /** The latency of refusals, counted from when the purchase was sent instead of from when it was due. */
   readonly refusedSinceSentMs: Latencies;
-  /** From when they were due until this process wrote them: its own part of both. */
+  /**
+   * The delay between when a purchase was due and when it was sent. This is the generator's own share of `soldMs` and
+   * `refusedMs`.
+   */
   readonly lateMs: Latencies;
 }
 
 const BATCH_MAX = 1_000;
-/** After the load: for answers that are on their way. */
+/** How long to wait for outstanding responses after the load has ended. */
 const LAST_ANSWERS_MS = 2_000;
-/** A caller writes no more while so many of its messages are not read. */
+/** A caller stops sending while this many of its messages wait for the node to read them. */
 const WAITING_MAX = 16;
 
 /** Fields of OutcomeBatch, Outcome, Answer and Failure. */
@@ -69,11 +75,11 @@ class CallerStream {
   private readonly soldMs = new LatencyCounts();
   private readonly refusedMs = new LatencyCounts();
   private readonly refusedSinceSentMs = new LatencyCounts();
-  /** When it wrote what was due. */
+  /** The time of each `tick`, at which the due purchases were sent. */
   private readonly ticksMs: number[] = [];
   private readonly lateMs = new LatencyCounts();
   private readonly refused: Record<string, number> = {};
-  /** How many were, so far. */
+  /** The number of purchases that have become due so far. */
   private due = 0;
   private offered = 0;
   private sold = 0;
@@ -124,7 +130,7 @@ class CallerStream {
     this.unanswered += to - from;
   }
 
-  /** @param n the number of a purchase */
+  /** Returns the time at which purchase number `n` is due. */
   private dueMs(n: number): number {
     return this.startMs + ((n + 1) * 1_000) / this.caller.rate;
   }
@@ -190,7 +196,7 @@ class CallerStream {
   }
 }
 
-/** Of a Failure or a Refusal: the first field of both. */
+/** Reads the reason from a Failure or a Refusal message. It is the first field of both. */
 function reasonIn(reader: protobuf.Reader, end: number): string {
   return reader.pos < end && reader.uint32() >>> 3 === FIELD.reason ? textAt(reader) : 'UNNAMED';
 }
@@ -202,7 +208,7 @@ function textAt(reader: protobuf.Reader): string {
   return texts.read(reader.buf, reader.pos, reader.pos + length);
 }
 
-/** @returns undefined when the answer is an order */
+/** Returns the reason for the refusal, or undefined if the answer is an order. */
 function refusalIn(reader: protobuf.Reader, end: number): string | undefined {
   while (reader.pos < end) {
     const tag = reader.uint32();
@@ -236,7 +242,8 @@ async function offer(load: StreamLoad): Promise<void> {
   }, load.everyMs);
 }
 
-// Callers have machines of their own: how long this process waits for a core says nothing of the store.
+// Raise this process's priority. Real callers run on their own machines, so time that the generator spends waiting for a CPU core
+// should not count as latency of the store.
 process.send?.(raisePriority());
 process.on('message', (load) => void offer(load as StreamLoad));
 process.once('disconnect', () => process.exit(0));

@@ -8,7 +8,7 @@ const root = protobuf.loadSync(join(projectRoot, 'bench/peers/etcd.proto'));
 export const encode = (type: string, message: object): Uint8Array =>
   root.lookupType(`etcdserverpb.${type}`).encode(message).finish();
 
-/** Numbers of 64 bits as text: member ids are that long. */
+/** Decodes an etcd message. 64-bit integers become strings, because member ids use all 64 bits. */
 export function decode(type: string, bytes: Uint8Array): Record<string, unknown> {
   const known = root.lookupType(`etcdserverpb.${type}`);
   return known.toObject(known.decode(bytes), { longs: String, defaults: true });

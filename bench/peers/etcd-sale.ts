@@ -10,7 +10,7 @@ import { encode, PATH } from './etcd-messages.js';
 
 export interface EtcdSaleOptions {
   readonly address: string;
-  /** Of the keys. */
+  /** The prefix of all keys that this load writes. */
   readonly prefix: string;
   readonly trains: number;
 }
@@ -19,7 +19,7 @@ export const etcdSale = join(import.meta.dirname, 'etcd-sale.js');
 
 export const open: Open<EtcdSaleOptions> = async ({ address, prefix, trains }, caller) => {
   const calls = await GrpcConnection.open(address, PATH.txn);
-  /** `succeeded`, the one thing that an answer has behind its header. */
+  /** The encoded field `succeeded = true`, which is all that follows the header in the response to a successful transaction. */
   const SUCCEEDED = Buffer.from([0x10, 1]);
   const send = async (n: number): Promise<void> => {
     const { train, leg } = wanted(n, trains);

@@ -12,9 +12,9 @@ import type { Prepared, RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
 
 const NODES = 3;
-/** As many bytes as an order has. */
+/** A value of the same size as an order. */
 const ORDER = Buffer.alloc(100, 'x');
-/** Its default of 2 GiB is for clusters that compact. */
+/** etcd's storage quota. The default of 2 GiB is meant for clusters that compact their history, which this one does not. */
 const QUOTA_BYTES = 8 * 2 ** 30;
 
 export const etcd: System = {
@@ -109,7 +109,7 @@ class RunningEtcd implements RunningSystem {
   }
 
   private async count(prefix: string): Promise<number> {
-    const rangeEnd = Buffer.from(`${prefix.slice(0, -1)}0`); // what follows "/"
+    const rangeEnd = Buffer.from(`${prefix.slice(0, -1)}0`); // "0" is the character after "/"
     const range = { key: Buffer.from(prefix), rangeEnd, countOnly: true };
     const answer = await answerTo(called(this.leader, PATH.range, 'RangeRequest', range));
     return Number(decode('RangeResponse', answer)['count']);

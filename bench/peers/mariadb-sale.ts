@@ -7,9 +7,9 @@ import type { Open } from '../load/load-process.js';
 export interface MariadbSaleOptions {
   readonly port: number;
   readonly trains: number;
-  /** Rows that the seats of a train are counted in: one for each leg, or one for all. */
+  /** The number of rows that hold a train's seat count: one for each leg, or one for the whole train. */
   readonly rows: number;
-  /** Of each process. */
+  /** The number of database connections of each load process. */
   readonly connections: number;
   readonly soldOut: boolean;
 }
@@ -22,7 +22,7 @@ export const open: Open<MariadbSaleOptions> = async (options, caller) => {
     ...{ host: '127.0.0.1', port, user: 'bench', database: 'bench' },
     ...{ connectionLimit: connections, minimumIdle: connections, acquireTimeout: 60_000 },
   });
-  await Promise.all(Array.from({ length: connections }, () => pool.query('DO SLEEP(0.1)'))); // connects them all
+  await Promise.all(Array.from({ length: connections }, () => pool.query('DO SLEEP(0.1)'))); // opens every connection
   const send = async (n: number): Promise<void> => {
     const { train, leg } = wanted(n, trains);
     const values = [train, leg % rows, `${caller}-${n}`, `passenger-${n}`];

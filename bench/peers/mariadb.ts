@@ -11,9 +11,9 @@ import type { Work } from './works.js';
 
 const PACKAGE = 'mariadb-server';
 const REPLICAS = 2;
-/** Of each process of buyers: more of them wait for one of these. */
+/** The maximum number of connections of each load process. Additional buyers wait for a free connection. */
 const CONNECTIONS = 32;
-/** Each transaction on disk before it is answered: in the engine, and in the log that replicas read. */
+/** These settings make each transaction durable before it is acknowledged, both in the storage engine and in the binary log. */
 const SETTINGS = [
   ...[
     '--bind-address=127.0.0.1',
@@ -24,10 +24,15 @@ const SETTINGS = [
   ...['--innodb-flush-log-at-trx-commit=1', '--sync-binlog=1', '--binlog-format=ROW'],
   '--log-bin=log',
 ];
-/** After how many events a replica syncs its own log. A transaction has six, and is acknowledged after the last; with the default
- *  that one may still be in memory only. */
+/**
+ * The number of events after which a replica syncs its relay log. A transaction has six events, and the replica acknowledges it
+ * after the last. With the default, that event may still be only in memory.
+ */
 const SYNC = { each: 1, default: 10_000 } as const;
-/** Without a time limit: it would go on without its replicas. */
+/**
+ * How long the primary waits for a replica. It is practically unlimited, because after a timeout the primary would continue
+ * without waiting for its replicas.
+ */
 const WAIT_MS = 2 ** 31;
 const SCHEMA = [
   'CREATE DATABASE bench',
@@ -99,7 +104,7 @@ export const mariadb: System = {
   },
 };
 
-/** Of semi-synchronous replication, at the primary. */
+/** Reads a status variable of semi-synchronous replication from the primary. */
 async function statusOf(primary: Connection, name: 'clients' | 'no_tx'): Promise<number> {
   const rows = await primary.query<{ readonly Value: string }[]>(
     `SHOW STATUS LIKE 'Rpl_semi_sync_master_${name}'`,
@@ -129,7 +134,8 @@ class RunningMariadb implements RunningSystem {
     });
     if (work.kind === 'sold-out')
       return [way('', { trains: 1, rows: LEGS, connections: CONNECTIONS, soldOut: true })];
-    // More buyers than connections wait in any case: nothing else would be measured with a thousand.
+    // Skip the workloads with more than 256 buyers. The extra buyers would only wait for a connection, which measures nothing
+    // new.
     if (work.kind !== 'sale' || work.atOnce > 256) return [];
     const connections = Math.min(CONNECTIONS, work.atOnce);
     const byLeg = { trains: work.trains, rows: LEGS, connections, soldOut: false };

@@ -6,7 +6,7 @@ import { ratioTo, shownSpread } from './table.js';
 export interface Machine {
   readonly cpu: string;
   readonly cores: number;
-  /** When the run ended. */
+  /** The machine's load average at the end of the run. */
   readonly load: number;
 }
 
@@ -18,7 +18,7 @@ const LEFT = 250;
 const WIDTH = 420;
 const RIGHT = 280;
 
-/** A bar for each way: its median, with a line from the lowest to the highest turn. */
+/** Plots one bar for each way of running the workload. The bar is the median, and a line spans the lowest to the highest round. */
 function plot(figures: WorkFigures): string {
   const { work, ways } = figures;
   const spreads = ways.map(({ turns }) => spreadOf(turns.map((turn) => turn[work.by])));

@@ -9,9 +9,9 @@ export interface PostgresSaleOptions {
   readonly port: number;
   readonly user: string;
   readonly trains: number;
-  /** Rows that the seats of a train are counted in: one for each leg, or one for all. */
+  /** The number of rows that hold a train's seat count: one for each leg, or one for the whole train. */
   readonly rows: number;
-  /** Of each process. */
+  /** The number of database connections of each load process. */
   readonly connections: number;
   readonly work: 'sale' | 'sold-out' | 'paid';
 }
@@ -22,7 +22,7 @@ export const open: Open<PostgresSaleOptions> = async (options, caller) => {
   const { port, user, trains, rows, connections, work } = options;
   const soldOut = work === 'sold-out';
   const sql = postgres({ host: '127.0.0.1', port, user, database: 'postgres', max: connections });
-  await Promise.all(Array.from({ length: connections }, () => sql`SELECT pg_sleep(0.1)`)); // connects them all
+  await Promise.all(Array.from({ length: connections }, () => sql`SELECT pg_sleep(0.1)`)); // opens every connection
   const orders = sql(work === 'paid' ? 'paid_orders' : 'orders');
   const send = async (n: number): Promise<void> => {
     const { train, leg } = wanted(n, trains);

@@ -12,9 +12,9 @@ import type { Prepared, RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
 
 const PACKAGE = 'postgresql';
-/** Of each process of buyers: more of them wait for one of these. */
+/** The maximum number of connections of each load process. Additional buyers wait for a free connection. */
 const CONNECTIONS = 32;
-/** What its manual advises for a machine of its own, and no more syncs than it needs. */
+/** The settings that PostgreSQL's manual recommends for a dedicated machine, with no more disk syncs than necessary. */
 const SETTINGS = {
   listen_addresses: '127.0.0.1',
   max_connections: '200',
@@ -115,7 +115,8 @@ class RunningPostgres implements RunningSystem {
       return [way('', { ...pooled, trains: 1, work: 'sold-out' })];
     if (work.kind === 'paid')
       return [way(', three transactions', { ...pooled, trains: work.trains, work: 'paid' })];
-    // More buyers than connections wait in any case: nothing else would be measured with a thousand.
+    // Skip the workloads with more than 256 buyers. The extra buyers would only wait for a connection, which measures nothing
+    // new.
     if (work.kind !== 'sale' || work.atOnce > 256) return [];
     const connections = Math.min(CONNECTIONS, work.atOnce);
     const byLeg = { trains: work.trains, rows: LEGS, connections, work: 'sale' } as const;
@@ -142,7 +143,8 @@ class RunningPostgres implements RunningSystem {
 
   async stop(): Promise<void> {
     await this.sql.end();
-    // Its "fast" way, which waits for no client; standbys first, since the primary waits for them.
+    // SIGINT selects the "fast" shutdown, which does not wait for clients. Standbys stop first, because the primary waits for
+    // them.
     for (const server of [...this.servers].reverse()) await server.stop('SIGINT');
   }
 }

@@ -29,7 +29,7 @@ export function pathOf(program: string, among: readonly string[] = places()): st
     });
 }
 
-/** @returns what has to be installed first, and how; undefined when nothing has to */
+/** Returns a message that lists the missing programs and how to install them, or undefined if none is missing. */
 export function missing(
   needs: readonly Program[],
   find: (program: string) => string | undefined = pathOf,

@@ -1,4 +1,4 @@
-/** railkv, this build or another one: with its SDK, and by plain gRPC calls. */
+/** railkv's entry in the comparison, for this build or another one. It is called through its SDK and by plain gRPC calls. */
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
@@ -13,7 +13,7 @@ import { type QueryWork, TRAINS_AN_ANSWER, type Work } from './works.js';
 const ACK_QUORUM = 2;
 const HEADERS = { [CALLER_METADATA]: 'bench' };
 
-/** @param lines that are sold from at once, at most */
+/** @param lines The largest number of railway lines that any workload sells from. */
 export const railkv = (name: string, dist: string, lines: number): System => ({
   name,
   needs: [],

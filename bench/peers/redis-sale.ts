@@ -9,7 +9,7 @@ import type { Open } from '../load/load-process.js';
 
 export interface RedisSaleOptions {
   readonly url: string;
-  /** Of the keys. */
+  /** The prefix of all keys that this load writes. */
   readonly prefix: string;
   readonly trains: number;
   readonly soldOut: boolean;
@@ -18,7 +18,7 @@ export interface RedisSaleOptions {
 export const redisSale = join(import.meta.dirname, 'redis-sale.js');
 
 const REPLICAS = 1;
-/** Of each process: one gathers sales while the other waits for disks. */
+/** Each load process has two connections: one collects sales while the other waits for the disk writes. */
 const CONNECTIONS = 2;
 const NO_SEAT = -1;
 

@@ -19,9 +19,9 @@ export interface Plan {
   readonly systems: readonly System[];
   readonly works: readonly Work[];
   readonly turns: number;
-  /** Before them, of the systems that warm up. */
+  /** The number of warm-up rounds before the measured ones. Only systems with `warmsUp` run them. */
   readonly warmTurns: number;
-  /** No turn begins that would not end within it. */
+  /** The time limit of the whole run. A round is not started if it would end after the limit. */
   readonly withinMs: number;
   readonly warmupMs: number;
   readonly measureMs: number;
@@ -29,9 +29,9 @@ export interface Plan {
 }
 
 export interface Turn extends Driven {
-  /** CPU a request of each process in `RunningSystem.servicePids`. */
+  /** The CPU time per request of each process in `RunningSystem.servicePids`. */
   readonly serviceUs?: readonly number[];
-  /** Why its figures mean nothing. */
+  /** If set, the reason why this measurement is invalid. */
   readonly wrong?: string;
 }
 
@@ -48,7 +48,7 @@ export interface WorkFigures {
 export interface SystemFigures {
   readonly name: string;
   readonly version: string;
-  /** Of each node, once all was done. */
+  /** The memory usage of each node after the last measurement. */
   readonly memoryMb: readonly number[];
 }
 
@@ -60,7 +60,7 @@ export interface Figures {
 
 const LOAD_PROCESSES = 2;
 const H2LOAD = { program: 'h2load', package: 'nghttp2-client' };
-/** The first time, load generators and caches have yet to warm up. */
+/** The warm-up is this many times longer in the first round, because load generators and caches are still cold. */
 const FIRST_WARMUPS = 3;
 
 interface Step {
@@ -90,7 +90,10 @@ export async function run(plan: Plan): Promise<Figures> {
   }
 }
 
-/** @returns what is left out, and why */
+/**
+ * Starts the systems.
+ * @returns The parts of the comparison that are skipped, each with the reason.
+ */
 async function startAll(
   { systems, say }: Plan,
   directory: string,
@@ -123,7 +126,7 @@ async function startAll(
   return skipped;
 }
 
-/** Of a query's answer. */
+/** Returns the size in bytes of the system's response to a query. */
 async function answerBytesOf(system: RunningSystem): Promise<number> {
   const query = WORKS.find(({ kind }) => kind === 'query');
   const [way] = query === undefined ? [] : system.ways(query);
@@ -217,7 +220,7 @@ async function measure({ load, sold }: Prepared, system: RunningSystem, loop: Lo
   const orders = await sold?.();
   const failed = Object.values(driven.failures).reduce((sum, times) => sum + times, 0);
   if (failed > 0 && driven.answered === 0) return { ...driven, wrong: `all failed: ${failuresOf(driven)}` };
-  // What failed may have been done all the same.
+  // A request that failed may still have been applied.
   if (orders === undefined || (orders >= driven.answered && orders <= driven.answered + failed))
     return driven;
   return {

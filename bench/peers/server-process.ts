@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const START_MS = 60_000;
 const STOP_MS = 10_000;
 
-/** Debian's user of a server that refuses to run as root; undefined when this process is nobody but itself. */
+/** The account that Debian creates for a server that refuses to run as root. It is used only if this process runs as root. */
 export interface ServerUser {
   readonly name: string;
   readonly uid: number;
@@ -35,7 +35,7 @@ export class ServerProcess {
     process.once('exit', () => ServerProcess.killAll());
   }
 
-  /** Those of a system that did not start to the end. */
+  /** Kills all servers that are still running, such as those of a system whose start failed halfway. */
   static killAll(): void {
     for (const server of ServerProcess.running) server.child.kill('SIGKILL');
   }
@@ -61,7 +61,7 @@ export class ServerProcess {
     return this.child.pid ?? 0;
   }
 
-  /** Waits until it answers. @param answers may reject meanwhile */
+  /** Waits until the server responds, by polling `answers`. A rejection of `answers` counts as "not ready yet". */
   async ready(answers: () => Promise<boolean>): Promise<void> {
     const untilMs = Date.now() + START_MS;
     while (!(await answers().catch(() => false))) {
@@ -76,7 +76,7 @@ export class ServerProcess {
     return readFileSync(this.log, 'utf8').trimEnd().split('\n').slice(-10).join('\n');
   }
 
-  /** In order, or by force once that takes too long. */
+  /** Stops the server gracefully, and kills it if that takes too long. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     if (this.child.exitCode !== null || this.child.signalCode !== null) return;
     const ended = new Promise((resolve) => this.child.once('exit', resolve));

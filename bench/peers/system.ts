@@ -7,20 +7,20 @@ import type { Work } from './works.js';
 
 export interface System {
   readonly name: string;
-  /** What it runs that Node does not bring. */
+  /** The external programs that must be installed to run this system. */
   readonly needs: readonly Program[];
-  /** Three nodes on free ports, ready, with all their files in a directory that is there. */
+  /** Starts three nodes on free ports and waits until they are ready. They keep all their files in `directory`, which exists. */
   start(directory: string, given: Given): Promise<RunningSystem>;
 }
 
 export interface Program {
   readonly program: string;
-  /** Of Debian, that has it. */
+  /** The Debian package that provides the program. */
   readonly package: string;
 }
 
 export interface Given {
-  /** Of the answer to a query: as many others have to read. */
+  /** The size of railkv's response to a query. The other systems must read the same number of bytes. */
   readonly answerBytes: number;
   pathOf(program: string): string;
 }
@@ -31,27 +31,27 @@ export interface RunningSystem {
   readonly pids: readonly number[];
   /** Processes besides the nodes that take part in each request. Their CPU is reported separately. */
   readonly servicePids?: readonly number[];
-  /** Its code is compiled while it runs: it does each work for a while before that counts. */
+  /** True if the system is JIT-compiled. It then runs each workload for a while before it is measured. */
   readonly warmsUp?: boolean;
-  /** How the work is done here. What the system cannot do, it leaves out. */
+  /** Returns the ways in which this system can run the workload. The list is empty if the system does not support it. */
   ways(work: Work): readonly Way[];
   stop(): Promise<void>;
 }
 
 export interface Way {
-  /** The system's, and what there is to say of how it is used. */
+  /** The system's name, plus a note on how it is used if that is needed. */
   readonly name: string;
-  /** Fresh trains: before each measurement. */
+  /** Creates fresh trains. It is called before each measurement. */
   prepare(): Promise<Prepared>;
 }
 
 export interface Prepared {
   readonly load: OwnLoad | RepeatedCall;
-  /** Of a sale: how many orders there are now, none of them for a seat that another has. */
+  /** For sale workloads, returns the current number of orders. No two of them may have the same seat. */
   readonly sold?: () => Promise<number>;
 }
 
-/** By processes that ask as the module says; see `load/load-process.ts`. */
+/** A load that our own generator processes send, using the requests that `module` defines. See `load/load-process.ts`. */
 export interface OwnLoad {
   readonly module: string;
   readonly options: object;

@@ -3,8 +3,10 @@ import { markdown, whole } from '../markdown.js';
 import { ratioOf, type Spread, spreadOf } from '../statistics.js';
 import { type Figures, failuresOf, type Turn, type WayFigures, type WorkFigures } from './run.js';
 
-/** A process that makes load and is busy for more of the time than this may be what is measured; so may all of them where they take
- *  more of the processors than the servers. */
+/**
+ * The load generator may be the bottleneck if one of its processes is busy for more than this fraction of the time. The same is
+ * true if its processes together use more CPU than the servers.
+ */
 const BUSY = 0.85;
 const HEADINGS = [
   'work',
@@ -18,11 +20,11 @@ const HEADINGS = [
 const tenths = (number: number): string => (Number.isFinite(number) ? number.toFixed(1) : '-');
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0);
 
-/** @param show one number of it */
+/** Formats a median with its range. `show` formats a single number. */
 export const shownSpread = ({ median, lowest, highest }: Spread, show: (number: number) => string): string =>
   lowest === highest ? show(median) : `${show(median)} (${show(lowest)} to ${show(highest)})`;
 
-/** Whether the system could have done more, had it been asked more. */
+/** Whether the load generator, and not the system under test, may have limited the measured rate. */
 export const isLimitedByLoad = ({ turns }: WayFigures): boolean =>
   turns.some(
     ({ clientUs, serverUs, serviceUs = [], perSecond }) =>

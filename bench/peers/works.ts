@@ -5,24 +5,27 @@ interface WorkOf<Kind extends string> {
   readonly name: string;
   readonly title: string;
   readonly kind: Kind;
-  /** Requests under way. */
+  /** The number of requests in flight. */
   readonly atOnce: number;
-  /** What systems are compared by. */
+  /** The metric by which the systems are compared. */
   readonly by: 'perSecond' | 'p50Ms';
   /** Its measurements last this many times `--seconds`, because a single request may take seconds. */
   readonly durationFactor?: number;
 }
 
-/** A seat on one leg of a train: counted down, an order written, no seat given twice; answered once a quorum has it on disk. */
+/**
+ * Sells a seat on one leg of a train: the seat count is decremented and an order is written, and no seat may be sold twice. The
+ * sale is acknowledged once a quorum has it on disk.
+ */
 export interface SaleWork extends WorkOf<'sale'> {
-  /** Each on a line of its own. One: everybody wants the same. */
+  /** The number of trains, each on its own railway line. With 1, all buyers compete for the same train. */
   readonly trains: number;
 }
 
-/** The same sale by an application without an SDK: a plain gRPC call each. */
+/** A sale by an application without an SDK, which makes one plain gRPC call for each purchase. */
 export type PlainSaleWork = WorkOf<'plain-sale'>;
 
-/** The trains between two stations, asked of one node. */
+/** Queries one node for the trains between two stations. */
 export interface QueryWork extends WorkOf<'query'> {
   readonly read: 'stale' | 'linearizable';
 }
@@ -30,12 +33,12 @@ export interface QueryWork extends WorkOf<'query'> {
 /** One train's plan and seats, over the SDK. */
 export type SdkQueryWork = WorkOf<'sdk-query'>;
 
-/** A seat where none is left. */
+/** A purchase on a train that is sold out. */
 export type SoldOutWork = WorkOf<'sold-out'>;
 
 /** An order that is placed, paid and notified: at least three durable writes, one after the other. */
 export interface PaidWork extends WorkOf<'paid'> {
-  /** Each on a line of its own. */
+  /** The number of trains, each on its own railway line. */
   readonly trains: number;
 }
 
@@ -55,7 +58,7 @@ export const needsServices = ({ kind }: Work): boolean => kind === 'paid' || kin
 
 const PAID = { kind: 'paid', by: 'perSecond', durationFactor: 4 } as const;
 
-/** Trains of an answer to a query. */
+/** The number of trains in the response to a query. */
 export const TRAINS_AN_ANSWER = 16;
 
 export const WORKS: readonly Work[] = [

@@ -8,9 +8,9 @@ import type { Phase } from './workload.js';
 export interface Sample {
   /** Since the start of the phase. */
   readonly seconds: number;
-  /** Since the start of the phase. */
+  /** The number of requests answered since the start of the phase. */
   readonly answered: number;
-  /** Of each node, without mapped files. */
+  /** The memory usage of each node, without mapped files. */
   readonly memoryMb: readonly number[];
 }
 
@@ -18,11 +18,11 @@ export interface PhaseFigures {
   readonly name: string;
   readonly requests: number;
   readonly answered: number;
-  /** By reason, after the SDK's retries. */
+  /** The number of requests that still failed after the SDK's retries, by reason. */
   readonly failures: Readonly<Record<string, number>>;
   /** False if the time limit ended the phase. */
   readonly isFinished: boolean;
-  /** Successful requests a second in each quarter of the requests that was completed. */
+  /** The phase's requests are divided into four quarters. This holds the successful requests per second of each completed quarter. */
   readonly quarters: readonly number[];
   readonly p50Ms: number;
   readonly p99Ms: number;
@@ -42,7 +42,7 @@ const SAMPLE_MS = 1_000;
 const SAMPLES_PER_PROGRESS_LINE = 5;
 const QUARTERS = 4;
 
-/** @param pids Of the nodes. */
+/** @param pids The process ids of the nodes. */
 export async function runPhase(
   phase: Phase,
   pids: readonly number[],

@@ -16,7 +16,7 @@ export interface RunOptions extends PhaseOptions {
   readonly title: string;
   /** The build whose nodes are measured. */
   readonly dist: string;
-  /** As written in cluster.yaml. */
+  /** The cache size, as written in cluster.yaml. */
   readonly cache: string;
 }
 
@@ -107,7 +107,7 @@ function problemsOf({ name, requests, answered, failures, isFinished }: PhaseFig
   ];
 }
 
-/** LevelDB may delete a file between the listing and the look at its size. */
+/** Sums the file sizes. A missing file counts as 0, because LevelDB may delete a file after the directory has been listed. */
 function diskMb(directory: string): number {
   const sizes = readdirSync(directory, { recursive: true, encoding: 'utf8' }).map(
     (file) => statSync(join(directory, file), { throwIfNoEntry: false })?.size ?? 0,

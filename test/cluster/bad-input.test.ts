@@ -8,7 +8,7 @@ import { projectRoot } from './project-root.js';
 
 let cluster: TicketCluster;
 let mine: Order;
-/** As every test finds it and has to leave it. */
+/** The seat counts of all trains at the start. Every test must leave them unchanged. */
 let books: string;
 
 const seat = (over: Readonly<Record<string, string>> = {}): string[] => {

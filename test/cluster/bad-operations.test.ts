@@ -20,7 +20,7 @@ import { TicketCluster } from './faults/ticket-cluster.js';
 import { freePorts } from './node-processes.js';
 
 let cluster: TicketCluster;
-/** Of the only line. */
+/** The id of the Raft group that holds the cluster's only railway line. */
 let group: string;
 let before: string;
 
@@ -265,7 +265,7 @@ describe('a node that wants to join', () => {
 
 describe('railkv snapshot', () => {
   const at = (name: string): string => join(cluster.directory, name);
-  /** A copy of what was saved, spoilt. */
+  /** Copies the saved snapshot, and corrupts the copy with `spoil`. */
   const spoilt = (name: string, spoil: (path: string) => void): string => {
     cpSync(at('saved'), at(name), { recursive: true });
     spoil(at(name));

@@ -46,12 +46,16 @@ it('loses nothing when the power fails on all nodes simultaneously', async () =>
 it('fails its audit when the nodes do not sync their writes', async () => {
   const said = await demo('--scenario', 'power-cut', '--unsynced', '--seconds', '6');
   expect(said.code).toBe(1);
-  // The slot file, synced beside LevelDB, knows what LevelDB lost: the nodes refuse to go on.
+  // A separately synced slot file records the last durable batch. The nodes thus detect that LevelDB lost data, and refuse to
+  // run.
   expect(said.out).toMatch(/demo: FAILED/);
   expect(said.out).toMatch(/it ends at batch \d+, but batch \d+ was durable/);
 });
 
-/** Beside its starts and kills it may wait for nodes to hand over again what has failed: two minutes for money, and two for its message. */
+/**
+ * The timeout of the orders demo. Besides starting and killing processes, it may have to wait for the nodes to redeliver failed
+ * tasks: two minutes for a payment task, and two more for the notification that follows it.
+ */
 const ORDERS_MS_MAX = 600_000;
 
 it(

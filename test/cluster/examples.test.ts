@@ -1,4 +1,4 @@
-/** The examples, as their first lines say to run them, against a real cluster with the sample timetable. */
+/** Runs each example as its header comment describes, against a real cluster with the sample timetable. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { until } from '../until.js';

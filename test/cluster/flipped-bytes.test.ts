@@ -21,7 +21,7 @@ const NODE = 'n3';
 const PLACES_PER_FILE = 6;
 
 let cluster: TicketCluster;
-/** As the stopped node left it. */
+/** The path of an unmodified copy of the stopped node's data directory. */
 let pristine: string;
 let scratch: string;
 const noticed: { readonly flip: Flip; readonly problems: readonly string[] }[] = [];
@@ -29,7 +29,8 @@ const noticed: { readonly flip: Flip; readonly problems: readonly string[] }[] =
 beforeAll(async () => {
   cluster = await TicketCluster.start();
   for (let round = 0; round < 4; round += 1) await cluster.buyEverywhere();
-  // LevelDB turns its log into a table when it is opened: both kinds of file have something in them.
+  // Restart the node, because LevelDB turns its write-ahead log into a table when it is opened. Both kinds of file then hold
+  // data.
   await cluster.nodes.end(NODE, 'SIGTERM');
   cluster.nodes.start(NODE);
   await cluster.nodes.ready([NODE]);
@@ -50,12 +51,12 @@ async function caughtUp(): Promise<boolean> {
   return applied.every((each) => each !== undefined && each !== '' && each === applied[0]);
 }
 
-/** Puts a copy with that byte flipped where the node's directory belongs. */
+/** Replaces the node's data directory with a copy in which the given byte is flipped. */
 function damageNode(flip: Flip): void {
   flippedCopy(pristine, flip, cluster.nodes.dataDirectory(NODE));
 }
 
-/** A flip of that kind of which the audit says `problem`. */
+/** Finds a flip in the given kind of file for which the audit reported `problem`. */
 function find(kind: string, problem: RegExp): Flip {
   const found = noticed.find(
     ({ flip, problems }) => kindOf(flip) === kind && problem.test(problems.join('\n')),
@@ -64,8 +65,10 @@ function find(kind: string, problem: RegExp): Flip {
   return found.flip;
 }
 
-/** The node's directory with all that it has applied in its tables: opened once more, LevelDB makes a table of its log, and the
- *  newest one has the last version of each row. */
+/**
+ * Returns the node's data directory with all applied data in LevelDB tables. The node is restarted for this, because LevelDB
+ * turns its write-ahead log into a table when it is opened. The newest table then has the last version of each row.
+ */
 async function restedDirectory(): Promise<string> {
   cpSync(pristine, cluster.nodes.dataDirectory(NODE), { recursive: true });
   for (let start = 0; start < 2; start += 1) {
@@ -79,7 +82,7 @@ async function restedDirectory(): Promise<string> {
   return rested;
 }
 
-/** In the name of a passenger, as the newest table has it: LevelDB finds nothing wrong with it, its row's checksum does. */
+/** Chooses a byte of a passenger's name in the newest table. LevelDB does not detect this flip, but the row's checksum does. */
 function flipInARow(directory: string): Flip {
   const tables = readdirSync(join(directory, 'state')).filter((name) => name.endsWith('.ldb'));
   for (const file of tables.sort().reverse()) {
@@ -103,8 +106,8 @@ describe('one flipped byte', () => {
         noticed.push({ flip, problems });
         continue;
       }
-      // LevelDB drops what it cannot read of its log. Of `state` that is a checkpoint, taken whole or not at all: an earlier
-      // one is there, and the log is whole from there on. Anything else must read as it was written.
+      // LevelDB drops the unreadable part of its write-ahead log. In the `state` database this loses a whole checkpoint, which is
+      // safe: an earlier checkpoint remains, and the Raft log is complete from there on. All other data must be unchanged.
       const same = (await contents(scratch, 'log')) === log;
       const earlier = kindOf(flip) === 'state log' || (await contents(scratch, 'state')) === state;
       if (!same || !earlier) missed.push(nameOf(flip));
@@ -140,7 +143,7 @@ describe('one flipped byte', () => {
     flippedCopy(rested, flipInARow(rested), cluster.nodes.dataDirectory(NODE));
     cluster.nodes.start(NODE);
     await cluster.nodes.ready([NODE]);
-    await cluster.buyEverywhere(); // it reads the row
+    await cluster.buyEverywhere(); // makes the node read the corrupt row
     const damaged = async (): Promise<number[]> =>
       ((await cluster.status(NODE))?.groups ?? [])
         .filter(({ role }) => role === 'damaged')
@@ -160,7 +163,7 @@ describe('one flipped byte', () => {
       })(),
     ).rejects.toMatchObject({ reason: 'REPLICA_DAMAGED' });
     await cluster.buyEverywhere();
-    // It stays so over a restart: it never votes its way back.
+    // The replica is still marked as corrupt after a restart, so it cannot rejoin its group by voting.
     await cluster.nodes.end(NODE, 'SIGTERM');
     cluster.nodes.start(NODE);
     await cluster.nodes.ready([NODE]);

@@ -10,7 +10,7 @@ import { TicketCluster } from './faults/ticket-cluster.js';
 const MIB = 1 << 20;
 const DISK_MIB = 128;
 
-/** @returns why nothing could be mounted, or undefined */
+/** Mounts a small tmpfs. Returns the reason if that failed, and otherwise undefined. */
 function mountSmallDisk(directory: string): string | undefined {
   mkdirSync(directory, { recursive: true });
   try {
@@ -23,7 +23,7 @@ function mountSmallDisk(directory: string): string | undefined {
   }
 }
 
-/** Leaves so many bytes free, and not one more. */
+/** Fills the disk until only `leaveBytes` are free. */
 function fill(directory: string, leaveBytes: number): void {
   const file = openSync(join(directory, 'ballast'), 'a');
   try {
@@ -60,7 +60,7 @@ describe('a disk that fills up', () => {
       await cluster.buyEverywhere();
       await until(async () => ((await cluster.status('n2'))?.groupsLed ?? 0) > 0);
 
-      // Below the low-space mark: it leads nothing any more, and says so.
+      // Below the low-space threshold, the node gives up its leaderships and reports the low space.
       fill(disk, 24 * MIB);
       await until(async () => {
         const status = await cluster.status('n2');
@@ -72,7 +72,7 @@ describe('a disk that fills up', () => {
       expect(out).toMatch(/problem: n2 .*disk/);
       expect(out).toMatch(/next: .*(free|room|space)/);
 
-      // Full: its first write that fails is its last.
+      // On a full disk, the node exits at its first failed write.
       const child = cluster.nodes.running.get('n2')!;
       fill(disk, 0);
       await until(async () => {
@@ -87,7 +87,7 @@ describe('a disk that fills up', () => {
       await cluster.buyEverywhere();
       const books = await cluster.books();
 
-      // Its reserve lets it start on the full disk, and it still leads nothing.
+      // The node's reserved disk space lets it start on the full disk. It still leads no group.
       cluster.nodes.start('n2');
       await cluster.nodes.ready(['n2']);
       expect(cluster.nodes.logTail('n2', 1_000)).toContain(

@@ -43,7 +43,7 @@ it('SIGTERM transfers leadership, flushes pending writes, and exits with 0', asy
     const roles = statuses.flatMap((status) => status?.groups ?? []).filter(({ role }) => role === 'leader');
     return [...led].every((group) => roles.some((each) => each.group === group));
   });
-  // Everything is in its checkpoints: nothing is left to replay.
+  // The node's checkpoints include all entries, so nothing is left to replay.
   const audit = await cluster.cli(['store', 'audit', cluster.nodes.dataDirectory(node)]);
   expect(audit.out).toContain('no corruption found');
 });
@@ -51,7 +51,7 @@ it('SIGTERM transfers leadership, flushes pending writes, and exits with 0', asy
 it('a second signal exits immediately and loses nothing', async () => {
   const orders = await cluster.buyEverywhere();
   const others = ['n2', 'n3'];
-  // Alone it has nobody to hand its leaders to, and waits.
+  // Without its peers, the node cannot transfer its leaderships, so it waits after the first signal.
   for (const node of others) await cluster.nodes.end(node, 'SIGKILL');
   const child = cluster.nodes.running.get('n1')!;
   child.kill('SIGTERM');

@@ -25,7 +25,7 @@ it('is installed from a git address with its command, which starts a cluster in 
   const installed = await watch('npm', install, { cwd: folder }).ended;
   expect(installed, installed.err).toMatchObject({ code: 0 });
 
-  // The cluster file that comes with it, on ports that nobody has.
+  // Use the cluster file that ships with the package, changed to free ports.
   const example = join(folder, 'node_modules/railkv/cluster.yaml');
   const ports = await freePorts(9);
   writeFileSync(

@@ -35,10 +35,10 @@ interface Printed {
 const json = async (...args: readonly string[]): Promise<Printed> =>
   JSON.parse(await said(...args, '-o', 'json')) as Printed;
 
-/** Placement hears of a new group's leader a moment after it is elected. */
+/** Repeats a command until its output matches, because the placement driver learns of a new leader shortly after the election. */
 async function untilSaid(pattern: RegExp, ...args: readonly string[]): Promise<string> {
   let out = await said(...args);
-  while (!pattern.test(out)) out = await said(...args); // the test's own patience ends it
+  while (!pattern.test(out)) out = await said(...args); // bounded by the test's timeout
   return out;
 }
 

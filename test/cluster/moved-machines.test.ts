@@ -32,7 +32,7 @@ function rewrite(change: (text: string) => string): void {
   writeFileSync(cluster.configPath, change(readFileSync(cluster.configPath, 'utf8')));
 }
 
-/** As somebody edits cluster.yaml after a machine got another address. */
+/** Gives the nodes new ports in cluster.yaml, as an administrator would after their machines got new addresses. */
 async function readdress(ids: readonly string[]): Promise<void> {
   const ports = await freePorts(3 * ids.length);
   for (const id of ids) {
@@ -46,7 +46,7 @@ async function readdress(ids: readonly string[]): Promise<void> {
   }
 }
 
-/** Whether the cluster hears every node, and knows it where its file has it. */
+/** Whether every node is reachable, and the cluster has recorded the address that the cluster file gives for it. */
 async function isWell(): Promise<boolean> {
   client ??= await connect({ seeds: cluster.seeds, caller: 'operator' });
   const { nodes } = await client.operations.nodes();
@@ -80,7 +80,7 @@ describe('a cluster keeps working', () => {
     cluster.start('n2');
     await cluster.ready(['n2']);
     await until(isWell);
-    writeFileSync(cluster.configPath, before); // the others' files
+    writeFileSync(cluster.configPath, before); // the other nodes keep the old file
     await restart('n1');
     await until(isWell);
   });
@@ -100,7 +100,7 @@ describe('a cluster keeps working', () => {
     cluster.startWith('n4', seeds!.split(' '));
     await cluster.ready(['n4']);
     await until(isWell);
-    // Like any node of the file from then on.
+    // From now on, n4 restarts like any other node in the cluster file.
     await restart('n4');
     await until(isWell);
   });

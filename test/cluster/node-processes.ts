@@ -1,4 +1,4 @@
-/** A cluster of real node processes in a directory of its own, on ports that are kept for it. */
+/** A cluster of real node processes, with its own directory and reserved ports. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,25 +14,25 @@ export interface ClusterOptions {
   readonly ackQuorum: number;
   /** More lines of cluster.yaml. */
   readonly yaml?: string;
-  /** `limits.cache`, as in cluster.yaml. Not together with a `limits` section in `yaml`. */
+  /** `limits.cache`, as in cluster.yaml. It must not be combined with a `limits` section in `yaml`. */
   readonly cache?: string | undefined;
-  /** Another build than the project's own dist/. */
+  /** The dist/ directory of the build to run. Absent: the project's own. */
   readonly dist?: string | undefined;
-  /** More of the environment of `init` and of each node. */
+  /** Additional environment variables for `railkv init` and for each node. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Of node itself, such as `--cpu-prof`; for the nodes. */
+  /** Node.js flags for the node processes, such as `--cpu-prof`. */
   readonly flags?: readonly string[];
-  /** Of the node at that place; absent: a zone of its own for each. */
+  /** Returns the labels of the node with index `at`. Absent: each node has its own zone. */
   readonly labels?: (at: number) => NodeLabels;
-  /** IP address of the node at that place; absent: loopback. */
+  /** Returns the IP address of the node with index `at`. Absent: loopback. */
   readonly addressOf?: (at: number) => string;
-  /** What a node's process is started through, such as `ip netns exec NAME`. */
+  /** Returns a command prefix with which a node's process is started, such as `ip netns exec NAME`. */
   readonly through?: (node: string) => readonly string[];
-  /** Instead of `insecure: true`. */
+  /** The text that replaces `insecure: true` in cluster.yaml. */
   readonly security?: string;
-  /** Makes the directories of the cluster file, instead of `init`. */
+  /** Creates the data directories that the cluster file names. If it is given, `railkv init` is not run. */
   readonly made?: (configPath: string) => void;
-  /** Runs when cluster.yaml is written and no directory is made yet. */
+  /** Called after cluster.yaml has been written, and before any data directory is created. */
   readonly beforeInit?: (nodeDirectory: (node: string) => string) => void;
 }
 
@@ -60,7 +60,7 @@ export const START_MS_MAX = 300_000;
 
 export class NodeProcesses {
   readonly running = new Map<string, ChildProcess>();
-  /** What nodes that no cluster file names are first started with. */
+  /** The arguments for the first start of each joining node, which is a node that the cluster file does not list. */
   readonly #joining = new Map<string, readonly string[]>();
   readonly configPath: string;
   readonly #bin: string;
@@ -115,7 +115,7 @@ export class NodeProcesses {
     return execFileSync(process.execPath, [this.#bin, ...args], {
       cwd: this.options.directory,
       encoding: 'utf8',
-      stdio: 'pipe', // what it says aside belongs in an error, and not among the tests
+      stdio: 'pipe', // stderr belongs in the thrown error, not in the test output
       env: { ...process.env, NO_COLOR: '1', ...this.options.environment },
     });
   }
@@ -136,7 +136,7 @@ export class NodeProcesses {
     this.startWith(node, []);
   }
 
-  /** @param more options of `serve` */
+  /** Starts a node. `more` holds additional options for `railkv serve`. */
   startWith(node: string, more: readonly string[]): void {
     const log = openSync(this.logPath(node), 'a');
     const [command, ...args] = [
@@ -150,7 +150,7 @@ export class NodeProcesses {
     ];
     const child = spawn(command!, args, {
       cwd: this.options.directory,
-      // A pipe that ends with this process: no node outlives whoever started it.
+      // The stdin pipe closes when this process exits. The node then stops, so that it never outlives its parent.
       stdio: ['pipe', log, log],
       env: { ...process.env, UV_THREADPOOL_SIZE: '16', [PARENT_PIPE_ENV]: '1', ...this.options.environment },
     });
@@ -169,7 +169,7 @@ export class NodeProcesses {
     return existsSync(this.dataDirectory(node)) ? data : [...data, ...joining];
   }
 
-  /** Starts one more node, on loopback, which asks the others to be let in. */
+  /** Starts an additional node on the loopback interface, which asks to join the cluster. */
   async join(id: string, { zone, host }: NodeLabels): Promise<void> {
     const addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
     const [peer, client, http] = addresses as [string, string, string];
@@ -210,7 +210,7 @@ export class NodeProcesses {
     return readFileSync(this.logPath(node), 'utf8').trimEnd().split('\n').slice(-lines).join('\n');
   }
 
-  /** Sends a signal and waits for the end. @returns the exit code, or null after a signal. */
+  /** Sends a signal and waits until the node exits. Returns the exit code, or null if a signal ended the process. */
   async end(node: string, signal: NodeJS.Signals): Promise<number | null> {
     const child = this.running.get(node);
     if (child === undefined) return null;

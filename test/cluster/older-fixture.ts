@@ -22,20 +22,20 @@ const folderOf = (commit: string): string => join(projectRoot, `test/cluster/wri
 export const scriptOf = (commit: string): unknown =>
   JSON.parse(readFileSync(join(folderOf(commit), 'script.json'), 'utf8'));
 
-/** Fields that tell of the moment or the machine, or are words for people: only their type is promised. */
+/** Output fields that depend on the time or the machine, or hold human-readable text. Only their type must stay compatible. */
 export const PASSING = [
   ...['index', 'ageMs', 'seconds', 'revision', 'clusterId', 'version', 'level', 'incarnation'],
   ...['clientAddress', 'peerAddress', 'dataDirectory', 'diskFreeBytes', 'diskTotalBytes', 'rssBytes'],
   ...['uptimeMs', 'silentMs', 'cpuSeconds', 'commandsPerSecond', 'groupsAsleep', 'copies', 'leads'],
   ...['message', 'next', 'waitsFor'],
 ];
-/** Words of a command that name a file. */
+/** Matches the arguments of a command that name a file. */
 const FILES = /^(feed|layout\.yaml|cluster\.yaml|\.\/.+)$/;
 
-/** An old answer as a pattern, in which passing fields match any value of their type. */
+/** Turns recorded output into a pattern, in which the fields listed in `passing` match any value of the same type. */
 function patternOf(old: unknown, passing: readonly string[], name = ''): unknown {
   if (old === null) return null;
-  // The doctor may check more than it did.
+  // `railkv doctor` may have more checks than it had in the older version.
   if (Array.isArray(old) && name === 'checks')
     return expect.arrayContaining(old.map((each: object): unknown => expect.objectContaining(each)));
   if (Array.isArray(old)) return old.map((each: unknown) => patternOf(each, passing, name));
@@ -84,7 +84,7 @@ export class OlderFixture {
     expect(await this.done('store audit ./data/n1')).toMatchObject({ problems: 0 });
   }
 
-  /** In this process: one of its own for each command would take minutes. */
+  /** Runs a CLI command in this process, because starting a process for each command would take minutes in total. */
   async run(command: string): Promise<Step> {
     let out = '';
     const terminal: Terminal = {

@@ -46,7 +46,7 @@ async function expectKeys(old: OlderFixture, { railkv }: Stage): Promise<void> {
 }
 
 async function expectOrdersGoOn(old: OlderFixture): Promise<void> {
-  // One order id of the checkpoint and one of the log. Each finds its order.
+  // Repeat one order that is stored in the checkpoint and one that is only in the log. Each must return the existing order.
   for (const { command } of script.writes.filter((step) => /--request-id (party|last) /.test(step.command)))
     expect(await old.done(command)).toMatchObject({ order: { state: 'sold' } });
   expect(await old.run(`${HOLD} --passenger A1 --as carol`)).toMatchObject({

@@ -12,7 +12,7 @@ function soldSeats(json: unknown): string[] {
   );
 }
 
-/** Four of the train's fifteen seats are sold: exactly the eleven others are to be had. */
+/** Four of the train's fifteen seats are sold. Checks that exactly the other eleven can be bought. */
 async function sellOut(old: OlderFixture): Promise<void> {
   const buy = 'buy --train G1 --date 2090-05-01 --from 北京南 --to 上海虹桥 --class second --passenger';
   const seats = script.reads.flatMap(({ json }) => soldSeats(json));
@@ -23,9 +23,9 @@ async function sellOut(old: OlderFixture): Promise<void> {
 
 async function expectWhole(old: OlderFixture): Promise<void> {
   await old.serve();
-  // Before any command: one sweeps the orders of its run that ended more than a day ago.
+  // Replay the reads before any write, because a write removes its run's orders that ended more than a day ago.
   await old.replay(script.reads);
-  // One request id of the checkpoint and one of the log; neither sells again.
+  // Repeat one request id that is stored in the checkpoint and one that is only in the log. Neither may sell a seat again.
   await old.replay(script.writes.filter(({ command }) => /--request-id (party|last)$/.test(command)));
   await sellOut(old);
   expect(await old.done('kv decr seats')).toMatchObject({ value: 97 });

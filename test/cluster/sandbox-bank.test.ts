@@ -1,4 +1,7 @@
-/** The sandbox bank as a process: paid as people pay, ended with kill -9, and audited from its directory. */
+/**
+ * Tests the sandbox bank as a process. It takes payments as from real buyers, is killed with kill -9, and its directory is
+ * audited.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

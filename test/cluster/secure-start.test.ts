@@ -56,7 +56,7 @@ describe('railkv start --secure', () => {
     const { offers } = JSON.parse(found.out) as { offers: { train: string }[] };
     const train = offers[0]?.train ?? '';
 
-    // Nobody else gets in: without a certificate, without TLS, with that of another cluster.
+    // Other clients are rejected: those without a certificate, without TLS, or with another cluster's certificate.
     expect(await run('query', ...TRIP, '--config', 'secure.yaml')).toMatchObject({
       code: 1,
       out: '',
@@ -75,7 +75,7 @@ describe('railkv start --secure', () => {
     expect(eve).toMatchObject({ code: 1, out: '' });
     expect(eve.err).toMatch(/\(UNAUTHENTICATED\)/);
 
-    // A seller's sale is the buyer's; a buyer sells for nobody.
+    // An order that a seller places for a buyer belongs to that buyer. A buyer cannot place an order for another buyer.
     const trip = ['--train', train, ...TRIP, '--class', 'second'];
     const sold = await run('buy', ...trip, '--passenger', 'P1', ...as('seller'), '--buyer', 'buyer');
     expect(sold).toMatchObject({ code: 0 });

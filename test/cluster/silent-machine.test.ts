@@ -9,7 +9,7 @@ import { afterEach, expect, it } from 'vitest';
 import { railkv } from './faults/command-line.js';
 import { projectRoot } from './project-root.js';
 
-/** Listens and never accepts: once its queue is full, the system drops whoever knocks. */
+/** A server that listens but never accepts. Once its backlog is full, the kernel drops further connection attempts. */
 const LISTENER = `
   const server = require('node:net').createServer();
   server.listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => {
@@ -34,7 +34,7 @@ async function silentAddress(): Promise<string> {
   return `127.0.0.1:${port}`;
 }
 
-// Without an end of its own the command waits for the system to give the connection up, which takes minutes.
+// Unless the command exits explicitly, it waits until the kernel abandons the connection attempt, which takes minutes.
 it('a command exits once it has its response, without waiting for pending connection attempts', {
   timeout: 60_000,
 }, async () => {

@@ -57,7 +57,7 @@ describe('railkv start', () => {
     expect(first.out).toMatch(new RegExp(`n2 +127\\.0\\.0\\.1:${ports[4]} `));
     expect(first.out.trimEnd().split('\n').at(-1)).toMatch(/^ready: /);
 
-    // What the screen proposes works as it stands.
+    // The command that the start screen suggests works unchanged.
     const proposed = /(?:railkv|main\.js) (buy --train .*)$/m.exec(first.out)?.[1]?.split(' ') ?? [];
     const bought = await run(...proposed);
     expect(bought).toMatchObject({ code: 0, err: expect.stringMatching(/^ next: railkv refund \S.*\n$/m) });
@@ -79,7 +79,7 @@ describe('railkv start', () => {
     second.child.kill('SIGTERM');
     expect(await second.ended).toMatchObject({ code: 0 });
 
-    // A cluster that is not whole is left alone.
+    // If a node's data directory is missing, `start` fails and changes nothing.
     renameSync(join(directory, 'data/n2'), join(directory, 'n2-elsewhere'));
     const third = await start().ended;
     expect(third).toMatchObject({ code: 1, out: '' });

@@ -28,7 +28,7 @@ const serve = (node: string, config = cluster.configPath): Promise<Said> =>
   railkv(['serve', '--config', config, '--node', node], { cwd: parent, env: { UV_THREADPOOL_SIZE: '16' } })
     .ended;
 
-/** Runs with another directory where that of n1 belongs, and puts it back. */
+/** Runs n1 with `directory` in the place of its own data directory, and restores its own afterwards. */
 async function served(directory: string): Promise<Said> {
   const own = cluster.dataDirectory('n1');
   renameSync(own, aside);

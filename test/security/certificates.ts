@@ -34,7 +34,7 @@ export class TestAuthority {
     return readFileSync(this.path(name), 'utf8');
   }
 
-  /** @param days negative: it has expired */
+  /** Creates a node's certificates, valid for `days`. A negative value creates expired certificates. */
   node(id: string, days = 10): this {
     writeNewFiles(makeNode(this.directory, id, ['127.0.0.1', 'localhost'], this.#days(days)), true);
     return this;
@@ -49,7 +49,7 @@ export class TestAuthority {
     return makeToken(this.directory, name, role, { nowMs, lengthMs });
   }
 
-  /** @param ca peer-ca or client-ca @param name e.g. n1.peer */
+  /** Reads a CA certificate, and the certificate and key called `name`, such as `n1.peer`. */
   tls(ca: 'peer-ca' | 'client-ca', name: string): TlsMaterial {
     return { ca: this.read(`${ca}.crt`), cert: this.read(`${name}.crt`), key: this.read(`${name}.key`) };
   }

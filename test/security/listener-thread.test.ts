@@ -72,7 +72,7 @@ it('uses the certificate and the token keys that the node has reloaded', async (
   for (const name of ['n1.client.crt', 'n1.client.key', 'token.pub'])
     copyFileSync(next.path(name), main.path(name));
   credentials.reload();
-  await thread.report(); // comes after the letters before it
+  await thread.report(); // the reply proves that the thread has handled all earlier messages
   const tls = { ca: ca(next) };
   expect(await call({ tls, token: old })).toMatch(/^UNAUTHENTICATED/);
   expect(await call({ tls, token: next.token('olga', 'operator') })).toBe('it was served');

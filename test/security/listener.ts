@@ -29,7 +29,7 @@ export const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 export const METADATA: CallMetadata = { caller: 'somebody-else' };
 export const CLEANUP: (() => Promise<unknown> | undefined)[] = [];
 
-/** At the top of a file of tests: it gets authorities of its own. */
+/** Call this at the top of a test file. It creates separate CAs for that file. */
 export function useListeners(): void {
   main = new TestAuthority('main')
     .node('n1')
@@ -60,7 +60,10 @@ export interface Served {
   connections(): number;
 }
 
-/** To the same listener, but what a client says after its first word, its certificate among it, waits until it is let go. */
+/**
+ * Starts a proxy to the listener. It forwards a client's first TLS message, and holds back the rest, including the client's
+ * certificate, until `release` is called.
+ */
 export async function slowWay(
   address: string,
 ): Promise<{ readonly address: string; held(): number; release(): void }> {
@@ -91,7 +94,7 @@ export async function slowWay(
   };
 }
 
-/** A client listener whose services say who called. */
+/** Starts a client listener whose services respond with the caller's identity. */
 export async function serve(): Promise<Served> {
   const served: Served = {
     address: '',
@@ -184,7 +187,7 @@ export async function refusal(call: Promise<unknown>): Promise<string> {
   return 'it was served';
 }
 
-/** With one command answered. */
+/** Opens a command stream, and waits until one command on it has been answered. */
 export async function opened(security: SecurityOptions, { address }: Served): Promise<StreamOf> {
   const stream = new StreamOf(transport(security), address);
   await until(() => stream.isOpen);

@@ -6,7 +6,7 @@ import { projectRoot } from '../project-root.js';
 export const RAILKV = join(projectRoot, 'dist/src/cli/main.js');
 
 export interface Said {
-  /** Null after a signal. */
+  /** The exit code, or null if a signal ended the process. */
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
@@ -41,7 +41,10 @@ export class Watched {
     return this.child.exitCode !== null || this.child.signalCode !== null;
   }
 
-  /** Waits until it has printed that. @throws when it ends before, with all it printed */
+  /**
+   * Waits until the process has printed text that matches `what`.
+   * @throws If the process exits first. The error contains all its output.
+   */
   async printed(what: RegExp): Promise<RegExpExecArray> {
     for (;;) {
       const found = what.exec(this.out) ?? what.exec(this.err);
@@ -65,7 +68,7 @@ export interface RunOptions {
   readonly detached?: boolean;
 }
 
-/** Of the environment, nothing that would name a cluster or a caller of its own. */
+/** Returns this process's environment without the variables that select a cluster or a caller, plus `more`. */
 function environment(more: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv {
   const { RAILKV_CLUSTER: _cluster, RAILKV_CALLER: _caller, ...rest } = process.env;
   return { ...rest, NO_COLOR: '1', ...more };

@@ -7,7 +7,7 @@ import { LevelDisk } from '../../../src/store/level/level-disk.js';
 
 export interface Flip {
   readonly database: 'log' | 'state';
-  /** LevelDB's own: `000005.ldb`, a table, or `000006.log`, its write-ahead log. */
+  /** The name of a LevelDB file: a table such as `000005.ldb`, or a write-ahead log such as `000006.log`. */
   readonly file: string;
   readonly at: number;
 }
@@ -15,7 +15,7 @@ export interface Flip {
 export const nameOf = ({ database, file, at }: Flip): string => `${database}/${file} at ${at}`;
 export const kindOf = ({ database, file }: Flip): string => `${database} ${file.slice(-3)}`;
 
-/** So many places, evenly, and the end, in every file of both databases that holds data. */
+/** Chooses the bytes to flip in each data file of both databases: `placesPerFile` evenly spaced ones, and one near the end. */
 export function flipsOf(directory: string, placesPerFile: number): Flip[] {
   return (['log', 'state'] as const).flatMap((database) =>
     readdirSync(join(directory, database))
@@ -26,7 +26,7 @@ export function flipsOf(directory: string, placesPerFile: number): Flip[] {
         const even = Array.from({ length: placesPerFile }, (_, i) =>
           Math.floor(((i + 0.5) / placesPerFile) * size),
         );
-        // A table ends with what finds everything else in it.
+        // Also flip a byte of a table's footer, which is needed to find everything else in the file.
         return [...even, size - 4].map((at) => ({ database, file, at }));
       }),
   );
@@ -41,7 +41,7 @@ export function flippedCopy(pristine: string, flip: Flip, to: string): void {
   writeFileSync(path, bytes);
 }
 
-/** What is wrong, as `store audit` says it. */
+/** Returns the problems that `railkv store audit` reports for the directory. */
 export async function problemsOf(directory: string): Promise<string[]> {
   const problems: string[] = [];
   for await (const finding of audit(new LevelDisk(directory)))

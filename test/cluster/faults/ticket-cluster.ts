@@ -1,4 +1,4 @@
-/** The fixture of most of these tests: three nodes with a few trains on sale, in a temporary directory. */
+/** The fixture of most cluster tests: three nodes with a few trains on sale, in a temporary directory. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -89,12 +89,12 @@ export class TicketCluster {
     rmSync(this.directory, { recursive: true, force: true });
   }
 
-  /** Another application. */
+  /** Connects an additional client to the cluster. */
   connect(options: Partial<ConnectOptions> = {}): Promise<RailkvClient> {
     return connect({ seeds: this.nodes.seeds, caller: 'railway', ...options });
   }
 
-  /** One seat in second class for somebody new, all the way. */
+  /** Buys one second-class seat for a new passenger, from the first stop to the last. */
   async buy(run: RunKey = this.runs[0]!): Promise<Order> {
     this.#passengers += 1;
     const to = STATIONS.length - 1;
@@ -106,18 +106,18 @@ export class TicketCluster {
     });
   }
 
-  /** One seat on every train: no line stands still. */
+  /** Buys one seat on every train, which shows that every railway line is available. */
   async buyEverywhere(): Promise<Order[]> {
     return await Promise.all(this.runs.map((run) => this.buy(run)));
   }
 
-  /** The railkv command with this cluster named in its environment. @param caller else `railway` */
+  /** Runs the railkv command against this cluster. The caller is `railway`, unless `env` sets RAILKV_CALLER. */
   cli(args: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Said> {
     const named = { RAILKV_CLUSTER: this.nodes.seeds.join(','), RAILKV_CALLER: 'railway' };
     return railkv(args, { cwd: this.directory, env: { ...named, ...env } }).ended;
   }
 
-  /** How many seats of each class are free, held and sold on each segment of each train, not older than anything answered. */
+  /** Returns the free, held and sold seats of each class on each segment of each train, from linearizable reads. */
   async books(): Promise<string> {
     const lines: string[] = [];
     for (const run of this.runs) {
@@ -131,7 +131,7 @@ export class TicketCluster {
     return lines.join('\n');
   }
 
-  /** What a node says of itself; undefined while it does not. */
+  /** Returns the status that a node reports, or undefined if the request fails. */
   async status(
     node: string,
   ): Promise<Awaited<ReturnType<RailkvClient['cluster']['nodeStatus']>> | undefined> {

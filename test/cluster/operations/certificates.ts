@@ -1,4 +1,4 @@
-/** Certificates for nodes with addresses of their own, made by the railkv command as an operator makes them. */
+/** Creates certificates for nodes that have their own IP addresses, with the railkv command, as an administrator would. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,10 +6,10 @@ import type { TlsOptions } from '../../../src/client/index.js';
 import { RAILKV } from '../faults/command-line.js';
 
 export interface Certificates {
-  /** Of the cluster file. */
+  /** The security section for the cluster file. */
   readonly section: string;
   readonly client: { readonly tls: TlsOptions; readonly caller: string };
-  /** For the railkv command. */
+  /** The environment variables with which the railkv command uses these certificates. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
@@ -21,7 +21,7 @@ export function operatorTls(directory: string): TlsOptions {
   return { ca: text('client-ca.crt'), certificate: text(`${CALLER}.crt`), key: text(`${CALLER}.key`) };
 }
 
-/** @param nodes so many: n1, n2, ... */
+/** Creates the certificates. `nodes` is the number of nodes, which are named n1, n2, and so on. */
 export function certificatesFor(
   directory: string,
   nodes: number,

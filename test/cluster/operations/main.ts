@@ -196,7 +196,7 @@ async function play(scenario: Scenario): Promise<number> {
   return failures.length === 0 ? 0 : 1;
 }
 
-/** What is handed on to each scenario of `all`. */
+/** Returns the command-line options that `all` passes on to each scenario. */
 function passedOn(): string[] {
   const { feed, date, line, rate, minutes, keep } = values;
   return [

@@ -14,7 +14,7 @@ const ip = (...args: string[]): void => {
   execFileSync('ip', args, { stdio: ['ignore', 'ignore', 'pipe'] });
 };
 
-/** @returns why this machine cannot do it */
+/** Returns the reason why this machine cannot create network namespaces, or undefined if it can. */
 export function networkProblem(): string | undefined {
   if (process.getuid?.() !== 0) return 'network namespaces need root: run it as root';
   for (const [command, ...args] of [
@@ -26,7 +26,10 @@ export function networkProblem(): string | undefined {
   return undefined;
 }
 
-/** Runs this very program again in a network namespace of its own. @returns its exit code, or undefined when this is it */
+/**
+ * Runs this program again in a new network namespace.
+ * @returns The child's exit code, or undefined if this process is already that child.
+ */
 export function runInOwnNetwork(): number | undefined {
   if (process.env[INSIDE] !== undefined) return undefined;
   const { status, signal } = spawnSync('unshare', ['--net', process.execPath, ...process.argv.slice(1)], {
@@ -40,7 +43,7 @@ export class Network {
   readonly #prefix = `railkv-${process.env[INSIDE] ?? process.pid}`;
   readonly #nodes: readonly string[];
 
-  /** @param count of nodes n1, n2, ... */
+  /** @param count The number of nodes, which are named n1, n2, and so on. */
   constructor(count: number) {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
       process.once(signal, () => {
@@ -71,7 +74,7 @@ export class Network {
     return `${NET}.${this.#nodes.indexOf(node) + 1}`;
   }
 
-  /** What a process of that node is started through. */
+  /** Returns the command prefix that starts a process in the node's network namespace. */
   through(node: string): readonly string[] {
     return ['ip', 'netns', 'exec', this.#space(node)];
   }

@@ -28,23 +28,23 @@ export interface OperatedOptions extends TimetableOptions {
   readonly replicas: number;
   readonly ackQuorum: number;
   readonly zones: number;
-  /** More of the cluster file's `limits:`. */
+  /** Additional settings for the `limits:` section of the cluster file. */
   readonly limits?: string;
   /** Nodes in namespaces of their own, with TLS. */
   readonly networked?: boolean;
 }
 
-/** What was moved between two pictures. */
+/** The number of replicas and leaders that moved between two views (`Picture`) of the cluster. */
 export interface Moves {
   readonly copies: number;
   readonly leaders: number;
 }
 
 export interface Picture {
-  /** By group, of those that hold lines or plain keys. */
+  /** The nodes that host a replica, by group id. It covers the groups that hold railway lines or plain keys. */
   readonly carriers: ReadonlyMap<number, readonly string[]>;
   readonly leaders: ReadonlyMap<number, string>;
-  /** Group 0, whose copies and leader count where work is spread, as any other's. */
+  /** The placement driver's group 0. Its replicas and its leader count towards the balance like those of any other group. */
   readonly placement: { readonly carriers: readonly string[]; readonly leader: string | undefined };
 }
 
@@ -53,7 +53,7 @@ const nodesOf = ({ replicas }: Route): string[] => replicas.map(({ nodeId }) => 
 const DAY_MS = 86_400_000;
 /** A busy machine takes a minute to start five processes. */
 const READY_MS = 300_000;
-/** Of the day that is sold: two weeks ahead. */
+/** The service date that is put on sale, two weeks from today. */
 const SALE_DATE = new Date(Math.floor(Date.now() / DAY_MS) * DAY_MS + 14 * DAY_MS).toISOString().slice(0, 10);
 
 export class OperatedCluster {
@@ -64,7 +64,7 @@ export class OperatedCluster {
     readonly client: RailkvClient,
     readonly access: Access,
     readonly network: Network | undefined,
-    /** That lets the railkv command in. */
+    /** The environment variables that give the railkv command access to the cluster. */
     readonly environment: Readonly<Record<string, string>>,
   ) {}
 
@@ -90,7 +90,7 @@ export class OperatedCluster {
     try {
       await processes.ready(undefined, READY_MS);
     } catch (error) {
-      await processes.endAll('SIGKILL'); // or this process would wait for them
+      await processes.endAll('SIGKILL'); // otherwise this process could not exit
       network?.end();
       throw error;
     }
@@ -100,7 +100,7 @@ export class OperatedCluster {
     return new OperatedCluster(processes, client, access, network, environmentOf(seeds, certificates));
   }
 
-  /** @returns what the import printed last */
+  /** Imports the timetable, and returns the end of the import's output. */
   async importTimetable({ feed, date, lines = [] }: TimetableOptions): Promise<string> {
     const dates =
       feed === undefined ? ['--from', SALE_DATE] : ['--from', date ?? SALE_DATE, '--as', SALE_DATE];
@@ -125,7 +125,7 @@ export class OperatedCluster {
     return this.processes.nodes.map(({ id }) => id);
   }
 
-  /** Of all groups but placement itself. */
+  /** Returns the routes of all groups except the placement driver's own. */
   async routes(): Promise<readonly Route[]> {
     return (await this.#allRoutes()).filter(({ group }) => group !== 0);
   }
@@ -134,14 +134,20 @@ export class OperatedCluster {
     return this.client.cluster.routes(undefined, { timeoutMs: 20_000 });
   }
 
-  /** Of clients. @throws when there is no such node */
+  /**
+   * Returns a node's client address.
+   * @throws If there is no such node.
+   */
   addressOf(node: string): string {
     const found = this.processes.nodes.find(({ id }) => id === node);
     if (found === undefined) throw new Error(`there is no node ${node}`);
     return found.client;
   }
 
-  /** @param asked nodes that are asked what they lead; absent: all that run */
+  /**
+   * Returns the current placement of replicas and leaders.
+   * @param asked The nodes that are asked which groups they lead. Absent: all running nodes.
+   */
   async picture(asked: Iterable<string> = this.processes.running.keys()): Promise<Picture> {
     const routes = await this.#allRoutes();
     const leaders = new Map<number, string>();
@@ -160,7 +166,10 @@ export class OperatedCluster {
     return { carriers, leaders, placement };
   }
 
-  /** The group that holds a line, or its first part. @throws when none does */
+  /**
+   * Returns the group that holds a railway line. If the line is split, this is the group of its first range.
+   * @throws If no group holds the line.
+   */
   async groupOf(line: string): Promise<Route> {
     const [route] = await this.client.cluster.routes({ lines: [line] });
     if (route === undefined) throw new Error(`no group holds ${line}`);
@@ -174,7 +183,10 @@ export class OperatedCluster {
     );
   }
 
-  /** Asks until there is an answer. @throws when that takes too long */
+  /**
+   * Polls `ask` until it returns a value other than undefined.
+   * @throws After `withinMs`.
+   */
   async until<T>(what: string, ask: () => Promise<T | undefined>, withinMs = 60_000): Promise<T> {
     const deadline = Date.now() + withinMs;
     for (;;) {
@@ -185,7 +197,7 @@ export class OperatedCluster {
     }
   }
 
-  /** When a node called a peer silent, Unix ms. */
+  /** Returns the times, in Unix ms, at which any node logged that a peer was unresponsive. */
   silences(): readonly number[] {
     return this.nodes.flatMap((node) =>
       readFileSync(this.processes.logPath(node), 'utf8')
@@ -225,7 +237,7 @@ export function movesBetween(before: Picture, after: Picture): Moves {
   return { copies, leaders };
 }
 
-/** Of each node, sorted: how many copies and leaders it has. */
+/** Formats the number of replicas and leaders on each node. */
 export function spreadOf(picture: Picture, nodes: readonly string[]): string {
   return nodes.map((node) => `${node} ${copiesOn(picture, node)}/${leadsOf(picture, node)}`).join('  ');
 }

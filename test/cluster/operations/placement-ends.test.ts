@@ -4,7 +4,7 @@ import { isEven } from './placement-ends.js';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
-/** Lines with these leaders, and no copies beside them. */
+/** Builds a cluster view in which each node leads the given number of lines, and no line has any other replica. */
 function ledBy(counts: Readonly<Record<string, number>>, placement: string): Picture {
   const leaders = Object.entries(counts).flatMap(([node, count]) =>
     Array.from({ length: count }, () => node),

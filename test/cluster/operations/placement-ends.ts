@@ -15,12 +15,15 @@ import {
 } from './operated-cluster.js';
 import type { Stage } from './stage.js';
 
-/** Looking costs the nodes something too: each is asked for all that it hosts. */
+/** The poll interval. Polling adds load, because each node is asked for the status of all its groups. */
 const LOOK_EVERY_MS = 1_000;
 const SAID_EVERY_MS = 5_000;
 
-/** As placement is told to leave it: within `balancePercent` of what the fullest node has, or within one. Leaders are those
- *  that do lead; placement counts those that should. */
+/**
+ * Whether replicas and leaders are as balanced as the placement driver must make them. Each node's count must be within
+ * `balancePercent` of the highest count, or within one of it. This counts the actual leaders, whereas the driver counts the
+ * intended ones.
+ */
 export function isEven(picture: Picture, nodes: readonly string[]): boolean {
   const even = (count: (node: string) => number): boolean => {
     const counts = nodes.map(count);
@@ -34,7 +37,7 @@ export function isEven(picture: Picture, nodes: readonly string[]): boolean {
   );
 }
 
-/** Every line has so many copies, none of them on a node that is not among these, and a leader. */
+/** Whether every railway line has a leader and `copies` replicas, all of them on the given nodes. */
 export function isWhole(picture: Picture, copies: number, nodes: readonly string[]): boolean {
   return (
     picture.leaders.size === picture.carriers.size &&
@@ -44,7 +47,7 @@ export function isWhole(picture: Picture, copies: number, nodes: readonly string
   );
 }
 
-/** Waits until the picture is so, and says how it goes along. */
+/** Waits until the cluster view meets a condition, and prints the progress meanwhile. */
 export async function waitForPicture(
   stage: Stage,
   what: string,
@@ -81,7 +84,7 @@ export async function waitForPicture(
   }
 }
 
-/** Waits until every node that runs says so of itself. */
+/** Waits until every running node reports that it is ready. */
 export async function allReady(cluster: OperatedCluster): Promise<void> {
   await cluster.processes.ready([...cluster.processes.running.keys()]);
 }

@@ -16,14 +16,14 @@ import { projectRoot } from '../project-root.js';
 import { ALL_SCENARIOS } from './scenarios/all.js';
 import { emptySummary, type Summary, summaryTable } from './summary.js';
 
-/** A scenario that takes longer hangs: it and all that it started are killed. */
+/** The time limit of a scenario. After it, the scenario is assumed to hang, and is killed with all processes that it started. */
 const LONGEST_MS = 15 * 60_000;
 
 /** @returns its exit code; null when it was killed */
 async function run(args: readonly string[], printTo: string): Promise<number | null> {
   const print = openSync(printTo, 'w');
   const script = join(projectRoot, 'dist/test/cluster/operations/main.js');
-  // A group of its own: a scenario may run itself again in another network, and is killed with that.
+  // Use a new process group, so that the kill also reaches the child in which a scenario may rerun itself in a network namespace.
   const child = spawn(process.execPath, [script, ...args], {
     stdio: ['ignore', print, print],
     detached: true,
@@ -47,8 +47,12 @@ async function run(args: readonly string[], printTo: string): Promise<number | n
   return code;
 }
 
-/** @param out where the prints go; absent: a new directory @param options of every scenario
- *  @returns 0 when all passed */
+/**
+ * Runs all scenarios.
+ * @param out The directory for their output. Absent: a new directory.
+ * @param options Command-line options for every scenario.
+ * @returns 0 if all scenarios passed.
+ */
 export async function playAll(
   out: string | undefined,
   options: readonly string[],

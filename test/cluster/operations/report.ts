@@ -11,10 +11,10 @@ import {
 } from './timeline.js';
 
 const BARS = ' ▁▂▃▄▅▆▇█';
-/** The generator's own lateness above which its latencies say more about it than about the cluster. */
+/** If the load generator sends requests later than this, the latencies reflect the generator more than the cluster. */
 export const LATE_MS = 100;
 const CHART_WIDTH = 100;
-/** Lines with the longest pauses. */
+/** How many of the railway lines with the longest pauses are shown. */
 const SHOWN = 3;
 
 export const ms = (value: number): string => (Number.isNaN(value) ? '-' : value.toFixed(0));
@@ -58,7 +58,10 @@ function bars(values: readonly number[], highest: number): string {
     .join('');
 }
 
-/** Two lines of bars, a column a second (or so many that it fits), and under them where the phases begin. */
+/**
+ * Draws two rows of bars with one column per second, or per several seconds if the chart would be too wide. The start of each
+ * phase is marked below them.
+ */
 export function chart(samples: readonly Sample[], phases: readonly Span[]): string {
   const [first, last] = [phases[0], phases.at(-1)];
   if (first === undefined || last === undefined) return '';
@@ -84,7 +87,7 @@ export function chart(samples: readonly Sample[], phases: readonly Span[]): stri
   ].join('\n');
 }
 
-/** @param phases each with its pauses: all lines together first, then each line, longest first */
+/** Formats the pauses of each phase. A phase lists the pause of all railway lines together first, then each line's, longest first. */
 export function pauseLines(
   phases: readonly { readonly name: string; readonly pauses: readonly Pause[] }[],
 ): string {
@@ -99,8 +102,11 @@ export function pauseLines(
   return ['longest time in which commands were due and none was answered:', ...rows].join('\n');
 }
 
-/** How often nodes called each other silent: without anything dead or cut off, that is how often one of them got no CPU for a
- *  second. @param silences Unix ms */
+/**
+ * Formats how often a node considered a peer unresponsive in each phase. If no node was killed or partitioned, this shows how
+ * often a node got no CPU for a second.
+ * @param silences The times of those events, in Unix ms.
+ */
 export function silenceLine(silences: readonly number[], phases: readonly Span[]): string {
   const rows = phases.map(({ name, fromMs, toMs }) => {
     const count = silences.filter((atMs) => atMs >= fromMs && atMs < toMs).length;
@@ -109,7 +115,7 @@ export function silenceLine(silences: readonly number[], phases: readonly Span[]
   return `times that a node called a peer silent: ${rows.join(', ')}`;
 }
 
-/** Every second as a line, for whoever wants to look closer. */
+/** Formats one line of text for each second, for detailed inspection. */
 export function secondLines(samples: readonly Sample[], span: Span): string {
   const lines = secondsOf(span).map((second) => {
     const { answeredPerSecond, p50Ms, p99Ms, failed, saidNo, unknown } = figuresOf(samples, second);
@@ -119,7 +125,7 @@ export function secondLines(samples: readonly Sample[], span: Span): string {
   return ['second\tanswered\tp50 ms\tp99 ms\tunknown\trefused', ...lines].join('\n');
 }
 
-/** Purchases, holds, confirmations and refunds that were neither done nor refused for a reason of the trade. */
+/** Returns the purchases, holds, confirmations and refunds that failed. Business refusals and unknown outcomes do not count. */
 export function failedCommands(samples: readonly Sample[]): readonly Sample[] {
   return samples.filter(
     (sample) => sample.kind !== 'query' && !answered(sample) && sample.outcome !== 'UNKNOWN',

@@ -7,7 +7,7 @@ import { compareText } from '../../../src/env/sorted.js';
 /** How processes of the sale reach the cluster. */
 export interface Access {
   readonly seeds: readonly string[];
-  /** Absent: plain text, where everybody is who it says it is. */
+  /** If absent, connections are plaintext and the cluster trusts the name that a caller gives. */
   readonly secure?: { readonly tls: TlsOptions; readonly caller: string };
 }
 
@@ -15,7 +15,7 @@ export interface SaleRun {
   readonly run: RunKey;
   /** Station codes, in order of the stops. */
   readonly stations: readonly string[];
-  /** That with the most seats. */
+  /** The seat class with the most seats. */
   readonly class: string;
 }
 
@@ -27,12 +27,15 @@ export interface Offer {
 }
 
 const ASKED_AT_ONCE = 32;
-/** Trains that are sold of a line: of few lines many, of a whole country's a few, but many of its busiest. */
+/**
+ * How many trains of a line are sold. A line normally contributes `RUNS_OF_A_LINE`. In a timetable with many lines, such as a
+ * whole country's, only the busiest does, and the others contribute `RUNS_OF_ONE_OF_MANY`.
+ */
 const RUNS_OF_A_LINE = 40;
 const RUNS_OF_ONE_OF_MANY = 4;
 const MANY_LINES = 40;
 
-/** So many of these, at even distances. */
+/** Picks `count` evenly spaced elements. */
 function spread<T>(all: readonly T[], count: number): T[] {
   if (all.length <= count) return [...all];
   return Array.from({ length: count }, (_, at) => all[Math.floor((at * all.length) / count)]!);
@@ -49,7 +52,10 @@ async function runKeys(railkv: RailkvClient, date: string): Promise<RunKey[][]> 
   return keys.sort((a, b) => b.length - a.length || compareText(a[0]!.line, b[0]!.line));
 }
 
-/** Trains of every line. @throws when none runs on that day */
+/**
+ * Chooses the trains to sell from every line.
+ * @throws If no train runs on that date.
+ */
 export async function chooseRuns(railkv: RailkvClient, date: string): Promise<Offer> {
   const byLine = await runKeys(railkv, date);
   if (byLine.length === 0) throw new Error(`no train runs on ${date}`);

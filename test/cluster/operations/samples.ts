@@ -9,7 +9,7 @@ export type Kind = 'buy' | 'hold' | 'confirm' | 'refund' | 'query';
 export interface Sample {
   /** Unix ms: when it was to be sent, fixed before anything was sent. */
   readonly dueMs: number;
-  /** How much later than that it was sent: the load generator's own fault. */
+  /** How long after `dueMs` the request was sent. This delay is caused by the load generator. */
   readonly lateMs: number;
   /** Unix ms. */
   readonly endMs: number;

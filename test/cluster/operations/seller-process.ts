@@ -19,7 +19,7 @@ import { type Kind, SampleWriter } from './samples.js';
 
 export interface SellerOrders {
   readonly access: Access;
-  /** Of this process; its requests bear it. */
+  /** The name of this process, which its requests carry. */
   readonly name: string;
   readonly ledger: string;
   readonly samples: string;
@@ -30,11 +30,11 @@ export interface SellerOrders {
 }
 
 export type SellerOrder =
-  /** As fast as it goes, so many at a time. */
+  /** Measures the peak rate: sends as fast as possible, with `atOnce` requests in flight. */
   | { readonly kind: 'peak'; readonly forMs: number; readonly atOnce: number }
-  /** @param rate requests a second of all processes together @param fromMs Unix ms of the first */
+  /** Starts the open loop. `rate` is the requests per second of all processes together. The first is due at `fromMs` (Unix ms). */
   | { readonly kind: 'sell'; readonly rate: number; readonly fromMs: number }
-  /** From now on this part of all requests is for one line; 0: as many as for any other. */
+  /** From now on, sends the fraction `part` of all requests to one line. With 0, that line gets as many as any other. */
   | { readonly kind: 'favour'; readonly line: string; readonly part: number }
   | { readonly kind: 'stop' };
 
@@ -49,7 +49,7 @@ const HOLD_MS = 120_000;
 const PAYING_MS = 200;
 const REGRETTING_MS = 400;
 const SETTLED_AT_ONCE = 16;
-/** Of ten requests. */
+/** The mix of request types, which repeats every ten requests. */
 const ENDINGS: readonly Ending[] = [
   'buy',
   'buy',
@@ -64,7 +64,7 @@ const ENDINGS: readonly Ending[] = [
 ];
 const nowMs = (): number => performance.timeOrigin + performance.now();
 
-/** Whose the orders are: what a certificate says goes before what anybody calls itself. */
+/** Returns the caller that owns the orders. With TLS, the name in the certificate takes precedence over the process's own name. */
 const callerOf = ({ access, name }: SellerOrders): string => access.secure?.caller ?? name;
 
 class Sellers {
@@ -118,7 +118,7 @@ class Sellers {
     }
   }
 
-  /** Waits for what is under way, then asks what became of every purchase that ended unknown. */
+  /** Waits for the requests in flight, then looks up the result of every purchase whose outcome was unknown. */
   async stop(): Promise<Readonly<Record<string, number>>> {
     this.#stopping = true;
     while (this.#pending.size > 0) await Promise.all(this.#pending);
@@ -146,7 +146,7 @@ class Sellers {
     }
   }
 
-  /** The line that is favoured comes more often; the others in turn. */
+  /** Chooses the run for a request. The favoured line gets its extra share, and the other requests go to the lines in turn. */
   #choose(number: number): SaleRun {
     const favoured = this.#byLine.find(([first]) => first?.run.line === this.#favoured.line);
     const isFavoured = (number * 7919) % 1_000 < this.#favoured.part * 1_000;
@@ -177,7 +177,7 @@ class Sellers {
     await this.#timed(kind, next, sale, () => this.#follow(id, order.reference, kind));
   }
 
-  /** @returns undefined when it failed, which is written down */
+  /** Runs a request and records its timing. If it fails, the failure is recorded and undefined is returned. */
   async #timed<T>(
     kind: Kind,
     dueMs: number,
@@ -229,7 +229,7 @@ class Sellers {
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       const { reason } = error;
-      // All other reasons say that it was not done: the audit holds them to it.
+      // Every reason except UNKNOWN promises that the purchase was not applied. The audit checks that promise.
       if (reason !== 'UNKNOWN') this.#ledger.write({ kind: 'refused', id, atMs: Date.now(), reason });
       else {
         this.#ledger.write({ kind: 'unknown', id, atMs: Date.now(), step: 'purchase', reason });
@@ -283,5 +283,5 @@ async function carryOut(order: SellerOrder): Promise<void> {
 }
 
 process.on('message', (message) => void carryOut(message as SellerOrder));
-process.once('disconnect', () => process.exit()); // whoever started it is gone, or all is said
+process.once('disconnect', () => process.exit()); // the parent has exited, or the sale is over
 tell({ kind: 'ready' });

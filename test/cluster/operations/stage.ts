@@ -5,7 +5,7 @@ import { type Moves, movesBetween, type OperatedCluster, type Picture } from './
 import type { SteadySale } from './steady-sale.js';
 import type { Span } from './timeline.js';
 
-/** Of what a command prints about hundreds of groups: the first lines and the last ones. */
+/** Long command output, such as a list of hundreds of groups, is shortened to this many first and last lines. */
 const FIRST_LINES = 24;
 const LAST_LINES = 10;
 
@@ -29,12 +29,12 @@ export class Stage {
     readonly say: (text: string) => void,
   ) {}
 
-  /** From here on it counts what is moved. */
+  /** Records the current placement, which `moves` later compares with. */
   async begin(): Promise<void> {
     this.#first = await this.cluster.picture();
   }
 
-  /** @returns undefined when the cluster does not say where everything is */
+  /** Counts the replicas and leaders that have moved since `begin`. Returns undefined if the placement cannot be read. */
   async moves(): Promise<Moves | undefined> {
     const last = await this.cluster.picture().catch(() => undefined);
     return this.#first && last && movesBetween(this.#first, last);
@@ -54,13 +54,13 @@ export class Stage {
     await this.phase(name, () => sleep(this.quietSeconds * 1_000));
   }
 
-  /** What has to be so; else the scenario has failed because of that. */
+  /** Prints a claim and whether it holds. If it does not hold, the scenario fails. */
   check(claim: string, holds: boolean): void {
     this.say(`${holds ? '  ok' : '  NO'}  ${claim}`);
     if (!holds) this.failures.push(`not so: ${claim}`);
   }
 
-  /** Runs the railkv command as an operator, and prints it with what it printed. */
+  /** Runs the railkv command as an administrator would, and prints the command and its output. */
   async operate(...args: string[]): Promise<Said> {
     const began = Date.now();
     const said = await this.cluster.railkv(...args);
@@ -81,7 +81,7 @@ export class Stage {
 
 export interface Scenario {
   readonly name: string;
-  /** What is done, in a line. */
+  /** A one-line description of the scenario. */
   readonly summary: string;
   readonly nodes: number;
   readonly zones: number;
@@ -89,9 +89,9 @@ export interface Scenario {
   readonly ackQuorum?: number;
   /** In network namespaces, with TLS. */
   readonly networked?: boolean;
-  /** More of the cluster file's limits. */
+  /** Additional settings for the `limits:` section of the cluster file. */
   readonly limits?: string;
-  /** Whether purchases may fail after all retries while it goes on. */
+  /** Whether the scenario allows purchases to fail after all retries. */
   readonly mayFail: boolean;
   play(stage: Stage): Promise<void>;
 }

@@ -17,12 +17,12 @@ import type { Access, SaleRun } from './sale-runs.js';
 const BUYERS = 8;
 const TIMEOUT_MS = 10_000;
 
-/** A transport that can be made blind to placement, and counts what its client was told of stale epochs. */
+/** A transport that refuses route look-ups while `blind` is set. It also counts the stale-epoch refusals that its client receives. */
 class BlindTransport {
   blind = false;
-  /** Look-ups that were wanted while it was blind, and refused. */
+  /** The number of route look-ups that were refused while `blind` was set. */
   lookups = 0;
-  /** Commands that a group refused with its ranges of now. */
+  /** The number of commands that a group refused with a response that lists its current key ranges. */
   refusals = 0;
   readonly transport: ClientTransport;
 
@@ -70,7 +70,7 @@ export interface StaleSale {
   /** What went wrong, each with the train. */
   readonly failed: readonly string[];
   readonly refusals: number;
-  /** Buyers that no refusal taught anything. */
+  /** The buyers that did not learn a new route from any refusal. */
   readonly untaught: readonly string[];
   readonly lookups: number;
 }
@@ -79,15 +79,18 @@ export class StaleBuyers {
   #number = 0;
 
   private constructor(
-    /** Of these buyers: no other request ids begin with it. */
+    /** The prefix of these buyers' request ids. No other request id may begin with it. */
     private readonly name: string,
     private readonly ledger: LedgerWriter,
     private readonly buyers: readonly StaleBuyer[],
   ) {}
 
-  /** Buyers that have bought of each of these trains, hence know who holds them. @param name unlike that of any other buyers
-   *  @param ledger path of their own
-   *  @throws RailkvError when one of these first purchases fails */
+  /**
+   * Creates buyers that have each bought a ticket on each of these trains, and have thus cached the routes.
+   * @param name Must differ from the name of any other set of buyers.
+   * @param ledger The path of a ledger file that only these buyers use.
+   * @throws RailkvError if one of these first purchases fails.
+   */
   static async thatKnow(
     name: string,
     sales: readonly SaleRun[],
@@ -107,7 +110,7 @@ export class StaleBuyers {
     return all;
   }
 
-  /** Each buyer buys of each train, all at once. */
+  /** Makes each buyer buy a ticket on each train, concurrently. */
   async buyOf(sales: readonly SaleRun[]): Promise<StaleSale> {
     const failed: string[] = [];
     for (const { link } of this.buyers) link.refusals = 0;

@@ -14,7 +14,7 @@ const PEAK_AT_ONCE = 64;
 
 export interface Rate {
   readonly perSecond: number;
-  /** Of the closed loop, requests a second; 0 when it was not measured. */
+  /** The peak rate of the closed loop, in requests per second. 0 if it was not measured. */
   readonly peakPerSecond: number;
 }
 
@@ -50,7 +50,7 @@ export class SteadySale {
         shares: PROCESSES,
       };
       const script = join(projectRoot, 'dist/test/cluster/operations/seller-process.js');
-      // All trains of a country are too long for an argument.
+      // Pass the instructions in a file, because a whole country's trains do not fit in a command-line argument.
       const path = join(directory, `orders-${share}.json`);
       writeFileSync(path, JSON.stringify(orders));
       const child = fork(script, [path]);
@@ -66,7 +66,10 @@ export class SteadySale {
     }
   }
 
-  /** @throws when a seller process ends before it has said so */
+  /**
+   * Waits for a message of the given kind from a seller process.
+   * @throws If the process exits first.
+   */
   async #hear<K extends SellerNews['kind']>(
     seller: Seller,
     kind: K,
@@ -90,12 +93,16 @@ export class SteadySale {
     for (const { child } of this.#sellers) child.send(order);
   }
 
-  /** Begins the open loop. @param rate requests a second; absent: measured for `peakMs`, and half of that */
+  /**
+   * Starts the open loop.
+   * @param rate Requests per second. If absent, the peak rate is measured for `peakMs`, and half of it is used.
+   */
   async begin(rate: number | undefined, peakMs: number): Promise<Rate> {
     await this.#all('ready');
     let peakPerSecond = 0;
     if (rate === undefined) {
-      // A line's first purchase reads its rows, and every client looks every line up: that is no peak.
+      // Warm up first. A line's first purchase loads its rows and every client must look up every route, which would lower the
+      // peak.
       this.#tell({ kind: 'peak', forMs: WARM_UP_MS, atOnce: PEAK_AT_ONCE });
       await this.#all('peak');
       this.#tell({ kind: 'peak', forMs: peakMs, atOnce: PEAK_AT_ONCE });
@@ -106,7 +113,7 @@ export class SteadySale {
     return { perSecond, peakPerSecond };
   }
 
-  /** @param part of all requests, for one line; 0: it gets as many as any other */
+  /** Sends the fraction `part` of all requests to one line. With 0, that line gets as many as any other. */
   favour(line: string, part: number): void {
     this.#tell({ kind: 'favour', line, part });
   }
@@ -122,7 +129,7 @@ export class SteadySale {
     return readSamples(this.#sampleFiles);
   }
 
-  /** @returns whether the audit, run by a process of its own, finds nothing; what it prints goes to `say` */
+  /** Runs the audit in a separate process and passes its output to `say`. Returns true if it finds no problem. */
   audit(say: (text: string) => void): boolean {
     const { seeds, secure } = this.access;
     const orders = JSON.stringify({

@@ -39,7 +39,7 @@ describe('the summary of a scenario', () => {
     ];
     const { before, during, pause } = summaryOf(PLAYED, samples, PHASES);
     expect(before).toMatchObject({ answeredPerSecond: 1, p99Ms: 10, refused: 0, failed: 0 });
-    // A query that failed is no purchase that did.
+    // A failed query does not count as a failed purchase.
     expect(during).toMatchObject({ answeredPerSecond: 1, p99Ms: 800, refused: 1, failed: 1, unknown: 1 });
     expect(pause).toMatchObject({ line: 'a', lengthMs: 800 });
   });

@@ -8,22 +8,22 @@ export interface Summary {
   readonly scenario: string;
   /** Why it failed; empty: it passed. */
   readonly failures: readonly string[];
-  /** Of the whole scenario, its cluster's start and its audit included. */
+  /** The duration of the whole scenario, including the cluster's start and the audit. */
   readonly seconds: number;
   readonly perSecond: number;
   readonly before: Part;
   readonly during: Part;
-  /** Of one line, while the operation went on. */
+  /** The longest pause in the sales of any one line during the operation. */
   readonly pause: Pause | undefined;
-  /** undefined: nobody could say. */
+  /** Undefined if the placement could not be read. */
   readonly moves: Moves | undefined;
 }
 
 export interface Part {
   readonly answeredPerSecond: number;
-  /** NaN is written as null: nothing was answered. */
+  /** Null if no request was answered, because JSON writes NaN as null. */
   readonly p99Ms: number | null;
-  /** Told no for a reason of the trade, such as SOLD_OUT. */
+  /** The number of requests refused for a business reason, such as SOLD_OUT. */
   readonly refused: number;
   /** Purchases, holds, confirmations and refunds not done after the SDK's retries. */
   readonly failed: number;
@@ -57,7 +57,10 @@ export interface Played {
   readonly moves: Moves | undefined;
 }
 
-/** Before: the phase of that name. During: from its end until the phase `after` begins, or the last one ends. */
+/**
+ * Summarises a scenario in two parts. "Before" is the phase named `before`. "During" lasts from the end of that phase until the
+ * phase `after` begins or, if there is none, until the last phase ends.
+ */
 export function summaryOf(played: Played, samples: readonly Sample[], phases: readonly Span[]): Summary {
   const before = phases.find(({ name }) => name === 'before') ?? { name: 'before', fromMs: 0, toMs: 0 };
   const toMs = phases.find(({ name }) => name === 'after')?.fromMs ?? phases.at(-1)?.toMs ?? before.toMs;
@@ -71,7 +74,7 @@ export function summaryOf(played: Played, samples: readonly Sample[], phases: re
   };
 }
 
-/** Of a scenario that came to no sale. */
+/** Returns the summary of a scenario that ended before its sale began. */
 export function emptySummary(scenario: string, failures: readonly string[], seconds: number): Summary {
   return summaryOf({ scenario, failures, seconds, perSecond: 0, moves: undefined }, [], []);
 }
@@ -103,7 +106,7 @@ function row({ scenario, failures, seconds, perSecond, before, during, pause, mo
   ];
 }
 
-/** A table, what its words mean, and why each failed one failed. */
+/** Formats the summaries as a table, followed by a legend and the reasons for each failed scenario. */
 export function summaryTable(summaries: readonly Summary[]): string {
   const rows = [HEADING, ...summaries.map(row)];
   const widths = HEADING.map((_, at) => Math.max(...rows.map((each) => each[at]!.length)));

@@ -1,5 +1,7 @@
-/** A steady sale second by second and phase by phase, from its samples alone. Latency counts from when a request was due, so
- *  that a stall is not hidden by requests that waited to be sent. Pure. */
+/**
+ * Pure functions that compute statistics of a steady sale, per second and per phase, from its samples. Latency counts from when a
+ * request was due, so that requests that waited to be sent do not hide a stall.
+ */
 import { compareText } from '../../../src/env/sorted.js';
 import type { Sample } from './samples.js';
 
@@ -15,17 +17,17 @@ export interface Figures {
   readonly seconds: number;
   /** Requests that were due in the span. */
   readonly due: number;
-  /** Answers that came in the span, a second. */
+  /** The responses per second that arrived in the span. */
   readonly answeredPerSecond: number;
-  /** Of the requests due in the span that were answered. */
+  /** Latencies of the requests that were due in the span and were answered. */
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly slowestMs: number;
-  /** Of requests due in the span: neither done nor certainly not done. */
+  /** The number of requests due in the span whose outcome is unknown: they may or may not have been applied. */
   readonly unknown: number;
-  /** Final answers of the state machine: no seat, no train. They are answers, not failures. */
+  /** Business refusals by reason, such as no free seat or no such train. They count as answers, not as failures. */
   readonly saidNo: ReadonlyMap<string, number>;
-  /** Not done though nothing spoke against it: what an operation must not cause. */
+  /** Valid requests that failed, by reason. An administrative operation must not cause any. */
   readonly failed: ReadonlyMap<string, number>;
   /** 99th percentile of how late the load generator sent. */
   readonly lateMs: number;
@@ -34,11 +36,11 @@ export interface Figures {
 export interface Pause {
   readonly line: string;
   readonly lengthMs: number;
-  /** Unix ms of its begin. */
+  /** The start of the pause, in Unix ms. */
   readonly atMs: number;
 }
 
-/** What a buyer is told for reasons of the trade. */
+/** The reasons that count as business refusals. */
 const TRADE = new Set([
   'SOLD_OUT',
   'SALE_CLOSED',
@@ -51,7 +53,7 @@ const TRADE = new Set([
 export const answered = ({ outcome }: Sample): boolean => outcome === 'ok' || TRADE.has(outcome);
 const isUnknown = ({ outcome }: Sample): boolean => outcome === 'UNKNOWN';
 
-/** @param sorted ascending @returns NaN when it is empty */
+/** Returns a percentile of `sorted`, which must be in ascending order. Returns NaN if it is empty. */
 export function percentile(sorted: readonly number[], part: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * part))] ?? Number.NaN;
 }
@@ -90,7 +92,7 @@ export function figuresOf(samples: readonly Sample[], span: Span): Figures {
   };
 }
 
-/** One span a second, the last one as long as it is. */
+/** Divides a span into spans of one second. The last one may be shorter. */
 export function secondsOf({ fromMs, toMs }: Omit<Span, 'name'>): Span[] {
   const spans: Span[] = [];
   for (let at = fromMs; at < toMs; at += 1_000)
@@ -98,7 +100,7 @@ export function secondsOf({ fromMs, toMs }: Omit<Span, 'name'>): Span[] {
   return spans;
 }
 
-/** The longest time in which something was due and nothing was answered. A request that failed was due until it failed. */
+/** Finds the longest interval in which a request was due and none was answered. A failed request counts as due until it failed. */
 export function longestPause(line: string, samples: readonly Sample[]): Pause {
   const byEnd = [...samples].sort((a, b) => a.endMs - b.endMs);
   // dueFrom[i]: the earliest due time among those that ended at i or later.
@@ -110,7 +112,7 @@ export function longestPause(line: string, samples: readonly Sample[]): Pause {
   byEnd.forEach((sample, i) => {
     const last = i === byEnd.length - 1;
     if (!answered(sample) && !last) return;
-    // Of those that have ended since the last answer, and all that are still open.
+    // The pause starts no earlier than the first due time among the requests that ended since the last answer or are still open.
     const beganMs = Math.max(openMs, dueFrom[oldest]!);
     if (sample.endMs - beganMs > longest.lengthMs)
       longest = { line, lengthMs: sample.endMs - beganMs, atMs: beganMs };
@@ -120,7 +122,7 @@ export function longestPause(line: string, samples: readonly Sample[]): Pause {
   return longest;
 }
 
-/** Of each line, longest first; and of all together, as the line `all`. */
+/** Returns the longest pause of each railway line, longest first. The entry named `all` is the pause of all lines together. */
 export function pausesOf(samples: readonly Sample[], { fromMs, toMs }: Omit<Span, 'name'>): Pause[] {
   const within = samples.filter(
     ({ dueMs, endMs, kind }) => endMs >= fromMs && dueMs < toMs && kind !== 'query',

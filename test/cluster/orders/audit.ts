@@ -24,7 +24,7 @@ export interface AuditOrders {
   readonly received: string;
   /** True if the buyers have no contact details, so that they receive no messages. */
   readonly withoutMessages?: boolean;
-  /** What passengers saw. */
+  /** The path of the file that records the last order state that each passenger saw. */
   readonly seen: string;
 }
 

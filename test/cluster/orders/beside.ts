@@ -10,8 +10,13 @@ export class Beside {
   /** How often it was started. */
   starts = 0;
 
-  /** @param args of node: the program's file first @param log is appended to
-   *  @param ready whether it does its work @param command another program than node */
+  /**
+   * Describes the process.
+   * @param args The command's arguments. For Node.js, the script comes first.
+   * @param log The file to which the output is appended.
+   * @param ready Returns whether the process is ready to serve.
+   * @param command The program to run instead of Node.js.
+   */
   constructor(
     readonly name: string,
     private readonly args: readonly string[],
@@ -23,7 +28,7 @@ export class Beside {
   start(): void {
     const log = openSync(this.log, 'a');
     const child = spawn(this.command, [...this.args], {
-      // A pipe that ends with this process: none outlives whoever started it.
+      // The stdin pipe closes when this process exits. The child then stops, so that it never outlives its parent.
       stdio: ['pipe', log, log],
       env: { ...process.env, [PARENT_PIPE_ENV]: '1', NO_COLOR: '1' },
     });
@@ -34,7 +39,10 @@ export class Beside {
     this.starts += 1;
   }
 
-  /** @throws when it ends before, or takes too long */
+  /**
+   * Waits until the process is ready.
+   * @throws If it exits first, or after `withinMs`.
+   */
   async untilReady(withinMs = START_MS_MAX): Promise<void> {
     const deadline = Date.now() + withinMs;
     while (!(await this.ready().catch(() => false))) {
@@ -52,7 +60,7 @@ export class Beside {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** It ended though nobody asked it to. */
+  /** True if the process has exited without being stopped or killed on purpose. */
   get hasFailed(): boolean {
     return this.#isWanted && !this.isRunning;
   }

@@ -63,7 +63,7 @@ const flags = developmentCommand('demo orders')
   .option('--keep', 'keeps data and logs')
   .parse()
   .opts<Flags>();
-/** Most of the time a passenger waits for a bank that is slow, late or silent. */
+/** The default concurrency is high, because a passenger spends most of the time waiting for a slow or unresponsive bank. */
 const values = { ...flags, atOnce: flags.atOnce ?? Math.max(32, Math.ceil(flags.orders / 100)) };
 
 const say = (text: string): void => {
@@ -71,7 +71,7 @@ const say = (text: string): void => {
 };
 
 const DAYS_MIN = 2;
-/** So many find seats in every class of the sample timetable's trains. */
+/** This many orders fit into one day of the sample timetable without selling out any class. */
 const ORDERS_A_DAY = 1_500;
 
 const ALL = 'orders,payments,notifications';
@@ -88,7 +88,7 @@ function on(
   return playOn(name, { ...common, ...options }, play, say);
 }
 
-/** Nobody waits half an hour here for an order that is not paid. */
+/** Writes a rules file that shortens the time to pay from half an hour to a minute, so that unpaid orders expire during the demo. */
 function quickRules(): string {
   const path = join(mkdtempSync(join(tmpdir(), 'railkv-rules-')), 'rules.yaml');
   writeFileSync(path, 'timeToPay: [{ before: 0m, time: 1m }]\n');
@@ -127,4 +127,4 @@ if (good && (scene === undefined || scene === 'sale')) {
   good = await on('orders', { services, trouble, rules: quickRules() }, sell);
 }
 say(good ? 'demo: passed' : 'demo: FAILED');
-process.exit(good ? 0 : 1); // what it has started ends with it, also where not all of it came up
+process.exit(good ? 0 : 1); // child processes exit with this one, even after a failed start

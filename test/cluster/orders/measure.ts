@@ -27,7 +27,7 @@ export async function measure(
   { orders, atOnce, rate }: Measured,
   say: (text: string) => void,
 ): Promise<boolean> {
-  /** @returns how many orders were paid and told in a second */
+  /** Runs one sale, and returns the number of orders per second that were paid and notified. */
   const once = async (some: { readonly rate?: number; readonly named: string }): Promise<number> => {
     rmSync(stage.receiving.ledger, { force: true });
     const sale = new Sale(stage, { orders, atOnce, kills: false, fates: 'plain', say, ...some });
@@ -38,7 +38,7 @@ export async function measure(
     const sold = readReceived(stage.receiving.ledger).filter(({ kind }) => kind === 'sold');
     const arrived = sold.map(({ atMs }) => atMs).sort((a, b) => a - b);
     const delays = sold.map(({ atMs, changedMs = atMs }) => atMs - changedMs).sort((a, b) => a - b);
-    // Without those at both ends, when fewer than all are on their way.
+    // Leave out the first and last 10 % of the orders, because fewer passengers are in flight then.
     const told = (0.8 * sold.length * 1_000) / (at(arrived, 0.9) - at(arrived, 0.1));
     say(
       `${sold.length} orders paid and told, ${told.toFixed(1)} a second; the message came ${at(delays, 0.5)} ms after the sale (median), ${at(delays, 0.99)} ms (99th percentile)`,

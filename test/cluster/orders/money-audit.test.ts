@@ -8,7 +8,7 @@ import type { Received } from './received.js';
 
 const REFERENCE = 'jinghu/G1/2026-12-01/o1';
 
-/** Two tickets at 553 yuan, of which one was given back with a fee of 10. */
+/** An order of two tickets at 553 yuan each. One of them was refunded, with a fee of 10 yuan. */
 function order(over: Partial<FoundOrder['row']> = {}): Map<string, FoundOrder> {
   const { held, sold, refunded, moneyBack } = CHANGES;
   const debt = { state: BACK, payment: 'p1', amount: 54_300, currency: 'CNY' };

@@ -1,5 +1,7 @@
-/** Compares the money of orders with the ledger of the bank, to the cent, and what buyers received with what the orders say. Pure: rows,
- *  accounts and messages in, differences out. */
+/**
+ * Pure functions that compare the orders' payments and refunds with the bank's ledger, to the cent, and the messages that buyers
+ * received with the orders. They take rows, accounts and messages, and return the differences.
+ */
 import type { pb } from '../../../src/proto/index.js';
 import { messageId } from '../../../src/services/notifications/message.js';
 import type { ProviderPayment } from '../../../src/services/payments/provider.js';
@@ -11,9 +13,9 @@ import type { Received, Seen } from './received.js';
 export interface MoneySums {
   orders: number;
   tickets: number;
-  /** In the smallest unit of the currency: what came in and did not go back, as the orders have it. */
+  /** Payments minus refunds according to the orders, in the smallest unit of the currency. */
   kept: number;
-  /** The same as the bank has it. */
+  /** Payments minus refunds according to the bank. */
   atBank: number;
   fees: number;
   wentBack: number;
@@ -24,7 +26,7 @@ type Debt = NonNullable<pb.MoneyRow.$Properties['debts']>[number];
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, each) => total + each, 0);
 
-/** @param sums adds to them */
+/** Returns the differences between the orders and the bank's accounts, and adds the amounts to `sums`. */
 export function auditMoney(
   orders: ReadonlyMap<string, FoundOrder>,
   accounts: readonly Account[],
@@ -72,7 +74,7 @@ export function auditMoney(
 
 const amountOf = ({ amount }: Debt): number => amount ?? 0;
 
-/** What came in and did not go back, by currency. */
+/** Returns payments minus refunds, by currency. */
 function balances(accounts: readonly Account[]): Map<string, number> {
   const found = new Map<string, number>();
   for (const { paid, refunds } of accounts) {
@@ -85,11 +87,11 @@ function balances(accounts: readonly Account[]): Map<string, number> {
 
 export interface MessageCounts {
   messages: number;
-  /** Received once more, under the same id. */
+  /** The number of duplicate messages, which arrived again under the same id. */
   again: number;
 }
 
-/** @param counts adds to them */
+/** Returns the differences between the orders and the received messages, and adds the messages to `counts`. */
 export function auditMessages(
   orders: ReadonlyMap<string, FoundOrder>,
   received: readonly Received[],
@@ -127,15 +129,17 @@ export function auditMessages(
 
 const tells = ({ kind }: pb.ChangeRow.$Properties): boolean => changeKind(kind ?? 0)?.notifies === true;
 
-/** Whoever was shown tickets has them, or gave them back.
- *  @param ends adds how many passengers ended how */
+/**
+ * Checks that every passenger who was shown tickets still has them or has refunded them.
+ * @param ends Is updated with the number of passengers in each final state.
+ */
 export function auditSeen(
   orders: ReadonlyMap<string, FoundOrder>,
   seen: readonly Seen[],
   ends: Map<string, number>,
 ): string[] {
   return seen.flatMap(({ reference, state }) => {
-    const end = state.replace(/: .*/s, ''); // by reason: an error's words name its order
+    const end = state.replace(/: .*/s, ''); // keep only the reason, because the message names the order
     ends.set(end, (ends.get(end) ?? 0) + 1);
     if (state !== 'sold' && state !== 'refunded') return [];
     const lost = orders

@@ -11,25 +11,25 @@ import type { Seen } from './received.js';
 import type { Wish } from './wishes.js';
 
 export interface PassengerOrders {
-  /** A file with the wishes. */
+  /** The path of a file that lists what each passenger orders and does (see `wishes.ts`). */
   readonly wishes: string;
   readonly seeds: readonly string[];
   readonly ledger: string;
-  /** Where they receive messages. */
+  /** The URL of the webhook at which the passengers receive notifications. */
   readonly webhook: string;
   readonly secret: string;
   /** What the names of these passengers begin with. */
   readonly named: string;
   /** Passengers at a time. */
   readonly atOnce: number;
-  /** A second; absent: as fast as they are served. */
+  /** New passengers per second. Absent: as fast as they are served. */
   readonly rate?: number;
   readonly patienceMs: number;
   /** The build whose SDK they use. Absent: the project's own. */
   readonly dist?: string | undefined;
 }
 
-/** What the demonstration is told, ten times a second. */
+/** The progress report that this process sends to the demonstration ten times a second. */
 export interface PassengerNews {
   readonly inFlight: number;
   readonly done: number;
@@ -91,7 +91,7 @@ class Passengers {
     appendFileSync(ledger, `${JSON.stringify(last)}\n`);
   }
 
-  /** @returns whether there are tickets */
+  /** Pays for an order, and returns whether tickets were issued. */
   async #pay(
     { cards }: Wish,
     reference: string,
@@ -107,7 +107,7 @@ class Passengers {
         accept: 'application/json',
         'content-type': 'application/x-www-form-urlencoded',
       };
-      // Whatever the bank says, or does not say: the order tells.
+      // Ignore the bank's response or its absence, because the order's state shows whether the payment succeeded.
       await httpSend({ method: 'POST', url, headers, body: `card=${card}` }).catch(() => {});
       if (card === 'short' || card === 'foreign') return false;
       for (let looks = 1; looks <= 5 && performance.now() < deadline; looks += 1) {
@@ -131,13 +131,13 @@ class Passengers {
     try {
       see(await this.#untilTold(() => orders.refund(reference, quote, { buyer, ...some })));
     } catch (error) {
-      // An answer before this one was lost: it is done.
+      // ALREADY_REFUNDED means that an earlier attempt succeeded and its response was lost.
       if (!(error instanceof RailkvError) || error.reason !== 'ALREADY_REFUNDED') throw error;
       see(await this.#untilTold(() => orders.get(reference, { buyer })));
     }
   }
 
-  /** Asks again until the answer is final or patience ends: each of these calls may be repeated. */
+  /** Retries `ask`, which must be idempotent, until the result is final or `patienceMs` has passed. */
   async #untilTold<T>(ask: () => Promise<T>): Promise<T> {
     const deadline = performance.now() + this.orders.patienceMs;
     for (;;) {
@@ -158,7 +158,7 @@ const { connect, RailkvError } = await sdkOf(orders.dist);
 const railkv = await connect({ seeds: orders.seeds, caller: 'counter' });
 const passengers = new Passengers(orders, railkv);
 const news = (): PassengerNews => ({ inFlight: passengers.inFlight, done: passengers.done });
-process.once('disconnect', () => process.exit()); // whoever started them is gone
+process.once('disconnect', () => process.exit()); // the parent process has exited
 const report = setInterval(() => process.send?.(news()), 100);
 await passengers.run(JSON.parse(readFileSync(orders.wishes, 'utf8')) as Wish[]);
 clearInterval(report);

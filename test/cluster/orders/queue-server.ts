@@ -21,7 +21,7 @@ export class QueueServer extends Beside {
       store,
       'the queue and its data',
       [
-        ...['--pdeathsig', 'KILL', 'nats-server'], // it does not outlive whoever started it
+        ...['--pdeathsig', 'KILL', 'nats-server'], // the server is killed when its parent exits
         ...['--addr', '127.0.0.1', '--port', String(port), '--http_port', String(monitor)],
         ...['--jetstream', '--store_dir', store],
       ],

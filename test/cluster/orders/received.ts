@@ -6,16 +6,16 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 
 export interface Received {
   readonly by: 'webhook' | 'e-mail';
-  /** As the message says. */
+  /** The id that the message carries. */
   readonly id: string;
   readonly atMs: number;
-  /** Of a webhook: what the event says. */
+  /** Only for a webhook: the fields of its event. */
   readonly kind?: string;
   readonly amount?: number;
   readonly changedMs?: number;
-  /** Of a mail. */
+  /** Only for an e-mail: its subject. */
   readonly subject?: string;
-  /** The signature is not right. */
+  /** Set if the signature is invalid. */
   readonly forged?: true;
 }
 
@@ -24,7 +24,7 @@ export const noteReceived = (path: string, received: Received): void =>
 
 /** An order as its passenger saw it last. */
 export interface Seen {
-  /** Empty: there is none. */
+  /** The order's reference. Empty if no order was created. */
   readonly reference: string;
   readonly state: string;
   readonly atMs: number;

@@ -12,7 +12,7 @@ export interface ReceiverOrders {
   readonly ledger: string;
   readonly mailPort: number;
   readonly webhookPort: number;
-  /** Of all webhooks. */
+  /** The signing secret of all webhooks. */
   readonly secret: string;
   /** Share of webhooks whose first try is refused. */
   readonly trouble: number;

@@ -13,26 +13,28 @@ import { type Fates, type SoldJourney, wishesOf } from './wishes.js';
 export interface SaleOptions {
   readonly orders: number;
   readonly atOnce: number;
-  /** Passengers a second; absent: as fast as they are served. */
+  /** New passengers per second. Absent: as fast as they are served. */
   readonly rate?: number;
-  /** Each process in turn, over and over; else none. */
+  /** If true, every process is killed in turn, repeatedly. If false, none is killed. */
   readonly kills: boolean;
   readonly fates: Fates;
   /** The journeys that passengers choose from. By default they are all journeys of the stage. */
   readonly journeys?: readonly SoldJourney[];
-  /** What the names of the passengers begin with: each has one order. */
+  /** The prefix of the passengers' names. Each passenger places one order. */
   readonly named?: string;
   readonly say: (text: string) => void;
 }
 
 const DAY_MS = 86_400_000;
-/** How long a process stays dead, and how long all are up before the next is killed: longer where many passengers come, since a start
- *  costs a small machine seconds. Each is killed many times over then too. */
+/**
+ * How long a killed process stays down, and how long all processes are up before the next kill. The up time grows with the number
+ * of orders, because a start takes seconds on a small machine. Each process is still killed many times in a large sale.
+ */
 const DEAD_MS = 500;
 const UP_MS_MIN = 1_500;
 const UP_MS_AN_ORDER = 1;
 const SETTLE_MS_MAX = 10 * 60_000;
-/** Times that the bank's clock is moved until nothing comes of it any more. */
+/** The maximum number of times that the bank's clock is advanced while the sale settles. */
 const ROUNDS_MAX = 5;
 const SAY_MS = 30_000;
 
@@ -67,7 +69,7 @@ export function targetsOf({ nodes, services, bank, receivers, queue }: Stage): T
 export class Sale {
   #news: PassengerNews = { inFlight: 0, done: 0 };
   #isOver = false;
-  /** Passengers on their way at each kill. */
+  /** The number of passengers in flight at each kill. */
   readonly killed: number[] = [];
   served = 0;
 
@@ -76,7 +78,7 @@ export class Sale {
     private readonly options: SaleOptions,
   ) {}
 
-  /** Until all are served, and as many again and again until each process was killed once. @returns how long it took, ms */
+  /** Serves all passengers, and repeats with the same number until every process has been killed once. Returns the duration in ms. */
   async run(): Promise<number> {
     const { stage, options } = this;
     const journeys = options.journeys ?? (await stage.journeys());
@@ -157,14 +159,17 @@ export class Sale {
     }
   }
 
-  /** Waits until orders owe nothing. The bank sends no webhook of some payments, and charges some cards twice: that is found by comparing
-   *  the two sides. What takes days there comes when its clock is moved. @returns what still waits */
+  /**
+   * Waits until no order has a pending task. Reconciliation finds the payments for which the bank sent no webhook, and the cards
+   * that it charged twice. Events that take days at the bank are triggered by advancing its clock.
+   * @returns A description of the tasks that are still pending, if any.
+   */
   async settle(): Promise<string | undefined> {
     const { stage, options } = this;
     const hasLateMoney = options.fates === 'all';
     for (let round = 0; round < ROUNDS_MAX; round += 1) {
       await this.#untilNothingIsOwed();
-      // Money comes an hour late, and its refund may fail three days later; a person sends that anew.
+      // A payment may arrive an hour late, and its refund may fail three days later. Staff must then retry the refund manually.
       if (hasLateMoney) await stage.forwardBank(4 * DAY_MS);
       const news = await this.#reconcile();
       await this.#untilNothingIsOwed();
@@ -192,7 +197,7 @@ export class Sale {
     return undefined;
   }
 
-  /** Not every webhook of the bank arrives. @returns how many differences it had */
+  /** Reconciles the orders with the bank, because some of its webhooks never arrive. Returns the number of differences. */
   async #reconcile(): Promise<number> {
     for (;;)
       try {
@@ -202,24 +207,24 @@ export class Sale {
         return found;
       } catch (error) {
         if (!(error instanceof RailkvError)) throw error;
-        await sleep(500); // the bank has its moods
+        await sleep(500); // the bank injects faults, so retry
       }
   }
 
-  /** @returns how many refunds had failed */
+  /** Retries the refunds that have failed, and returns their number. */
   async #payBackAgain(): Promise<number> {
     const { ledger, payments } = this.stage.railkv;
     const { orders } = await ledger.owed({ kinds: ['money'], givenUp: true, limit: 1_000 });
     for (const { order, buyer } of orders)
       await payments.payBackAgain(order.reference, { buyer }).catch((error: unknown) => {
-        if (!(error instanceof RailkvError)) throw error; // the bank has its moods: what still waits comes in the next round
+        if (!(error instanceof RailkvError)) throw error; // the bank injects faults: the next round retries this refund
       });
     if (orders.length > 0)
       this.options.say(`${orders.length} refunds had failed after days, and were made anew by hand`);
     return orders.length;
   }
 
-  /** @returns whether the audit, by a process of its own, finds nothing */
+  /** Runs the audit in a separate process. Returns true if it finds no problem. */
   async audit(changes: Partial<AuditOrders> = {}): Promise<boolean> {
     const orders = JSON.stringify({ ...(await this.stage.auditOrders()), ...changes });
     const path = join(projectRoot, 'dist/test/cluster/orders/audit.js');

@@ -20,9 +20,9 @@ import type { SoldJourney } from './wishes.js';
 
 export interface StageOptions {
   readonly directory: string;
-  /** A process for each of them, with the services that it runs; several may run the same. */
+  /** One entry for each service process, which lists the services that it runs. Several processes may run the same service. */
   readonly services: readonly string[];
-  /** How much goes wrong at the bank and at receivers, percent. */
+  /** The fault rate of the bank and of the message receivers, in percent. */
   readonly trouble: number;
   readonly rules?: string;
   /** The payment provider, by default the sandbox bank. A fake takes the place of a real provider. */
@@ -55,7 +55,7 @@ export class Stage {
     readonly receiving: ReceiverOrders,
     readonly queue: QueueServer | undefined,
     readonly services: readonly Beside[],
-    /** Where buyers are served, one an instance. */
+    /** The addresses at which buyers are served, one for each service instance. */
     readonly addresses: readonly string[],
   ) {}
 
@@ -164,7 +164,7 @@ export class Stage {
           : `  bank: ${JSON.stringify({ address: bankAddress, secret: secretFile, webhooks })}`,
         `  mail: { server: 'smtp://127.0.0.1:${mailPort}', from: 'Tickets <tickets@railway.example>' }`,
         '  webhookNetworks: [127.0.0.0/8]',
-        '  retryPauseMax: 2s', // or whoever is told while the receivers are dead waits for five minutes
+        '  retryPauseMax: 2s', // otherwise a retry after a receiver outage may take five minutes
         ...(queue === undefined ? [] : [`  queue: ${queue.address}`]),
         '',
       ].join('\n'),
@@ -214,7 +214,7 @@ export class Stage {
     throw new Error(`line ${line} has no leader`);
   }
 
-  /** The whole way of every train, in each class that has a price. */
+  /** Returns a journey from the first stop to the last for every train, in each class that has a price. */
   async journeys(): Promise<SoldJourney[]> {
     const trips: Trip[] = [];
     for (const { line } of await this.railkv.tickets.lines())
@@ -229,7 +229,7 @@ export class Stage {
     );
   }
 
-  /** The bank's clock: what is due by then happens. */
+  /** Advances the bank's clock, which triggers the bank's events that are due by then. */
   async forwardBank(forwardMs: number): Promise<void> {
     const headers = { authorization: `Bearer ${this.receiving.secret}`, 'content-type': 'application/json' };
     for (;;) {

@@ -5,10 +5,10 @@ import { readReceived } from './received.js';
 import type { Stage } from './stage.js';
 
 const TRIP = ['--from', '北京南', '--to', '上海虹桥', '--date', 'tomorrow'];
-/** Of a command that nobody answers, and of a message. */
+/** How long to retry a command that gets no response, and how long to wait for a notification. */
 const PATIENCE_MS = 300_000;
 
-/** @param between runs before each command */
+/** @param between Is called before each command. */
 async function go(
   stage: Stage,
   who: string,
@@ -23,7 +23,7 @@ async function go(
       const { out, err, code } = await railkv(args, { cwd: stage.options.directory, env }).ended;
       say(`${out}${code === 0 ? '' : err}`.trimEnd());
       if (code === 0) return out;
-      // Nothing was done, as on a machine that is busy with other things: a person tries again.
+      // Retry if the cluster was unavailable, as a person would. This happens on a busy machine, and the command had no effect.
       if (code !== EXIT.unavailable || Date.now() > deadline)
         throw new Error(`railkv ${args[0]} ended with ${code}`);
     }

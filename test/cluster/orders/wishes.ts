@@ -19,14 +19,14 @@ export interface Wish {
   readonly ending: 'travel' | 'refund' | 'refund one' | 'cancel' | 'forget';
 }
 
-/** Of a hundred passengers; the others pay with a good card. */
+/** The number of passengers in a hundred who use each sequence of unusual cards. The others pay with a good card. */
 const ODD_CARDS: readonly (readonly [number, readonly CardName[]])[] = [
   [6, ['declined', 'good']],
   [4, ['lost']],
   [4, ['twice']],
   [2, ['slow']],
 ];
-/** Whoever pays so gets no ticket, but all money back, once the time to pay is over. */
+/** Cards that pay the wrong amount or currency. The passenger gets no ticket, and a full refund once the time to pay is over. */
 const WRONG_MONEY: readonly (readonly [number, readonly CardName[]])[] = [
   [2, ['short']],
   [2, ['foreign']],
@@ -37,7 +37,10 @@ const ENDINGS: readonly (readonly [number, Wish['ending']])[] = [
   [4, 'cancel'],
 ];
 
-/** What may become of orders. `plain`: all are paid and travelled on; `quick`: nothing that ends by itself after a minute or more. */
+/**
+ * The outcomes that orders may have. With `plain`, every order is paid and none is refunded. `quick` leaves out the outcomes that
+ * take a minute or more, such as the expiry of an unpaid order.
+ */
 export type Fates = 'plain' | 'quick' | 'all';
 
 export function wishesOf(journeys: readonly SoldJourney[], count: number, fates: Fates): Wish[] {

@@ -7,7 +7,11 @@ import { existsSync, readdirSync, readFileSync, statSync, truncateSync } from 'n
 import { join } from 'node:path';
 import { projectRoot } from '../project-root.js';
 
-/** Compiles the recorder. @returns the library to preload. @throws when there is no C compiler. */
+/**
+ * Compiles the recorder, a library that logs each file's size at every sync.
+ * @returns The path of the library to preload.
+ * @throws If there is no C compiler.
+ */
 export function buildRecorder(directory: string): string {
   const library = join(directory, 'recorder.so');
   const source = join(projectRoot, 'test/cluster/power-cut/recorder.c');
@@ -29,7 +33,11 @@ function* filesUnder(directory: string): Generator<string> {
   }
 }
 
-/** @param record what the recorder noted. @param directory the node's data directory; no process may have it open. */
+/**
+ * Truncates every file to its size at its last sync.
+ * @param record The path of the recorder's log.
+ * @param directory The node's data directory. No process may have it open.
+ */
 export function cutPower(record: string, directory: string): Cut {
   const synced = new Map<string, number>();
   for (const line of existsSync(record) ? readFileSync(record, 'utf8').split('\n') : []) {
@@ -53,7 +61,7 @@ export function cutPower(record: string, directory: string): Cut {
   return { files, filesCut, bytesLost };
 }
 
-/** Whether the names in a directory were made durable. @param record what the recorder noted */
+/** Whether a directory was synced, which makes the names in it durable. `record` is the path of the recorder's log. */
 export function isDirectorySynced(record: string, directory: string): boolean {
   const { dev, ino } = statSync(directory);
   return readFileSync(record, 'utf8').split('\n').includes(`directory ${dev} ${ino}`);

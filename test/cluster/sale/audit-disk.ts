@@ -9,8 +9,10 @@ interface DumpedLine {
   readonly base64?: string;
 }
 
-/** @param dump what `store dump -o json` printed: an object a line
- *  @returns ids of acknowledged purchases that the disk does not hold */
+/**
+ * Returns the ids of the acknowledged purchases that the disk does not hold.
+ * @param dump The output of `store dump -o json`, with one object per line.
+ */
 export function auditDisk(dump: string, facts: readonly Fact[]): string[] {
   const held = new Set<string>();
   for (const line of dump.split('\n').filter((text) => text.startsWith('{'))) {
@@ -33,12 +35,14 @@ function takeEntry(data: Uint8Array, held: Set<string>): void {
       if (body === 'purchase') held.add(requestId);
     }
   } catch {
-    // Group 0's entries and changes of members are of another form.
+    // Ignore entries that hold no commands: group 0's entries and membership changes have a different format.
   }
 }
 
-/** Keys are printed as "bucket | row", with \x00\x00 after each component: ... | r<caller>\x00\x00<request id>\x00\x00, or
- *  ... | o and a number of four bytes for a row of several orders. */
+/**
+ * Adds the request ids in one row to `held`. Keys are printed as "bucket | row", with \x00\x00 after each component. The row part
+ * is r<caller>\x00\x00<request id>\x00\x00, or "o" and a four-byte number for a row that holds several orders.
+ */
 function takeRow(key: string, value: Uint8Array, held: Set<string>): void {
   if (/^\\x10.* \| o/.test(key))
     for (const bytes of pb.OrdersRow.decode(value).orders) held.add(pb.SharedOrder.decode(bytes).requestId);

@@ -21,7 +21,7 @@ interface AuditOrders {
 }
 
 const GROUPS_AT_ONCE = 8;
-/** Groups that are named one by one; of more than that only the sum is said. */
+/** The maximum number of groups that are listed individually. With more groups, only the total is printed. */
 const GROUPS_NAMED = 40;
 
 async function audit(orders: AuditOrders): Promise<string[]> {

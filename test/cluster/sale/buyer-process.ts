@@ -13,7 +13,7 @@ export interface BuyerOrders {
   readonly caller: string;
   readonly size: SaleSize;
   readonly startMs: number;
-  /** This process takes wishes `share`, `share + shares`, ... */
+  /** This process makes the planned purchases with the indexes `share`, `share + shares`, and so on. */
   readonly share: number;
   readonly shares: number;
   /** Buyers arrive evenly over this time, whatever the cluster does. */
@@ -21,16 +21,16 @@ export interface BuyerOrders {
   readonly patienceMs: number;
 }
 
-/** What the demonstration is told, ten times a second. */
+/** The progress report that this process sends to the demonstration ten times a second. */
 export interface BuyerNews {
   readonly inFlight: number;
-  /** Of those, bound for the hot train's line. */
+  /** The number of purchases in flight for the hot train's line. */
   readonly inFlightHot: number;
   readonly told: number;
   readonly finished: boolean;
 }
 
-/** After a refusal that says "later", beyond what the SDK has already waited. */
+/** The pause before retrying after a temporary refusal, in addition to the SDK's own backoff. */
 const PATIENCE_STEP_MS = 500;
 const HOLD_EXPIRE_MS = 2_000;
 const HOLD_MS = 120_000;
@@ -116,7 +116,7 @@ class Buyers {
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       const atMs = Date.now();
-      // Only a recorded refusal of the purchase itself is an end; all else may still have been done.
+      // Only a permanent refusal of the purchase itself is final. After any other error, the request may still have been applied.
       if (step === 'purchase' && error.retry === 'never')
         this.#ledger.write({ kind: 'refused', id, atMs, reason: error.reason });
       else this.#ledger.write({ kind: 'unknown', id, atMs, step, reason: error.reason });
@@ -127,7 +127,7 @@ class Buyers {
     }
   }
 
-  /** Asks again, with the same request id, until the answer is final or patience ends. */
+  /** Retries with the same request id until the result is final or `patienceMs` has passed. */
   async #untilTold(ask: (timeoutMs: number) => Promise<Order>): Promise<Order> {
     const deadline = performance.now() + this.orders.patienceMs;
     for (;;) {

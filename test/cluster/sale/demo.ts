@@ -86,7 +86,7 @@ const say = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
 
-/** A copy of the built project in which no LevelDB write is synced: what the power cut must catch. */
+/** Creates a copy of the built project that never syncs LevelDB writes. The simulated power cut must expose this bug. */
 function unsyncedBuild(directory: string): string {
   const dist = join(directory, 'unsynced', 'dist');
   cpSync(join(projectRoot, 'dist'), dist, { recursive: true });
@@ -143,7 +143,7 @@ class Demo {
     );
   }
 
-  /** Of all nodes: a file's inode tells it apart. */
+  /** The path of the log of file syncs. All nodes share it, because files are identified by their inode. */
   get syncRecord(): string {
     return join(this.directory, 'synced');
   }
@@ -162,7 +162,7 @@ class Demo {
     );
   }
 
-  /** Waits until a part of the buyers has been told. */
+  /** Waits until the fraction `part` of the buyers has received a response. */
   async told(part: number): Promise<void> {
     while (this.buyers.told < part * this.plan.wishes.length && !this.buyers.ended) await sleep(20);
   }
@@ -276,12 +276,15 @@ class Demo {
     }
   }
 
-  /** Every copy of the hot line's group in turn, its leader's included, to a node that has none; and back for the last. */
+  /**
+   * Moves each replica of the hot line's group in turn, including the leader's, to a node without a replica. The last replica may
+   * move to a node that an earlier move vacated.
+   */
   async move(): Promise<void> {
     const group = await this.hotGroup();
     const route = (await this.railkv.cluster.routes()).find((each) => String(each.group) === group);
     const movers = (route?.replicas ?? []).map(({ nodeId }) => nodeId);
-    // Counted here: routes tell of a move only some time after it is done.
+    // Track the free nodes here, because routes show a move only some time after it has finished.
     const free = this.cluster.nodes.map(({ id }) => id).filter((id) => !movers.includes(id));
     for (const [at, from] of movers.entries()) {
       const to = free.shift();
@@ -292,7 +295,10 @@ class Demo {
     }
   }
 
-  /** The hot line's group is cut before the hot train, then the part behind it again, until each of its trains has a group. */
+  /**
+   * Splits the hot line's group before the hot train. Then keeps splitting the upper part until each of its trains has its own
+   * group.
+   */
   async split(): Promise<void> {
     const { line } = this.plan.runs[this.plan.hot]!.run;
     const trains = [...new Set(this.plan.runs.map(({ run }) => (run.line === line ? run.train : '')))];
@@ -311,7 +317,10 @@ class Demo {
     say(this.cluster.railkv('group', 'list', '--cluster', this.cluster.seeds.join(',')).trimEnd());
   }
 
-  /** Routes tell of a split only some time after it is done. @param parents have been split before the key */
+  /**
+   * Returns the group that holds `key`. It polls, because routes show a split only some time after it has finished.
+   * @param parents The groups that have been split before this key, and so cannot hold it.
+   */
   async holderOf(key: Uint8Array, parents: ReadonlySet<number>): Promise<number> {
     const untilMs = Date.now() + ROUTES_MS_MAX;
     while (Date.now() < untilMs) {
@@ -323,7 +332,7 @@ class Demo {
     throw new Error(`routes do not tell of the last split after ${ROUTES_MS_MAX / 1_000} s`);
   }
 
-  /** @returns whether the audit, run by a process of its own, finds nothing. */
+  /** Runs the audit in a separate process. Returns true if it finds no problem. */
   audit(): boolean {
     const orders = JSON.stringify({
       seeds: this.cluster.seeds,
@@ -386,7 +395,7 @@ class Demo {
     else if (values.scenario === 'move') await this.move();
     else await this.split();
     await this.buyers.finish();
-    await sleep(3_000); // the last short holds fall due
+    await sleep(3_000); // wait for the last short holds to expire
     this.showPauses();
     if (values.cache !== undefined) say(await describeCaches(this.cluster));
     let good = this.audit();

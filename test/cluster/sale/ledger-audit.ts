@@ -69,7 +69,7 @@ function checkAcknowledged(story: Story, order: FoundOrder | undefined, run: Fou
   return wrong;
 }
 
-/** @param runs of all lines, from one replica each (they are equal) */
+/** @param runs The runs of all lines, each read from one replica. One is enough, because the replicas are equal. */
 export function auditLedger(
   facts: readonly Fact[],
   runs: ReadonlyMap<string, FoundRun>,

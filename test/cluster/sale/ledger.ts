@@ -35,7 +35,7 @@ export type Fact =
       readonly tickets: readonly LedgerTicket[];
     }
   | { readonly kind: 'refused'; readonly id: string; readonly atMs: number; readonly reason: string }
-  /** Nobody could say: the order may or may not be there. `step` is what was asked last. */
+  /** The outcome is unknown: the order may or may not exist. `step` is the last request that was sent. */
   | {
       readonly kind: 'unknown';
       readonly id: string;

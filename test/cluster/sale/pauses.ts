@@ -19,7 +19,7 @@ function longestGap(timesMs: readonly number[], atMs: number): number {
   return longest;
 }
 
-/** @param lines those led by the node that was killed */
+/** @param lines The railway lines that the killed node led. */
 export function pausesAround(facts: readonly Fact[], atMs: number, lines: ReadonlySet<string>): Pause[] {
   const lineOf = new Map<string, string>();
   for (const fact of facts) if (fact.kind === 'asked') lineOf.set(fact.id, fact.line);

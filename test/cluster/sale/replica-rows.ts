@@ -12,7 +12,7 @@ export interface FoundOrder {
   readonly fromStop: number;
   readonly toStop: number;
   readonly deadlineMs: number;
-  /** As it stands there: its money, and what its buyer was told. */
+  /** The order's stored row, which includes its payments, refunds and notifications. */
   readonly row: pb.OrderRow.$Properties;
   readonly tickets: readonly { readonly passenger: string; readonly seat: number; readonly state: string }[];
 }
@@ -23,21 +23,21 @@ export interface FoundRun {
   /** Per class: taken[seat][segment], from the inventory row alone. */
   readonly taken: Map<string, boolean[][]>;
   readonly orders: FoundOrder[];
-  /** Ids whose row says that they were refused or abandoned. */
+  /** The request ids whose row records that they were refused or abandoned. */
   readonly refused: Set<string>;
 }
 
 export interface ReplicaRows {
   readonly index: number;
   readonly rows: number;
-  /** Of every key and value in order: two replicas at one index must give the same. */
+  /** The hash of all keys and values in order. Two replicas at the same log index must have the same hash. */
   readonly sha256: string;
   readonly runs: ReadonlyMap<string, FoundRun>;
 }
 
-/** By TicketStatus of the rows. */
+/** State names, indexed by the `TicketStatus` value stored in the rows. */
 const STATES = ['?', 'held', 'sold', 'expired', 'cancelled', 'refunded'];
-/** A row's key begins with its table, then with the space of its bucket. */
+/** A row's key begins with one byte for its table, followed by one byte for the key space of its bucket. */
 const ROWS_TABLE = 0x03;
 const RUN_SPACE = 0x10;
 

@@ -22,7 +22,7 @@ export async function readAtOneIndex(railkv: RailkvClient, route: Route): Promis
     const reached = new Set([...replicas.values()].map((rows) => rows.index));
     if (replicas.size === carriers.length && reached.size === 1) return replicas;
     await sleep(250);
-    // Copies are moved about meanwhile.
+    // Look up the replicas again, because they may have moved in the meantime.
     carriers =
       (await railkv.cluster.routes()).find(({ group }) => group === route.group)?.replicas ?? carriers;
     for (const node of replicas.keys())
@@ -32,7 +32,7 @@ export async function readAtOneIndex(railkv: RailkvClient, route: Route): Promis
   throw new Error(`the replicas of group ${route.group} did not come to one index: ${seen}`);
 }
 
-/** Every group that holds keys of the lines: more than one a line once it has been split. */
+/** Returns every group that holds keys of these railway lines. A line that has been split has several groups. */
 export async function groupsOf(railkv: RailkvClient, lines: readonly string[]): Promise<readonly Route[]> {
   const routes = await railkv.cluster.routes({ lines });
   for (const line of lines)

@@ -34,7 +34,7 @@ const STATIONS = ['北京南', '天津南', '济南西', '徐州东', '南京南
 const LINES = 4;
 const TRAINS_PER_LINE = 3;
 
-/** Mulberry32: small, seeded, good enough to deal wishes. */
+/** Mulberry32, a small seeded random number generator that is good enough for choosing purchases. */
 function dice(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -123,7 +123,7 @@ export function planSale(size: SaleSize, startMs: number): SalePlan {
                 : 'buy-refund',
     });
   }
-  // Dealt like cards, so that hot and other buyers arrive mixed.
+  // Shuffle, so that the buyers of the hot train and the other buyers arrive mixed.
   for (let i = wishes.length - 1; i > 0; i -= 1) {
     const j = pick(i + 1);
     [wishes[i], wishes[j]] = [wishes[j]!, wishes[i]!];

@@ -35,7 +35,7 @@ export interface SeatCount {
   sold: number;
 }
 
-/** @returns what is wrong, and adds to `count`. */
+/** Returns the problems found in one run, and adds its seats to `count`. */
 export function auditSeats(name: string, run: FoundRun, count: SeatCount): string[] {
   const wrong: string[] = [];
   if (run.plan === undefined) return [`${name}: has rows but no plan`];

@@ -1,4 +1,7 @@
-/** Decides what the storm does to each train. The three kinds of change together withdraw, reseat and retime orders. */
+/**
+ * Chooses the change that the storm demo applies to each train. Together, the three kinds of change cause orders to lose their
+ * seats, to get other seats, and to get new times.
+ */
 import type { Amendment, AmendmentPreview, RailkvClient, RunDetail } from '../../../src/client/index.js';
 
 export const CLASS = 'second';

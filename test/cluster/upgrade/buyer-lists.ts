@@ -5,7 +5,7 @@ import type { Seen } from '../orders/received.js';
 const CALL = { timeoutMs: 60_000 };
 const CONCURRENCY = 16;
 
-/** @returns what is wrong */
+/** Returns the problems found. */
 export async function checkBuyers({ orders }: RailkvClient, seen: readonly Seen[]): Promise<string[]> {
   const wrong: string[] = [];
   const check = async ({ reference, state }: Seen): Promise<void> => {

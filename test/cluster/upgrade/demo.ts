@@ -52,7 +52,7 @@ const say = (text: string): void => {
 };
 const secondsSince = (startMs: number): string => `${((Date.now() - startMs) / 1_000).toFixed(1)} s`;
 
-/** Of `railkv status -o json`. */
+/** The fields that this demo reads from the output of `railkv status -o json`. */
 interface Status {
   readonly level: number;
   readonly problems: readonly { readonly kind: string }[];
@@ -129,7 +129,7 @@ class Upgrade {
     say(`level ${VERSIONS.level}, and the plain keys migrated, ${secondsSince(startMs)} later`);
   }
 
-  /** The cuts inside `railkv/` leave existing buyers on both sides, and fall among the buyers who are ordering. */
+  /** Splits the plain keys. The split keys inside `railkv/` have existing buyers on both sides, and lie among the active buyers. */
   async #splitKeys(sale: Sale): Promise<void> {
     const cuts = [
       keyAt(Math.floor(flags.keys / 2)),

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient } from '../../../src/client/index.js';
 
 const PREFIX = 'key/';
-/** Long enough for every retry through a restart. It also keeps a request id stored for as long, which is near the maximum. */
+/** Long enough for all retries during a restart. The cluster also stores a request id for this long, which is near its maximum. */
 const CALL = { timeoutMs: 13 * 60_000 };
 const READ = { read: 'linearizable', timeoutMs: 60_000 } as const;
 const WRITERS = 8;

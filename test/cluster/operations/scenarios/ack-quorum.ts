@@ -15,7 +15,7 @@ async function change(stage: Stage, group: number, to: number): Promise<void> {
   stage.check(`group ${group} answers sales by ${to} of ${route.replicas.length} copies`, true);
 }
 
-/** Every group but the placement driver's, with one command, which has nothing left to do the second time. */
+/** Changes the ack quorum of all groups except the placement driver's with one command. Repeating the command must change nothing. */
 async function changeAll(stage: Stage, to: number): Promise<void> {
   const command = ['group', 'set-ack-quorum', String(to), '--all', '--yes'];
   await stage.phase(`all to ack quorum ${to}`, () => stage.done(...command));

@@ -5,7 +5,7 @@
 import { isWhole, waitForPicture } from '../placement-ends.js';
 import type { Scenario, Stage } from '../stage.js';
 
-/** Of hundreds of lines on a machine that has other work. */
+/** The time limit, which is long enough to move hundreds of lines on a busy machine. */
 const WITHIN_MS = 600_000;
 
 async function leaderOfPlacement(stage: Stage): Promise<string | undefined> {
@@ -47,7 +47,7 @@ function scenario(name: string, summary: string, kills: boolean): Scenario {
     async play(stage) {
       const { cluster } = stage;
       const placement = await cluster.until('placement has a leader', () => leaderOfPlacement(stage));
-      // Not the node that is killed, and one of those that carry lines.
+      // Choose a node that hosts replicas of lines, and is not the node that will be killed.
       const { carriers } = await cluster.picture();
       const carried = (node: string): number =>
         [...carriers.values()].filter((nodes) => nodes.includes(node)).length;

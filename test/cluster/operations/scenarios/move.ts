@@ -17,7 +17,7 @@ export const move: Scenario = {
       for (const to of [...carriers, carriers[0]!])
         await stage.done('group', 'transfer-leader', String(group), '--to', to);
     });
-    // Else placement may bring a copy to the node that was just left, between two moves.
+    // Without maintenance mode, the placement driver could put a replica on the vacated node between two moves.
     await stage.done('maintenance', 'on');
     await stage.phase('every copy moved', async () => {
       let to = free[0]!;

@@ -9,10 +9,10 @@ import type { Scenario, Stage } from '../stage.js';
 
 const CUT_OFF = 'n3';
 const CUT_MS = 60_000;
-/** Until the others have elected leaders for the lines that it led. */
+/** How long to wait for the other nodes to elect new leaders for the lines that the isolated node led. */
 const NOTICED_MS = 12_000;
 
-/** What a buyer gets who can reach nobody but the node that is cut off. */
+/** Checks the responses that a buyer gets who can reach only the isolated node. */
 async function tryBehindTheCut(stage: Stage, network: Network): Promise<void> {
   const { cluster } = stage;
   const { run, stations, class: name } = cluster.runs[0]!;
@@ -35,7 +35,7 @@ async function tryBehindTheCut(stage: Stage, network: Network): Promise<void> {
   ]);
 }
 
-/** The node that is to be cut off leads a line, as soon as it is heard again. */
+/** Makes the node that will be isolated the leader of a line, as soon as that node is reachable again. */
 async function giveItSomethingToLose(stage: Stage): Promise<void> {
   const { cluster } = stage;
   const { group } = await cluster.groupOf(stage.sale.lines[0]!);

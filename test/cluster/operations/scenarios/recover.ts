@@ -10,13 +10,13 @@ import { join } from 'node:path';
 import { isWhole, waitForPicture } from '../placement-ends.js';
 import type { Scenario, Stage } from '../stage.js';
 
-/** Lost nodes are given up soon, so that lines get their copies back. */
+/** Lost nodes are declared down after this short time, so that their replicas are replaced soon. */
 const DOWN_AFTER_MS = 8_000;
 
-/** A sale answered by two of three copies is gone when both are. */
+/** All three replicas must acknowledge a sale. With an ack quorum of 2, losing two disks could lose an acknowledged sale. */
 const ACK_QUORUM = 3;
 
-/** Two copies of the line, its leader's not among them: what was answered is on the third disk or on these two. */
+/** Returns two nodes that host replicas of the line, neither of which is its leader. */
 async function twoOf(stage: Stage, line: string): Promise<readonly string[]> {
   const { group, replicas } = await stage.cluster.groupOf(line);
   const leader = await stage.cluster.leaderOf(group);
@@ -77,7 +77,8 @@ export const recover: Scenario = {
         (picture) => isWhole(picture, 3, left),
         left,
       );
-      // A recovered group begins with one voter and an ack quorum of one, and gets both back without anybody.
+      // A recovered group starts with one voter and an ack quorum of 1. Its replicas and its ack quorum are restored
+      // automatically.
       const again = await cluster.until(
         `every line has an ack quorum of ${ACK_QUORUM}`,
         async () => (await cluster.routes()).every(({ ackQuorum }) => ackQuorum === ACK_QUORUM) || undefined,

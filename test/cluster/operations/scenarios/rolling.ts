@@ -22,7 +22,7 @@ export const rolling: Scenario = {
           `${node} ended in order after ${stoppedMs} ms (exit code ${code}), was ready ${upMs} ms later`,
           code === 0,
         );
-        // The next one goes only when this one has caught up: else two copies of a line would be away.
+        // Stop the next node only after this one has caught up. Otherwise two replicas of a line would be unavailable.
         await cluster.until(`${node} has caught up`, async () => {
           const said = await cluster.railkv('status', '-o', 'json');
           return said.code === 0 ? true : undefined;

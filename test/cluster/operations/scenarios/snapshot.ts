@@ -1,4 +1,7 @@
-/** A whole cluster saved while it sells, and restored as another one elsewhere: what was sold before the save began is there. */
+/**
+ * Saves a snapshot of a whole cluster during a sale, and restores it as a second cluster. That cluster must have every sale that
+ * was acknowledged before the save began.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,11 +11,16 @@ import { NodeProcesses } from '../../node-processes.js';
 import { readLedger } from '../../sale/ledger.js';
 import type { Scenario, Stage } from '../stage.js';
 
-/** Sales looked up one by one in the restored cluster: the last ones before the save are those that could be missing. */
+/**
+ * The number of sales that are looked up in the restored cluster. The last ones before the save are the most likely to be
+ * missing.
+ */
 const LOOKED_UP = 500;
 
-/** Two clusters and a sale share this machine, and one of them has just begun: whether it answers is the question here, not how
- *  soon. */
+/**
+ * A long timeout, because two clusters and a sale share this machine, and the restored cluster has only just started. The
+ * scenario checks whether it responds, not how fast.
+ */
 const PATIENCE_MS = 20_000;
 
 /** @returns orders that were answered before the save began and are not in the restored cluster */

@@ -12,14 +12,14 @@ import { StaleBuyers } from '../stale-buyers.js';
 const HOT_PART = 0.8;
 const READ_AT_ONCE = 8;
 
-/** In order of their keys, as a split cuts them. */
+/** Returns the line's runs in key order, which is the order in which a split divides them. */
 function runsOf(stage: Stage, line: string): SaleRun[] {
   return stage.cluster.runs
     .filter(({ run }) => run.line === line)
     .sort((a, b) => compareText(a.run.train, b.run.train));
 }
 
-/** Buyers that looked up the groups of these trains, and will hear of nothing that happens to them but by being refused. */
+/** Creates buyers that have cached the routes of these trains. They can learn of a route change only from a refused purchase. */
 async function buyersWithRoutes(stage: Stage, name: string, of: readonly SaleRun[]): Promise<StaleBuyers> {
   const ledger = join(stage.cluster.processes.options.directory, `ledger-${name}.jsonl`);
   const buyers = await StaleBuyers.thatKnow(name, of, stage.cluster.access, ledger);
@@ -40,7 +40,7 @@ async function buyWithOldRoutes(stage: Stage, buyers: StaleBuyers, runs: readonl
   );
 }
 
-/** Seats of every run of the line, free and held and sold, on every segment: each must be what was published. */
+/** Checks that free + held + sold seats equal the published seats, on every segment of every run of the line. */
 async function sumsAddUp(stage: Stage, line: string): Promise<void> {
   const wrong: string[] = [];
   const runs = runsOf(stage, line);

@@ -1,4 +1,4 @@
-/** Five nodes in three zones, every line over all three: a whole zone dies, the lines sell on, and it comes back. */
+/** Five nodes in three zones, with a replica of every line in each zone. A whole zone fails and later returns, and sales continue. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Picture } from '../operated-cluster.js';
 import { allReady, waitForPicture } from '../placement-ends.js';
