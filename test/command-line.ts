@@ -1,11 +1,16 @@
-/** The command lines of the development commands: simulator, dialogues, operations, demonstration, benchmarks. Exit code 2 says
- *  that the command line was wrong and nothing was run; 1 is left to what was run and found. */
+/**
+ * Command-line parsing for the development commands: simulator, transcripts, operations, demonstration and benchmarks. Exit code
+ * 2 means that the command line was invalid and nothing ran. Exit code 1 is reserved for a run that found a failure.
+ */
 import { Command, InvalidArgumentError } from 'commander';
 
 export const developmentCommand = (name: string): Command =>
   new Command(name).exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
 
-/** @throws InvalidArgumentError, which commander prints with the option it was given to */
+/**
+ * Parses a non-negative integer.
+ * @throws InvalidArgumentError, which commander prints together with the option's name.
+ */
 export function whole(text: string): number {
   const number = Number(text);
   if (text.trim() === '' || !Number.isSafeInteger(number) || number < 0)
@@ -13,7 +18,7 @@ export function whole(text: string): number {
   return number;
 }
 
-/** Separated by commas; none of them: ''. */
+/** Parses a comma-separated list of non-negative integers. An empty string gives an empty list. */
 export const wholes = (text: string): number[] => (text === '' ? [] : text.split(',').map(whole));
 
 export function positive(text: string): number {
@@ -23,7 +28,7 @@ export function positive(text: string): number {
   return number;
 }
 
-/** At least 1. */
+/** Parses an integer that is at least 1. */
 export function count(text: string): number {
   const number = whole(text);
   if (number === 0) throw new InvalidArgumentError('It has to be at least 1.');

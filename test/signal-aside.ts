@@ -1,6 +1,6 @@
-/** For tests that emit signals: whoever else listens in the process would take them for real. */
+/** A helper for tests that emit signals. Other listeners in the process must be removed, or they would treat the signal as real. */
 
-/** @returns how to drop what the test has added, and put the others back */
+/** Removes the signal's listeners. Returns a function that removes the listeners added by the test and restores the original ones. */
 export function aside(signal: NodeJS.Signals): () => void {
   const others = process.listeners(signal);
   process.removeAllListeners(signal);

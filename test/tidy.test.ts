@@ -27,7 +27,10 @@ function importsOfProduct(): Edge[] {
     );
 }
 
-/** Maps an import to the two sibling folders that it connects. An import between a folder and a file beside it connects none. */
+/**
+ * Maps an import to the two sibling folders that it connects. Returns nothing if one side is a file directly in the common
+ * parent.
+ */
 function betweenFolders([from, to]: Edge): Edge[] {
   const source = posix.dirname(from).split('/');
   const target = posix.dirname(to).split('/');

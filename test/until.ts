@@ -1,18 +1,22 @@
-/** Waits in a test for what happens elsewhere. It gives up shortly before the test's own time limit: so a failure says what
- *  was waited for, and no loop is left turning under the tests that follow. Not for virtual time: a simulation has its own. */
+/**
+ * Polls a condition in a test. It gives up shortly before the test's own timeout, so that the failure names the condition and no
+ * polling loop keeps running during later tests. It uses real time, so simulations need their own helper.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TestRunner } from 'vitest';
 
-/** Of a test's limit, so that its hooks and the next test find nothing turning. */
+/** The fraction of a test's timeout after which polling stops, so that it has ended before the hooks and the next test run. */
 const SHARE = 0.9;
-/** For a hook, and outside of a test, ms. */
+/** The time limit in a hook or outside of a test. */
 const ELSEWHERE_MS = 54_000;
-/** Looks come further and further apart: one may be a call to a whole cluster. */
+/** The pause between polls grows up to this limit, because one poll may be a call to a whole cluster. */
 const PAUSE_MS_MAX = 50;
 
-/** @param condition looked at again and again
- *  @param seen what to tell when it never comes true
- *  @throws Error shortly before the test's time limit */
+/**
+ * Waits until `condition` is true.
+ * @param seen Returns details for the error message, in case the condition never becomes true.
+ * @throws Error shortly before the test's timeout.
+ */
 export async function until(
   condition: () => Promise<boolean> | boolean,
   seen: () => unknown = () => 'nothing more is told',

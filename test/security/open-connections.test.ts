@@ -39,7 +39,7 @@ describe('a listener with TLS', () => {
     const before = transport(certificate('alice'));
     await before.unary(served.address, PLACEMENT.getCluster, {}, attempt);
     served.tls.replace({ ...other.tls('client-ca', 'n1.client'), ca: ca() });
-    await before.unary(served.address, PLACEMENT.getCluster, {}, attempt); // its connection lives on
+    await before.unary(served.address, PLACEMENT.getCluster, {}, attempt); // the existing connection stays open
     const { tls } = certificate('alice');
     const after = transport({ tls: { ...tls, ca: ca(other) } });
     await after.unary(served.address, PLACEMENT.getCluster, {}, attempt);
@@ -140,7 +140,7 @@ describe('a listener with TLS', () => {
     const calls = transport(certificate('alice'));
     await calls.unary(served.address, PLACEMENT.getCluster, {}, attempt);
     const { current } = served.tls;
-    served.tls.replace({ ...current, ca: `${ca()}${ca(other)}` }); // a second one is no reason
+    served.tls.replace({ ...current, ca: `${ca()}${ca(other)}` }); // adding a second CA closes nothing
     stream.send(2);
     await until(() => stream.outcomes === 2);
     served.tls.replace({ ...current, ca: ca(other) });
@@ -215,5 +215,3 @@ describe('a listener with TLS', () => {
     await until(() => served.failures.length === 2);
   });
 });
-
-/** On which one command was answered. */

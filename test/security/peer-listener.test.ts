@@ -60,7 +60,7 @@ class PeerNode {
     return this;
   }
 
-  /** Of which the end does not come by itself. */
+  /** Streams a snapshot that does not end until the test calls `endSnapshot`. */
   async *#snapshot(): AsyncIterable<pb.SnapshotChunk.$Properties> {
     yield {};
     await new Promise<void>((resolve) => {
@@ -199,7 +199,8 @@ describe('a peer listener', () => {
     stranger.dial(b);
     await until(() => stranger.said(/cannot reach a peer/));
     expect(b.frames).toEqual([]);
-    // The stranger looks first, and does not trust this node either; one that does not look is told.
+    // The foreign node checks this node's certificate first and rejects it, so it never gets this node's refusal. A client that
+    // skips that check does get the refusal.
     const client = new Client(b.address, insecureOf(authority, 'n2.peer'), SNI);
     expect(await refusalOf(client)).toMatch(
       /not signed by a CA that this port trusts .* This port is for nodes of cluster main/,
@@ -247,13 +248,13 @@ describe('a peer listener', () => {
 const ANYBODY = { rejectUnauthorized: false };
 const SNI = { 'grpc.ssl_target_name_override': 'n1.node.railkv' };
 
-/** Looks at nothing that the other side shows. */
+/** Returns client credentials that skip the check of the server's identity. */
 function insecureOf(authority: TestAuthority, name: string) {
   const bytes = (file: string): Buffer => Buffer.from(authority.read(file));
   return credentials.createSsl(bytes('peer-ca.crt'), bytes(`${name}.key`), bytes(`${name}.crt`), ANYBODY);
 }
 
-/** Sends what a node would, and @returns why it is refused. */
+/** Sends the request that a node would send, and returns the reason why it is refused. */
 async function refusalOf(client: Client): Promise<string> {
   const hello = { clusterId: 'c-1', nodeId: 'n2', incarnation: 1, toNodeId: 'n1' };
   const method = PEER.pullPlacement;

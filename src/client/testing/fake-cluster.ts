@@ -45,7 +45,7 @@ interface FakeGroup {
   leader: string | undefined;
   index: number;
   readonly answers: Map<string, pb.Answer.$Properties>;
-  /** Simulates a group whose time was set back: it rejects commands whose notAfter is not later than this. */
+  /** Simulates a group whose clock was set back. The group rejects every command whose `notAfterMs` is at or before this time. */
   forgottenMs: number;
 }
 
@@ -193,7 +193,7 @@ export class FakeCluster implements ClientTransport {
     for (const stream of [...this.#streams]) stream.cancel();
   }
 
-  /** Records a command and decides its fate. */
+  /** Records a command and decides what the fake node does with it (see `Fate`). */
   judge(record: CommandRecord): Fate {
     const id = record.command.requestId;
     const before = this.commands.filter(({ command }) => command.requestId === id).length;

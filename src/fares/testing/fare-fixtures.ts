@@ -19,7 +19,10 @@ export function folderWith(files: Files): string {
   return folder;
 }
 
-/** A timetable with one train on each line, which has a first and a second class. Exact names win over folded ones. */
+/**
+ * A timetable with one train on each line, and a first and a second class on each train. When a station is looked up, an exact
+ * name takes precedence over one that matches only after normalisation.
+ */
 export class FakeTimetable {
   readonly stationsOf: Record<string, readonly Station[]> = {
     hill: [

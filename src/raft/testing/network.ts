@@ -128,7 +128,10 @@ export class Network {
     replica.pump();
   }
 
-  /** Repeatedly takes Readys, completes writes, applies entries and delivers messages, in that order, until no work is left. */
+  /**
+   * Runs the network until no work is left. Each round takes every core's pending output (its `Ready`), completes writes, applies
+   * entries and delivers messages, in that order.
+   */
   settle(): void {
     for (let round = 0; round < SETTLE_ROUNDS; round++) {
       let moved = false;

@@ -216,7 +216,7 @@ class Run {
       network.passes = ({ from, to }) => from !== away && (hears || to !== away);
     }
     const replica = this.#random.chance(0.8) ? (network.leader ?? any) : any;
-    // Like a real host, allow the leader to quiesce without the partitioned replica.
+    // Like a real node, allow the leader to quiesce although the partitioned replica has not caught up.
     const hearing = { isUnresponsive: (id: number) => id === away, mayLeaveUnresponsiveBehind: true };
     this.#onLive(replica, () => replica.node.quiesce(hearing));
   }

@@ -1,6 +1,6 @@
 /**
- * A test cluster with the real state machine and scheduler of the placement driver (group 0), and fake nodes that carry out one ordered
- * step per second. The fake leaders send the same reports and statistics as real ones.
+ * A test cluster with the real state machine and scheduler of the placement driver (group 0). Its fake nodes carry out one of the
+ * scheduler's steps per second, and its fake leaders send the same reports and statistics as real ones.
  */
 import type { pb } from '../../proto/index.js';
 import type { GroupId } from '../../raft/ids.js';
@@ -30,7 +30,7 @@ export class DrivenCluster implements LatestReports {
   readonly ahead = new Set<GroupId>();
   readonly load = new Map<GroupId, { rate: number; key: Uint8Array }>();
   readonly cancelledOrders: pb.StepOrder.$Properties[] = [];
-  /** Groups whose leader rejects the operator steps that the scheduler sends it, with the reason that it gives. */
+  /** Maps a group whose leader rejects the scheduler's steps to the reason that the leader gives. */
   readonly refusing = new Map<GroupId, string>();
   /** Nodes whose learners never catch up. */
   readonly stuck = new Set<string>();

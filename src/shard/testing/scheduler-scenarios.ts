@@ -1,6 +1,6 @@
 /**
  * Scenarios for the scheduler's benchmark and its short test: unbalanced clusters, each with a lower bound on the moves needed to
- * balance it. Every group is healthy, and the operators of a round complete before the next round.
+ * balance it. Every group is healthy, and the placement operations started in a round complete before the next round.
  */
 
 import { seededRandom, type TestRandom } from '../../env/seeded-random.js';
@@ -13,7 +13,7 @@ import { SimCluster, simGroup, simNode } from './sim-cluster.js';
 export interface Scenario {
   readonly name: string;
   readonly sim: SimCluster;
-  /** A lower bound on the moves of any scheduler. */
+  /** A lower bound on the number of replica moves that any scheduler needs to balance this cluster. */
   readonly leastMoves: number;
   readonly leastTransfers: number;
 }
@@ -142,7 +142,10 @@ const leastMoves = (sim: SimCluster): number =>
     sim.settings.balancePercent,
   );
 
-/** A node that is emptied must transfer all its leaders. Replacing the leader of a failed node does not count as a transfer. */
+/**
+ * Returns a lower bound on the leadership transfers. A node that is being decommissioned must transfer all its leaderships.
+ * Replacing the leader on a failed node does not count as a transfer.
+ */
 function leastTransfers(sim: SimCluster): number {
   const able = sim.picture.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
   const emptied = sim.picture.nodes().filter(({ node }) => node.state === 'decommissioning');
@@ -170,7 +173,10 @@ function fewest(counts: readonly number[], percent: number, homeless = 0): numbe
   return least;
 }
 
-/** @param timed lets a benchmark measure the time of each round */
+/**
+ * Runs scheduling rounds until the cluster is stable.
+ * @param timed Wraps each round, so that a benchmark can measure its time.
+ */
 export function bringToRest(
   { sim, leastMoves, leastTransfers }: Scenario,
   limits: RoundLimits = ROUND,

@@ -129,8 +129,8 @@ export class SimCluster {
   }
 
   /**
-   * Runs a group's operator to completion.
-   * @param seen called with the group after each step
+   * Runs a group's operator (its placement operation, such as a replica move) to completion.
+   * @param seen Is called with the group after each step.
    */
   finish(group: GroupId, seen?: (after: ViewGroup, step: OperatorStep) => void): void {
     const proposal = this.running.get(group);
@@ -146,8 +146,8 @@ export class SimCluster {
   }
 
   /**
-   * Runs rounds until nothing is decided and no operator is running.
-   * @returns the number of rounds
+   * Runs scheduling rounds until the scheduler starts no placement operation and none is running.
+   * @returns The number of rounds.
    */
   settle(roundsMax: number, limits: RoundLimits = ROUND): number {
     for (let round = 1; round <= roundsMax; round += 1) {

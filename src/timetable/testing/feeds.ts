@@ -126,7 +126,7 @@ export const DEFAULTS: TimetableOptions = {
 export const namesOf = (plan: TimetablePlan): string[] =>
   [...plan.runs()].map(({ run }) => `${run.line} ${run.train} ${run.date}`);
 
-/** Returns the files of a feed in which each train has its own route and four stations. @param prefix Starts route and trip ids. */
+/** Returns the files of a feed in which each train has its own route and four stations. Route and trip ids begin with `prefix`. */
 export function routeForEachTrain(trains: number, prefix = 'r'): FeedFiles {
   const numbers = Array.from({ length: trains }, (_, at) => 500 + at);
   const calls = numbers.flatMap((number) => [1, 2, 3, 4].map((stop) => ({ number, stop })));

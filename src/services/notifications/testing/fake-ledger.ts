@@ -45,7 +45,7 @@ export const shortId = (id: string): string => id.split('/').slice(0, 4).join('/
 
 export class FakeLedger implements Pick<LedgerApi, 'follow' | 'told'> {
   readonly orders = new Map<string, { buyer: string; order: Order }>();
-  /** Every call of `told`, in order. */
+  /** Every call of `told`, with which a consumer reports the result of a notification, in order. */
   readonly said: [reference: string, result: ToldResult][] = [];
   /** A hook that `told` awaits before it takes effect. */
   beforeTold: () => Promise<void> = async () => {};
@@ -59,7 +59,10 @@ export class FakeLedger implements Pick<LedgerApi, 'follow' | 'told'> {
     follower?.({ kind: 'messages', buyer, order, sinceMs: order.changes?.[0]?.atMs ?? 0 });
   }
 
-  /** The latest subscriber receives everything. An earlier one that was not stopped is treated as crashed. */
+  /**
+   * Subscribes to the orders with pending messages. The latest subscriber receives all of them. An earlier subscriber that was
+   * not stopped is treated as crashed.
+   */
   follow(_: FollowOptions, take: (owed: OwedOrder) => Promise<void>): Following {
     const again = this.#followers.size > 0;
     const underWay = new Set<Promise<void>>();

@@ -1,4 +1,4 @@
-// test/node/paid-orders.test.ts dies at each place of the table.
+// test/node/paid-orders.test.ts crashes the service at each point that the table in crash-table.ts lists.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { CRASH_TABLE } from './crash-table.js';

@@ -25,8 +25,8 @@ export class CrashInjector {
   }
 
   /**
-   * Wraps an API so that each call has crash points. `verify` and `priceProblem` are exempt because they are local, and `list` because it is a long
-   * stream.
+   * Wraps an API so that each call has crash points. `verify` and `priceProblem` are exempt because they are local, and `list` is
+   * exempt because it is a long stream.
    */
   of<T extends object>(api: T): T {
     return new Proxy(api, {

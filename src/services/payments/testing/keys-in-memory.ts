@@ -1,4 +1,4 @@
-/** An in-memory fake, for tests, of the key-value store through which payment service processes divide reconciliation. */
+/** An in-memory key-value store for tests. Payment service processes use this store to divide the reconciliation work among them. */
 import type { KvInput } from '../../../client/kv/kv-types.js';
 import type { SharesStore } from '../reconciliation-shares.js';
 

@@ -2,7 +2,7 @@
 import { pb } from '../../../proto/index.js';
 
 export const DAY_START_MS = Date.parse('2026-12-01T00:00:00+08:00');
-/** Before the train leaves. */
+/** The base time of the tests, which is before the train's departure. */
 export const T0 = DAY_START_MS;
 export const MINUTE = 60_000;
 export const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' } as const;
@@ -55,7 +55,7 @@ export interface PurchaseOptions {
   readonly class?: string;
   readonly passengers?: readonly (string | pb.Passenger.$Properties)[];
   readonly holdMs?: number;
-  /** In CNY. */
+  /** The fare of each ticket, in CNY. */
   readonly fares?: readonly number[];
   readonly refundTerms?: Uint8Array;
   readonly run?: pb.RunKey.$Properties;
@@ -159,7 +159,7 @@ export const setBlock = (
   setBlock: { run: RUN, block: { name: 'crew', class: 'second', toStop: 3, ...block }, ...how },
 });
 
-/** The stops, later by some minutes from the stop `from` on. */
+/** Returns the stops, with all times from stop `from` onwards delayed by `minutes`. */
 export const delayed = (minutes: number, from = 0): pb.StopTime.$Properties[] =>
   STOPS.map((stop, at) => {
     const byS = at < from ? 0 : 60 * minutes;

@@ -1,6 +1,6 @@
 /**
- * An in-memory bucket store for tests of the ticket machine. It rejects every call that the interface forbids. Its rows can be
- * compared, and reopened as after a restart.
+ * An in-memory store of buckets (sets of rows that are loaded together) for tests of the ticket machine. It rejects every call
+ * that the interface forbids. Its rows can be compared, and reopened as after a restart.
  */
 
 import { fail } from '../../../env/invariant.js';
@@ -141,7 +141,7 @@ export class MemoryBuckets implements PagedStore {
     return this.#rows(bucket);
   }
 
-  /** Changes a stored row behind the machine's back. */
+  /** Corrupts a stored row directly, without going through the state machine. */
   damage(bucket: BucketId, row: RowKey, change: (value: Uint8Array) => void): void {
     change(this.#rows(bucket).get(row) ?? fail('there is no such row to damage'));
   }

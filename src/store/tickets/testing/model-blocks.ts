@@ -1,4 +1,7 @@
-/** The blocks of a run in the reference model. A blocked seat has its block as the owner of its segments. Blocks must name their seats. */
+/**
+ * The reference model of a run's blocks, which are sets of seats withheld from general sale. The model records a block as the
+ * owner of its seats' segments. It supports only blocks that list their seats explicitly.
+ */
 import type { pb } from '../../../proto/index.js';
 import type { ModelOrder } from './model-order.js';
 import type { ModelPlan } from './model-plan.js';
@@ -8,7 +11,7 @@ type Journey = Pick<ModelOrder, 'class' | 'from' | 'to'>;
 interface ModelBlock extends Journey {
   readonly quota: boolean;
   readonly until: number;
-  /** Whether each of its seats is sold. */
+  /** Maps each seat of the block to whether it is sold. */
   readonly seats: Map<string, boolean>;
 }
 
@@ -17,7 +20,7 @@ const BLOCKED = 'a block';
 export class ModelBlocks {
   readonly #blocks = new Map<string, ModelBlock>();
 
-  /** @param owners per class and seat, the owner of each segment or '' */
+  /** @param owners For each class and seat, the owner of each segment, or '' if the segment is free. */
   constructor(
     private readonly owners: ReadonlyMap<string, ReadonlyMap<string, string[]>>,
     private readonly plan: () => ModelPlan,

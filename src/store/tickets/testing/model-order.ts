@@ -23,14 +23,14 @@ export interface ModelOrder {
   readonly createdMs: number;
   readonly deadline: number;
   readonly tickets: { readonly passenger: string; seat: string; state: string; isChecked?: boolean }[];
-  /** When the last of its tickets so far ended. */
+  /** The latest time at which one of its tickets ended. */
   endedAt: number;
   readonly money: ModelMoney;
   /** The departure and arrival time that its buyer was last given. */
   times: readonly number[];
-  /** The changes that amendments and delays caused while buyers were notified. */
+  /** The order changes that amendments and delays caused while notifications were enabled. */
   readonly news: string[];
-  /** How many notification thresholds were reached by the longest delay that was reported to the buyer. */
+  /** The number of notification thresholds that the longest delay reported to the buyer has reached. */
   delayStep: number;
 }
 
@@ -103,7 +103,7 @@ export function orderOf(
 export const predictCheck = ({ createdMs, tickets }: ModelOrder, check: pb.Checked.$Properties): string =>
   createdMs === check.createdMs && (check.ticket ?? 0) < tickets.length ? 'done' : 'ORDER_NOT_FOUND';
 
-/** Records a check. @returns whether it is the first check of a sold ticket */
+/** Records a ticket check. Returns true if it is the first check of a sold ticket. */
 export function noteCheck({ tickets }: ModelOrder, check: pb.Checked.$Properties): boolean {
   const ticket = tickets[check.ticket ?? 0];
   if (ticket?.state !== 'sold' || ticket.isChecked) return false;

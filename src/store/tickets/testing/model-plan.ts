@@ -17,11 +17,14 @@ export class ModelPlan {
   sale: pb.SaleTimes.$Properties;
   /** The stops at which the train calls. Stations must not repeat. */
   #served: readonly ModelStop[];
-  /** All stops. A dropped one keeps its times, as far as they lie between those of the served stops around it. */
+  /**
+   * All stops, including those that an amendment dropped. A dropped stop keeps its times, but they are clamped to lie between the
+   * times of the served stops before and after it.
+   */
   #all: readonly ModelStop[];
   #coaches: readonly pb.Coach.$Properties[];
   #delays = { asOfMs: 0, arrivalS: [] as number[], departureS: [] as number[] };
-  /** The stops that the train had reached, and had left, when the latest amendment took effect. */
+  /** For each stop, whether the train had reached it (`#reached`) or left it (`#left`) when the latest amendment took effect. */
   #reached: boolean[] = [];
   #left: boolean[] = [];
 
@@ -47,8 +50,9 @@ export class ModelPlan {
   }
 
   /**
-   * The departure and arrival time of a journey, or undefined if the train does not serve it.
-   * @param isSold whether the journey has a sold ticket, which does not need a boarding stop that the train had left
+   * Returns the departure and arrival time of a journey, or undefined if the train does not serve it.
+   * @param isSold Whether the journey has a sold ticket. If so, and the train has already left the boarding stop, the journey
+   *   stays valid even if that stop is dropped.
    */
   times(from: number, to: number, isSold = false): readonly [number, number] | undefined {
     const origin = isSold && this.#left[from] ? this.#all[from] : this.#stop(from);
@@ -70,7 +74,7 @@ export class ModelPlan {
     return [this.#delays.departureS[from] ?? 0, this.#delays.arrivalS[to] ?? 0];
   }
 
-  /** How many thresholds the delay of a journey has reached, or 0 if the journey is over. */
+  /** How many notification thresholds the delay of a journey has reached, or 0 if the journey is over. */
   delayStep(from: number, to: number, now: number): number {
     const [departureS, arrivalS] = this.delay(from, to);
     return now < this.#all[to]!.arrival + 1000 * arrivalS ? stepOf(Math.max(departureS, arrivalS)) : 0;
@@ -107,7 +111,7 @@ export class ModelPlan {
     return seats;
   }
 
-  /** The refusal of a purchase by the sale times, if any. */
+  /** Returns the reason for refusing a purchase that is outside the sale times, or undefined if it is within them. */
   predictSale(from: number, departure: number, now: number): string | undefined {
     const opens = this.sale.opensMs ?? [];
     if (now >= departure - 1000 * (this.sale.closesBeforeS ?? 0)) return 'SALE_CLOSED';
@@ -132,8 +136,8 @@ export class ModelPlan {
   }
 
   /**
-   * @param isAdjusting whether the pass of the previous amendment is pending
-   * @returns whether the plan changed
+   * Applies an amendment, and returns whether the plan changed.
+   * @param isAdjusting Whether the orders have yet to be adjusted to the previous amendment.
    */
   amend(amend: pb.Amend.$Properties, now: number, isAdjusting = false): boolean {
     const before = JSON.stringify([this.#served, this.#coaches]);

@@ -78,8 +78,8 @@ export class ModelRequests {
   }
 
   /**
-   * Whether the machine may have deleted a record. It may once the request has expired, but keeps an order for a day after it
-   * ended.
+   * Whether the machine may have deleted the record of a request. It may do so once the request has expired. If the request
+   * placed an order, it must instead keep the record until a day after the order ended.
    */
   #maySweep({ notAfter, order }: ModelRequest): boolean {
     return order === undefined ? this.clock.now > notAfter : maySweep(order, this.clock.now);

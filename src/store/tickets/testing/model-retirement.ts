@@ -1,4 +1,4 @@
-/** Seal and Retire in the reference model. */
+/** The reference model of the Seal and Retire commands, which freeze a finished run and then delete it. */
 import type { pb } from '../../../proto/index.js';
 import { agree } from './model-answers.js';
 import { type ModelOrder, owedBack } from './model-order.js';
@@ -13,7 +13,7 @@ interface ModelRun {
   readonly orders: readonly ModelOrder[];
   readonly isAdjusting: boolean;
   readonly isNotifyingDelay: boolean;
-  /** Whether buyers have been notified at any time. */
+  /** Whether notifications have been enabled at any time. */
   readonly hadNotes: boolean;
 }
 
@@ -48,7 +48,10 @@ export class ModelRetirement {
     return true;
   }
 
-  /** The causes that the machine may give, with 'none' for success. There are several if they depend on refund or revision numbers. */
+  /**
+   * Returns the causes that the machine may give for refusing Seal, with 'none' for success. Several are possible if the result
+   * depends on refund or revision numbers, which the model does not track.
+   */
   #sealBlockers(): string[] {
     const { now, plan, orders, isAdjusting, isNotifyingDelay, hadNotes } = this.run;
     if (now < plan.endMs + SEAL_AFTER) return ['recent'];

@@ -1,4 +1,7 @@
-/** Random entries about one small run, crowded enough that ids, passengers, seats and deadlines collide all the time. */
+/**
+ * Generates random log entries for one small run. The value ranges are so narrow that ids, passengers, seats and deadlines
+ * collide often.
+ */
 import fc from 'fast-check';
 import type { pb } from '../../../proto/index.js';
 import {
@@ -39,7 +42,7 @@ export interface RandomEntry {
 
 export const FARE = 100;
 
-/** A grid of instants, so that deadlines, confirmations and notAfters fall on the same tick. */
+/** All times are multiples of this step, so that deadlines, confirmations and request expiries often coincide. */
 const STEP = 5 * MINUTE;
 /** Request ids of purchases. */
 const id = fc.integer({ min: 0, max: 7 }).map((number) => `r${number}`);
@@ -191,8 +194,8 @@ const choosing = fc
     return purchase({ passengers, from, to, holdMs }, more);
   });
 /**
- * A generated quota covers only one segment. With more, whether a seat returns to the quota would depend on the order in which
- * holds expire, which the model does not track.
+ * A generated quota (a block of seats reserved for certain journeys) covers only one segment. With more segments, whether a seat
+ * returns to the quota would depend on the order in which holds expire, which the model does not track.
  */
 const blocking = fc
   .tuple(
@@ -296,7 +299,7 @@ const checking = fc
   .map(([orderId, createdMs, ticket, more]) => check({ buyer: 'ann', orderId, createdMs, ticket }, more));
 
 const lateBy = fc.constantFrom(0, 0, 10, 15, 30, 70, 120);
-/** Some reports are outdated, dated in the future, or for another number of stops. */
+/** Generates delay reports. Some are outdated, are dated in the future, or have the wrong number of stops. */
 const delaying = fc
   .tuple(
     fc

@@ -42,7 +42,10 @@ export class ReferenceModel {
   notes = false;
   hadNotes = false;
   readonly retirement = new ModelRetirement(this);
-  /** The passes that are pending. The run must be so small that a pass takes one entry. */
+  /**
+   * Whether a pass over all orders is pending, to adjust them to an amendment or to notify them of a delay. The model assumes
+   * that the run is small enough for a pass to finish in one entry.
+   */
   isAdjusting = false;
   isNotifyingDelay = false;
 
@@ -64,7 +67,7 @@ export class ReferenceModel {
     sent: readonly { caller: string; command: pb.Command.$Properties }[],
     answers: readonly pb.Answer.$Properties[],
   ): void {
-    // Each entry with a later time does one pass over the orders. An amendment's pass comes before a delay's.
+    // An entry that advances the time runs one pending pass over the orders. An amendment's pass comes before a delay's.
     const adjusts = timeMs > this.now && this.isAdjusting;
     const notifies = timeMs > this.now && !adjusts && this.isNotifyingDelay;
     this.now = Math.max(this.now, timeMs);
@@ -106,7 +109,10 @@ export class ReferenceModel {
     if (money.state !== '') money.state = money.state === 'closing' ? 'open' : 'unpaid';
   }
 
-  /** Gives the order valid seats and the present times, or withdraws it. */
+  /**
+   * Adjusts an order to the amended plan by giving it valid seats and the current times. If that is impossible, the order is
+   * withdrawn: a hold is cancelled, and a sale is refunded.
+   */
   #adjust(order: ModelOrder): void {
     const live = order.tickets.filter(isLive);
     if (live.length === 0 || !this.isAdjusting) return;
@@ -131,7 +137,7 @@ export class ReferenceModel {
     }
   }
 
-  /** The live tickets whose seats the train does not have. */
+  /** Returns the order's held or sold tickets whose seats the amended train does not have. */
   #displaced({ tickets, class: className }: ModelOrder): ModelOrder['tickets'] {
     const seats = this.plan.seats(className);
     return tickets.filter((ticket) => isLive(ticket) && !seats.includes(ticket.seat));
@@ -282,7 +288,7 @@ export class ReferenceModel {
     return this.blocks.predictSeats(wanted.class ?? '', chosen, (seat) => available.includes(seat));
   }
 
-  /** The seats that a journey can buy. */
+  /** Returns the seats that can be bought for a journey. */
   available(className: string, from: number, to: number): string[] {
     return [...this.blocks.quotaSeats({ class: className, from, to }), ...this.free(className, from, to)];
   }
@@ -385,7 +391,7 @@ export class ReferenceModel {
     return order;
   }
 
-  /** Checks that the seat is the first of those with the tightest gap around the journey. */
+  /** Checks that the machine chose the best fit: the first of the seats whose free gap around the journey is smallest. */
   #checkFit(className: string, from: number, to: number, seat: string): void {
     const slack = (name: string): number => {
       const owners = this.seats.get(className)?.get(name) ?? [];
@@ -403,7 +409,7 @@ export class ReferenceModel {
     );
   }
 
-  /** Seats per segment in tickets of this state. */
+  /** Counts, for each segment, the seats of a class whose tickets are in the given state. */
   count(className: string, state: string): number[] {
     return Array.from({ length: this.#segments }, (_, segment) => {
       const here = this.orders.filter(

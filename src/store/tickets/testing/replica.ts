@@ -1,4 +1,4 @@
-/** A ticket machine with its rows and log position, driven as a group host drives it; for tests. */
+/** A ticket state machine for tests, with its rows and log position. It is driven in the same way as on a real node. */
 import { pb } from '../../../proto/index.js';
 import { ENTRY_FORMAT_MAX } from '../../../proto/versions.js';
 import type { BucketId, PagedStore } from '../../state/bucket.js';

@@ -47,7 +47,7 @@ export class Train {
     this.replica.apply(this.replica.machine.expireEntry(this.nowMs));
   }
 
-  /** Amends the run and finishes the pass. The preview must have predicted its effects. */
+  /** Amends the run and adjusts all its orders. Checks that the amendment's preview predicted these effects. */
   amend(change: pb.Amend.$Properties): void {
     const command = amend({ baseVersion: this.run.planVersion, ...change });
     const { effects } = this.preview(command.amend ?? {});

@@ -48,7 +48,7 @@ interface Site {
   request(path: string, init: RequestInit): Response | Promise<Response>;
 }
 
-/** It follows no redirect, and ignores the attributes of cookies. */
+/** A minimal browser that stores cookies. It does not follow redirects, and ignores cookie attributes. */
 export class Browser {
   readonly cookies = new Map<string, string>();
 

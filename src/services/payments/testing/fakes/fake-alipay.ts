@@ -43,7 +43,7 @@ const signedText = (fields: Fields): Buffer =>
   );
 
 export class FakeAlipay extends FakeProvider<Trade> {
-  /** If true, a trade that was refunded in full does not show that it was ever paid, which the documentation leaves open. */
+  /** If true, a fully refunded trade does not show that it was ever paid. Alipay's documentation does not say whether it does. */
   hidesPayDate = false;
 
   /**
@@ -103,7 +103,7 @@ export class FakeAlipay extends FakeProvider<Trade> {
     }
   }
 
-  /** The trade comes into being only here, when the buyer opens the link. */
+  /** Serves the payment page. Alipay creates the trade only at this point, when the buyer opens the link. */
   protected page({ searchParams }: URL, card: string | undefined): HttpResponse {
     const { sign: signature = '', ...link }: Fields = Object.fromEntries(searchParams);
     if (!this.#isSigned(signedText(link), signature)) return this.error(400, 'invalid-signature');
@@ -176,7 +176,7 @@ export class FakeAlipay extends FakeProvider<Trade> {
     return trade;
   }
 
-  /** A refused refund leaves no trace. A repeated one succeeds with `fund_change: N`. */
+  /** Refunds a trade. A refused refund is not recorded. Repeating a successful refund succeeds with `fund_change: N`. */
   #refund(trade: Trade, { out_request_no: id = '', refund_amount: text = '' }: Fields): HttpResponse {
     const nowMs = this.options.clock.wallMs();
     const amount = fen(text);

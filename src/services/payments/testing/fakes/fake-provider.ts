@@ -17,11 +17,14 @@ export interface FakeAccount extends Pick<ProviderPayment, 'id' | 'order' | 'amo
   refunds: { -readonly [Field in keyof ProviderRefund]: ProviderRefund[Field] }[];
   /** The test card that paid. */
   card?: string;
-  /** When the delayed effect of the card happens. */
+  /** The time at which the test card's delayed effect is due, such as a late payment or a refund that fails later. */
   dueMs?: number | undefined;
 }
 
-/** `lost` executes the call and drops the response. A number is the status of an error response, without any effect. */
+/**
+ * A fault in one API call. `lost` executes the call and drops the response. A number returns an error response with that HTTP
+ * status, and does not execute the call.
+ */
 export type InjectedFault = 'lost' | number;
 
 export interface FakeOptions {
@@ -37,7 +40,7 @@ export interface FakeOptions {
 const WEBHOOK_TRIES = 20;
 const WEBHOOK_RETRY_MS = 2_000;
 
-/** A map that appends each change to a file, if it has a folder. */
+/** A map that appends each change to a file, so that it survives a kill. Without a folder, it is kept only in memory. */
 export class Table<Row> {
   readonly rows = new Map<string, Row>();
   readonly #path: string | undefined;
@@ -67,9 +70,9 @@ export const json = (status: number, value: unknown, headers: Record<string, str
 export abstract class FakeProvider<Account extends FakeAccount = FakeAccount> {
   address = '';
   readonly accounts: Table<Account>;
-  /** The faults of the next calls of the API. */
+  /** The faults to inject into the next API calls, in order. */
   readonly faults: (InjectedFault | undefined)[] = [];
-  /** Further calls within one second get status 429. */
+  /** The rate limit. Calls beyond this number within one second get status 429. */
   callsPerSecond = Number.POSITIVE_INFINITY;
   /** The number of calls of the API so far. */
   calls = 0;

@@ -41,7 +41,10 @@ function metadataIn(form: URLSearchParams): Record<string, string> {
 export class FakeStripe extends FakeProvider<Session> {
   /** The most objects in one page of a list. */
   pageMax = 100;
-  /** If set, the next idempotent request fails with status 500, which is stored for its key. With `after` it takes effect first. */
+  /**
+   * If set, the next request with an idempotency key fails with status 500, and that response is stored for the key. With
+   * `after`, the request takes effect before it fails.
+   */
   crashes: 'before' | 'after' | undefined;
   readonly #events: Table<StripeEvent>;
   readonly #responses: Table<{
@@ -50,7 +53,7 @@ export class FakeStripe extends FakeProvider<Session> {
     readonly atMs: number;
   }>;
 
-  /** @param endpoints The webhook URLs, which take turns. */
+  /** @param endpoints The webhook URLs, which are used round-robin. */
   constructor(
     options: FakeOptions,
     private readonly endpoints: readonly string[],

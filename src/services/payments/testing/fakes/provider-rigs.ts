@@ -24,7 +24,7 @@ export interface Rig {
   readonly webhooks: readonly ProviderWebhook[];
   /** Pays on a payment's page as a browser does, with one of the sandbox bank's test cards. */
   pay(payment: { readonly url: string }, card?: string): Promise<HttpResponse>;
-  /** Makes the delayed effects of a payment's card happen that much earlier. */
+  /** Makes the delayed effects of a payment's test card happen `ms` earlier. */
   forward(ms: number, payment: string): Promise<unknown>;
   /** The provider's own records, which do not pass through the adapter. */
   accounts(): readonly Omit<ProviderPayment, 'url'>[];
