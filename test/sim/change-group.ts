@@ -7,7 +7,7 @@ import { RailkvError } from '../../src/proto/errors.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Cluster } from './cluster.js';
 
-/** As it travels; the SDK's form is GroupChange. */
+/** A change in its protobuf form. The SDK's form is `GroupChange`. */
 export type WireChange = Omit<pb.ChangeGroupRequest.$Properties, 'group' | 'dryRun'>;
 
 export const move = (fromNodeId: string, toNodeId: string): WireChange => ({
@@ -16,7 +16,11 @@ export const move = (fromNodeId: string, toNodeId: string): WireChange => ({
 
 const PASSING = ['NOT_LEADER', 'NO_LEADER', 'GROUP_NOT_FOUND', 'SHUTTING_DOWN', 'CHANGE_PENDING'];
 
-/** @returns how far it is; undefined when nobody leads now. @throws RailkvError why it is refused */
+/**
+ * Sends the change to the group's leader once.
+ * @returns the progress of the change, or undefined if the group has no leader
+ * @throws RailkvError if the change is rejected
+ */
 export async function askChange(
   cluster: Cluster,
   group: number,
@@ -35,7 +39,10 @@ export async function askChange(
   }
 }
 
-/** @throws RailkvError why it is refused; Error when it does not come to an end */
+/**
+ * Repeats the request until the change is done.
+ * @throws RailkvError if the change is rejected; Error if it does not finish within `withinMs`
+ */
 export async function changeGroup(
   cluster: Cluster,
   group: number,

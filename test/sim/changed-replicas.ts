@@ -8,7 +8,10 @@ import type { HostedReplica } from '../../src/server/host/replica/hosted-replica
 import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { NodeView, Stepped } from './world.js';
 
-/** All that a `step` judges by. What may be answered follows from commits, matches and members. */
+/**
+ * The fields of a replica that a checker's `step` depends on. The index up to which commands may be acknowledged is not stored,
+ * because it follows from the commit index, the match indexes and the members.
+ */
 interface Look {
   isLeader: boolean;
   leads: boolean;
@@ -24,7 +27,7 @@ interface Look {
 export class ChangedReplicas {
   readonly #looks = new WeakMap<HostedReplica, Look>();
 
-  /** Since the last call; in the order of nodes and of the groups on each. */
+  /** Returns the replicas that changed since the last call, ordered by node and then as each node lists its replicas. */
   find(nodes: readonly NodeView[]): Stepped[] {
     const changed: Stepped[] = [];
     for (const node of nodes)

@@ -20,7 +20,7 @@ import { errorFromFailure, failureFromError } from '../../src/proto/status-detai
 import type { Services } from '../../src/server/node-api.js';
 import type { SimNode } from './sim-node.js';
 
-/** Kept back from the caller's deadline, so that a typed answer is there before the call's own. */
+/** Subtracted from the caller's deadline, so that the node's typed error arrives before the call times out at the client. */
 const ANSWER_MARGIN_MS = 50;
 const STREAM_DEADLINE_MS = 10_000;
 
@@ -82,7 +82,7 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   handler(ADMIN.changeGroup, ({ admin }, request, caller) => admin.changeGroup(caller, request)),
 ]);
 
-/** Never rejects. */
+/** Handles one unary call. It never rejects, because an error is returned as a `failure`. */
 export async function serve(
   node: SimNode,
   path: string,
@@ -107,11 +107,14 @@ export async function serve(
 
 export interface ServedStream {
   take(bytes: Buffer): void;
-  /** Where the node keeps something for it. */
+  /** Releases the node's state for the stream. Absent if the node keeps none. */
   readonly end?: () => void;
 }
 
-/** A node's end of one stream. @param reply an encoded message */
+/**
+ * Opens the node's end of a stream.
+ * @param reply sends an encoded message to the client
+ */
 export function openStream(
   node: SimNode,
   path: string,

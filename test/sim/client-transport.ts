@@ -18,18 +18,20 @@ import type { Cluster } from './cluster.js';
 import { CLIENTS } from './network.js';
 import type { SimNode } from './sim-node.js';
 
-/** A connection that carries nothing is given up. */
+/** The keepalive timeout: a connection that delivers nothing for this long is closed. */
 const KEEPALIVE_MS = 5_000;
 const RESET_MS = 5;
 
-/** What whoever runs a cluster gives its clients: a name whose records are its machines'. Known addresses alone are not enough
- *  for ever: their machines may all be gone before a client has heard of others. */
+/**
+ * The DNS name that clients are given, which resolves to the cluster's current machines. A fixed list of addresses is not enough,
+ * because all of those machines may be gone before a client has learned of their replacements.
+ */
 export const CLUSTER_NAME = 'railkv.sim:7200';
 
 const unreachable = (address: string): RailkvError =>
   new RailkvError('UNREACHABLE', `${address} cannot be reached`);
 
-/** One process of a node, as a client's connection knows it. */
+/** A client's connection to one process of a node. It does not survive a restart of the node. */
 class Connection {
   readonly #life: number;
   #broken = false;
@@ -48,7 +50,7 @@ class Connection {
     );
   }
 
-  /** Whether the process at the other end is still the one that was reached. */
+  /** Whether the process that accepted this connection is still running. */
   get hasProcess(): boolean {
     return this.node.up && this.node.life === this.#life;
   }
@@ -57,7 +59,7 @@ class Connection {
     return this.#silent;
   }
 
-  /** A message each way, or the end of the connection. */
+  /** Sends a message to the node. Calls `arrive` when it is delivered, or `lost` if the connection breaks. */
   toNode(arrive: () => void, lost: () => void): void {
     const { network } = this.cluster;
     if (this.#swallowed(CLIENTS, this.node.id) || this.#loses(lost)) return;
@@ -74,7 +76,10 @@ class Connection {
     network.carry(this.node.id, CLIENTS, arrive, true);
   }
 
-  /** The process ended: its system says so, if the network lets it. */
+  /**
+   * Calls `lost` when the node's process exits, if the connection reset can reach the client. Returns a function that cancels
+   * this.
+   */
   watch(lost: () => void): () => void {
     const watched = this.node.transport?.onDeath(() => this.#reset(lost));
     return () => watched?.();
@@ -85,7 +90,7 @@ class Connection {
     if (!network.isCut(this.node.id, CLIENTS)) network.carry(this.node.id, CLIENTS, lost, false);
   }
 
-  /** What a cut link took, nothing on this connection comes after. */
+  /** Whether a message is dropped. Once a cut link has dropped one message, the connection delivers no later message either. */
   #swallowed(from: string, to: string): boolean {
     this.#silent ||= this.cluster.network.isCut(from, to);
     return this.#silent;
@@ -152,7 +157,7 @@ export class SimClientTransport implements ClientTransport {
     });
   }
 
-  /** Only audits use it; the simulator looks at replicas directly. */
+  /** Not simulated, because only audits use server streams, and the simulator inspects replicas directly. */
   serverStream<Q, DQ extends Q, R, DR extends R>(
     _address: string,
     method: Method<Q, DQ, R, DR>,
@@ -168,7 +173,7 @@ export class SimClientTransport implements ClientTransport {
   ): OutgoingStream<Q> {
     const { time } = this.cluster;
     if (this.#closed) {
-      // As over sockets: it says so, and throws at nobody.
+      // Like the real transport, report the error through `closed` instead of throwing.
       time.at(time.nowMs, () => events.closed(closedError()));
       return { write: () => true, end() {}, cancel() {} };
     }
@@ -177,7 +182,7 @@ export class SimClientTransport implements ClientTransport {
     let heardMs = time.nowMs;
     let unwatch = (): void => undefined;
     let served: ServedStream | undefined;
-    /** The node hears of it, if only because nothing comes any more. */
+    /** Ends the stream. The node notices after a connection reset, or after the keepalive timeout if the link is cut. */
     const leave = (): void => {
       over = true;
       unwatch();
@@ -249,8 +254,10 @@ export class SimClientTransport implements ClientTransport {
     return node?.transport?.live === true ? new Connection(this.cluster, node) : undefined;
   }
 
-  /** The first of the records, from a turn on, that lets a client connect, as grpc-js looks for it: another one at each call,
-   *  for nobody stays connected to a name that is only asked when nodes are silent. */
+  /**
+   * Resolves the cluster's DNS name to a node that accepts connections, as grpc-js does. Each call picks the next such node,
+   * because a client uses the name only while its known nodes are unresponsive, and does not stay connected to it.
+   */
   #behindTheName(): SimNode | undefined {
     const { nodes, network } = this.cluster;
     this.#record += 1;

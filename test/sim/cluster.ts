@@ -1,5 +1,8 @@
-/** Whole nodes in one process: the RailNode that `serve` builds, over a virtual clock, a simulated network and disks with a
- *  real disk's crash semantics. Everything, chance included, follows from one seed. */
+/**
+ * Runs a cluster of complete nodes in one process. Each is the `RailNode` that `serve` builds, but with a virtual clock, a
+ * simulated network, and a disk that behaves like a real one in a crash. One seed determines everything, including random
+ * choices.
+ */
 import { type Logger, silentLogger } from '../../src/env/env.js';
 import { pb } from '../../src/proto/index.js';
 import type { SalesMode } from '../../src/proto/placement-names.js';
@@ -22,7 +25,7 @@ export interface ClusterOptions {
   readonly ackQuorum?: number;
   readonly replicas?: number;
   readonly limits?: Partial<HostLimits>;
-  /** Not in group 0: the last ones of the nodes. */
+  /** How many nodes have no replica of the placement group (group 0). They are the last nodes in the list. */
   readonly withoutPlacement?: number;
   readonly versions?: Versions;
   readonly sales?: SalesMode;
@@ -31,7 +34,10 @@ export interface ClusterOptions {
   readonly emit?: (event: SimEvent) => void;
 }
 
-/** Each chunk of a snapshot is a write of its own: there is more between two of them to end at. */
+/**
+ * `installBytes: 1` writes each chunk of a snapshot separately, which gives more points at which a crash can interrupt an
+ * install.
+ */
 const SIM_STORE_LIMITS: Partial<StoreLimits> = { reserveBytes: 0, installBytes: 1 };
 
 export class Cluster {
@@ -84,7 +90,7 @@ export class Cluster {
     );
   }
 
-  /** Made, started and bootstrapped. */
+  /** Creates, starts and bootstraps a cluster. */
   static start(options: ClusterOptions): Promise<Cluster> {
     return new Cluster(options).bootstrap();
   }
@@ -100,7 +106,10 @@ export class Cluster {
     return this;
   }
 
-  /** A machine more: entered in group 0, made and started, as `serve --join` does it. @throws RailkvError why not */
+  /**
+   * Adds a machine as `serve --join` does: registers it in the placement group, initializes its disk and starts it.
+   * @throws RailkvError if the join is rejected
+   */
   async join(
     nodeId: string,
     joined: { readonly joinId?: string; readonly zone?: string; readonly versions?: Versions } = {},
@@ -139,7 +148,10 @@ export class Cluster {
     return node;
   }
 
-  /** With an empty disk, as one that group 0 has let in begins. @param others as group 0 named them */
+  /**
+   * Creates a node with an empty disk, in the state that it has just after the placement group has admitted it.
+   * @param others the other nodes, as the placement group listed them
+   */
   machine(own: NodeAddress, others: readonly NodeAddress[], versions: Versions = VERSIONS): SimNode {
     const [first] = this.nodes;
     if (first === undefined) throw new Error('a cluster has a node');
@@ -163,7 +175,10 @@ export class Cluster {
     return this.time.runUntil(this.time.nowMs + forMs);
   }
 
-  /** Lets time pass until something holds. @throws when it never does */
+  /**
+   * Advances virtual time until `holds` returns true.
+   * @throws if that does not happen within `withinMs`
+   */
   async until(holds: () => boolean, what: string, withinMs = 30_000): Promise<void> {
     const endMs = this.time.nowMs + withinMs;
     while (!holds()) {
@@ -172,7 +187,7 @@ export class Cluster {
     }
   }
 
-  /** Lets time pass until a call ends. */
+  /** Advances virtual time until the call settles, and returns its result. */
   async finish<Value>(call: Promise<Value>, withinMs = 120_000): Promise<Value> {
     let ended = false;
     const end = (): void => {
@@ -183,14 +198,14 @@ export class Cluster {
     return await call;
   }
 
-  /** Lets time pass until everybody who is up hears everybody. */
+  /** Advances virtual time until every running node regards every other running node as reachable. */
   async hearEachOther(): Promise<void> {
     const hears = (node: SimNode): boolean =>
       this.live().every((other) => other === node || node.running.core.liveness.isReachable(other.id));
     await this.until(() => this.live().every(hears), 'everybody hears everybody');
   }
 
-  /** The node that leads a group, when exactly one that is up says so and an entry of its term is applied. */
+  /** Returns the group's leader, if exactly one running node is leader and has applied an entry of its own term. */
   leaderOf(group: number): SimNode | undefined {
     const leaders = this.live().filter((node) => node.replica(group)?.isCurrentLeader === true);
     return leaders.length === 1 ? leaders[0] : undefined;
@@ -201,13 +216,13 @@ export class Cluster {
     return this.leaderOf(group)!;
   }
 
-  /** A run as this node tells it. */
+  /** Reads a train run from the given node. */
   async readRun(node: SimNode, request: pb.GetRunRequest.$Properties): Promise<pb.GetRunResponse> {
     const answer = node.services.tickets.getRun(request, Number.POSITIVE_INFINITY);
     return TICKETS.getRun.responseDeserialize(await this.finish(answer));
   }
 
-  /** What a client does: asks the leader, and looks for another when it is told to, with the same request id. */
+  /** Executes a command as a client does: sends it to the leader, and retries with the same request id when it is redirected. */
   async execute(
     group: number,
     command: pb.Command.$Properties,
@@ -239,7 +254,10 @@ export class Cluster {
     }
   }
 
-  /** @returns the group of each line, made when it is new. */
+  /**
+   * Registers railway lines, which creates a group for each new line.
+   * @returns the group of each line
+   */
   async registerLines(lines: readonly pb.LineCatalogueEntry.$Properties[]): Promise<number[]> {
     const leader = await this.waitForLeader(0);
     const deadlineMs = leader.clock.wallMs() + 10_000;
@@ -253,7 +271,7 @@ export class Cluster {
     return (response.lines ?? []).map(({ group }) => group ?? 0);
   }
 
-  /** Ends every process. */
+  /** Kills the process of every node. */
   shutDown(): void {
     for (const node of this.nodes) if (node.up) node.kill();
   }

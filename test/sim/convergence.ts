@@ -9,7 +9,7 @@ import type { Cluster } from './cluster.js';
 import { newestMetas } from './members.js';
 import type { SimNode } from './sim-node.js';
 
-/** @returns what is not together yet, or undefined */
+/** @returns a description of the first thing that has not converged yet, or undefined if everything has */
 export function apart(cluster: Cluster): string | undefined {
   const held = heldTooLong(cluster);
   if (held !== undefined) return held;
@@ -23,7 +23,7 @@ export function apart(cluster: Cluster): string | undefined {
   return undefined;
 }
 
-/** A key belongs to one group. */
+/** Checks that the key ranges of ticket groups do not overlap. */
 function overlapping(metas: readonly GroupMeta[]): string | undefined {
   const ticketGroups = metas.filter(({ group }) => group > 0);
   for (const { group, range } of ticketGroups)
@@ -56,7 +56,7 @@ function membersApart(cluster: Cluster, { group, configuration, members }: Group
 const nameAll = (members: GroupMeta['members']): string =>
   members.map(({ replica, node }) => `${replica} on ${node}`).join(', ');
 
-/** A hold that nobody paid for ends soon after its deadline. */
+/** An unpaid seat hold must expire within this time after its deadline. */
 const EXPIRED_WITHIN_MS = 2_000;
 
 function heldTooLong(cluster: Cluster): string | undefined {
@@ -70,7 +70,10 @@ function heldTooLong(cluster: Cluster): string | undefined {
   return undefined;
 }
 
-/** Placement comes to rest. A machine that is lost for good may keep an operator waiting until its deadline, which is far away. */
+/**
+ * Checks that the placement driver has finished all its operators (multi-step changes to a group). The check is skipped if a
+ * machine is permanently lost, because an operator may then wait until its deadline, which is far in the future.
+ */
 export function hanging(cluster: Cluster): string | undefined {
   if (cluster.nodes.some(({ lost }) => lost)) return undefined;
   const machine = cluster.leaderOf(0)?.running.core.placement?.machine;
@@ -81,7 +84,7 @@ export function hanging(cluster: Cluster): string | undefined {
   return undefined;
 }
 
-/** Who has left gives up what it had. */
+/** Checks that a node that is not a member of the group has neither a replica nor rows of it. */
 function leftovers(cluster: Cluster, { group, members }: GroupMeta): string | undefined {
   for (const node of cluster.live()) {
     if (node.lost || node.transport?.live !== true || members.some((member) => member.node === node.id))
@@ -94,7 +97,7 @@ function leftovers(cluster: Cluster, { group, members }: GroupMeta): string | un
   return undefined;
 }
 
-/** What placement says of a group is what the group says. */
+/** Checks that the placement driver's record of a group matches the group's own metadata. */
 function misplaced(
   cluster: Cluster,
   { group, epoch, configuration, members, range }: GroupMeta,
@@ -121,7 +124,10 @@ function misplaced(
 const sameRange = (a: KeyRange, b: KeyRange): boolean =>
   compareKeys(a.start, b.start) === 0 && compareKeys(a.end, b.end) === 0;
 
-/** At equal index. @returns the difference, or undefined */
+/**
+ * Compares the state digests of replicas that have applied the same index.
+ * @returns the difference, or undefined if there is none
+ */
 export function differing(cluster: Cluster): string | undefined {
   const states = new Map<string, { node: string; digest: string }>();
   for (const node of cluster.live())

@@ -13,17 +13,20 @@ interface Heard {
 export class Dialogue {
   readonly #heard: Heard[] = [];
   #next = 0;
-  /** Left out, unless nothing comes after it: then a property may have broken there. */
+  /**
+   * The latest event, if it was omitted. It is printed if it is the last of all, because it may be the one that violated a
+   * property.
+   */
   #quiet: Heard | undefined;
-  /** By link and group: up to where a heartbeat has told of commits. */
+  /** The highest commit index that a heartbeat has carried, for each link and group. */
   readonly #told = new Map<string, number>();
-  /** Calls under way that read back. */
+  /** The calls in progress that read an order back, by call number. */
   readonly #readBacks = new Map<number, Heard>();
 
   constructor(private readonly size: number) {}
 
   add(atMs: number, event: SimEvent): void {
-    if (event.kind === 'sent') return; // told when it arrives
+    if (event.kind === 'sent') return; // the message is printed when it is delivered
     const heard = { atMs, event };
     this.#quiet = this.#isQuiet(heard) ? heard : undefined;
     if (this.#quiet === undefined) this.#keep(heard);

@@ -1,5 +1,6 @@
 /**
- * A sale on a separate run that records its answers and their log positions, and finally compares each answer with the cluster.
+ * Sells tickets during a simulated loss of quorum, on a train run that no other client uses. It records each acknowledged order
+ * and its log position, and finally checks each order against the cluster.
  */
 import type { RailkvClient } from '../../src/client/api.js';
 import type { Order, RunPlan } from '../../src/client/types/ticket-types.js';
@@ -21,7 +22,7 @@ interface Place {
   readonly term: number;
 }
 
-/** Every log that ends there or later, as Raft compares logs, has a committed entry of that place. */
+/** Whether the replica has the committed entry at this position. It does if its log is at least as up to date, by Raft's rule. */
 const holds = ({ lastTerm, lastIndex }: PlannedReplica, { term, index }: Place): boolean =>
   lastTerm > term || (lastTerm === term && lastIndex >= index);
 
@@ -32,7 +33,7 @@ export class DisasterSale {
   #stopped = false;
   #buying = 0;
   #client: RailkvClient | undefined;
-  /** By order id: where it was first carried out. */
+  /** The log position at which each order was first applied, by order id. */
   readonly #places = new Map<string, Place>();
   readonly #run = { line: LINES[0] ?? '', train: 'G99', date: '2026-12-24' };
 
@@ -98,7 +99,10 @@ export class DisasterSale {
     }
   }
 
-  /** @param plans of every recovery that was begun: only they may have lost anything */
+  /**
+   * Checks the acknowledged orders against the cluster.
+   * @param plans the plan of every recovery that was started. Only these recoveries may have lost orders.
+   */
   async audit(plans: readonly RecoveryPlan[]): Promise<void> {
     const client = this.#client;
     if (client === undefined) return;
@@ -139,7 +143,10 @@ export class DisasterSale {
     }
   }
 
-  /** Only what a plan said, and of that only what no survivor held when it was made. */
+  /**
+   * Fails unless the order was allowed to be lost. That requires that a recovery plan warned of data loss in the order's group,
+   * and that no surviving replica had the order when the plan was made.
+   */
   #mayBeLost(orderId: string, plans: readonly RecoveryPlan[]): void {
     const place = this.#places.get(orderId);
     const said = plans.flatMap(({ groups }) => groups.filter(({ group }) => group === place?.group));

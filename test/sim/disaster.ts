@@ -29,12 +29,12 @@ const SOLD_WITHIN_MS = 60_000;
 const AGAIN_MS = 500;
 const SALES_AFTER = 5;
 const DRAWS = 50;
-/** A commit is known to the leader, and answered, long before anybody else hears of it. */
+/** With these delays, the leader commits and acknowledges an entry long before the followers learn that it is committed. */
 const LATE: NetworkWeather = { delayMsMin: 1, delayMsMax: 300, lossChance: 0 };
 
 export class Disaster {
   readonly #sale: DisasterSale;
-  /** Of those that were begun to be carried out. */
+  /** The recovery plans that were applied, in whole or in part. */
   readonly #plans: RecoveryPlan[] = [];
 
   constructor(
@@ -51,8 +51,12 @@ export class Disaster {
     this.#sale.see(event);
   }
 
-  /** @param tell what struck, for people
-   *  @param mend what a person does for groups that can elect, and have too few copies left to answer */
+  /**
+   * Loses the machines, recovers, and checks the result.
+   * @param tell receives a readable description of the fault
+   * @param mend repairs, as an administrator would, the groups that can elect a leader but have too few replicas for their ack
+   *   quorum
+   */
   async run(tell: (detail: string) => void, mend: () => void): Promise<void> {
     const { cluster, random, machines } = this;
     const sale = this.#sale;
@@ -66,7 +70,7 @@ export class Disaster {
     cluster.network.weather = CALM;
     tell(`${lost.join(', ')} are lost for good`);
     await cluster.run(SILENCE_MS);
-    // A group that went on with its leader alone may lose that one meanwhile: one looks until nothing is left to do.
+    // A group that kept working with only its leader may lose that leader meanwhile, so repeat until nothing is left to recover.
     while (await this.#recover(lost)) await this.#verify();
     await cluster.finish(machines.hurry());
     mend();
@@ -81,7 +85,7 @@ export class Disaster {
     await cluster.finish(sale.audit(this.#plans), 600_000);
   }
 
-  /** Machines whose loss takes some group its elections, and leaves every group a voter. */
+  /** Picks machines to lose, such that some group cannot elect a leader but every group keeps at least one voter. */
   #draw(): SimNode[] {
     const { cluster, random } = this;
     const groups = [...newestMetas(cluster).values()].map(({ configuration, members }) => ({
@@ -99,8 +103,10 @@ export class Disaster {
     return this.world.fail('NotVacuous', 'no group of this cluster can lose its quorum and keep a voter');
   }
 
-  /** Often the logs that survive end at different places, or know of different commits: everything is late for a while, or one
-   *  of those who will be left hears nothing. */
+  /**
+   * Often makes the surviving replicas differ in their last index or commit index. To do so, it either delays all messages for a
+   * while or isolates one of the survivors.
+   */
   async #leaveBehind(victims: readonly SimNode[]): Promise<void> {
     const { cluster, random } = this;
     const others = cluster.live().filter((node) => !victims.includes(node));
@@ -126,7 +132,7 @@ export class Disaster {
         await this.#apply(plan);
         return true;
       } catch (error) {
-        // What had moved meanwhile is planned anew, as the refusal says.
+        // The cluster changed after the plan was made. Make a new plan, as the error advises.
         if (!(error instanceof RailkvError) || error.reason !== 'PLAN_STALE') throw error;
         if (cluster.time.nowMs >= endMs) this.world.fail('RecoveryIsApplied', error.message);
       }
@@ -144,7 +150,7 @@ export class Disaster {
       await cluster.finish(cluster.node(node).services.admin.recover(request));
     }
     if (cut < 0) return;
-    // Whoever does not know how far it came carries it out again from the first.
+    // An administrator who does not know how far the plan got applies it again from the first step.
     for (const { node, request } of orders)
       await cluster.finish(cluster.node(node).services.admin.recover(request));
   }

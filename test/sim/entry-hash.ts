@@ -13,5 +13,8 @@ export function entryHash({ term, type, data }: Pick<Entry, 'term' | 'type' | 'd
   return crc32c(data, crc32c(header));
 }
 
-/** Of an entry's row in the log database: term, type, data, chain. */
+/**
+ * The same hash, computed from an entry's row in the log database. The row holds term, type, data and a 4-byte chained checksum,
+ * which is left out.
+ */
 export const entryHashOfRow = (value: Uint8Array): number => crc32c(value.subarray(0, value.length - 4));

@@ -17,11 +17,11 @@ export class Figures {
   refusedStarts = 0;
   halts = 0;
   elections = 0;
-  /** That were confirmed: of core simulations. */
+  /** Confirmed reads. Only core simulations count them. */
   reads = 0;
   faults = 0;
   sales = 0;
-  /** Messages that came to buyers. */
+  /** Notifications that reached buyers. */
   told = 0;
   toldAgain = 0;
   byKind: Partial<Record<FaultKind, number>> = {};
@@ -74,7 +74,7 @@ export class Figures {
     this.reordered = end.network.reordered;
   }
 
-  /** @param other of another run, perhaps from another process */
+  /** Adds the statistics of another run, which may come from another process. */
   add(other: Figures): void {
     this.seeds += other.seeds;
     this.simulatedMs += other.simulatedMs;

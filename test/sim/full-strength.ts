@@ -4,7 +4,7 @@
  */
 import type { Cluster } from './cluster.js';
 
-/** The most that any group wants, as the node that knows most of placement has it. */
+/** Returns the highest replica count that any group should have, according to the node with the newest placement data. */
 export function wantedCopies(cluster: Cluster): number {
   const views = cluster.nodes.flatMap((node) =>
     node.transport?.live === true ? [node.running.core.view] : [],
@@ -18,7 +18,7 @@ export function wantedCopies(cluster: Cluster): number {
     .reduce((most, { wantedReplicas }) => Math.max(most, wantedReplicas), defaultReplicas);
 }
 
-/** @returns which group is not whole yet, or undefined */
+/** @returns a description of a group that is not yet back at full strength, or undefined if there is none */
 export function weakened(cluster: Cluster): string | undefined {
   const leader = cluster.leaderOf(0);
   if (leader === undefined) return 'nobody leads group 0';

@@ -7,7 +7,7 @@ import type { VirtualTime } from './virtual-clock.js';
 export class Gate {
   #closed = false;
   #paused = false;
-  /** What each callback costs, ms of virtual time; 0: nothing. */
+  /** The virtual time that each callback takes, in ms. 0 means no delay. */
   #costMs = 0;
   #busyUntilMs = 0;
   #waiting: (() => void)[] = [];

@@ -7,26 +7,26 @@ import { REMOVED } from './machines.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { SimNode } from './sim-node.js';
 
-/** A process that ended by itself is started again, as systemd does. */
+/** The range of delays after which a process that exited by itself is restarted, as systemd would do. */
 const RESTART_MS_MIN = 100;
 const RESTART_MS_MAX = 2_000;
 
-/** Somebody starts a removed node again once, as people do. */
+/** A removed node exits this many times, because it is restarted once after its removal, as an administrator might do by mistake. */
 const STARTS_OF_REMOVED = 2;
 
 interface Expectations {
-  /** Words of the reasons for which it may end itself. */
+  /** The node is allowed to exit with a reason that contains one of these strings. */
   readonly exits: Set<string>;
   mustBeRefused: boolean;
-  /** Groups whose replica must say at the next start that it is damaged. */
+  /** The groups whose replica on this node must report corruption at the next start. */
   readonly damaged: Set<number>;
   /** Being stopped gracefully. */
   stopping: boolean;
-  /** A start was planned. */
+  /** A start of the node is scheduled. */
   planned: boolean;
-  /** Nobody starts it: it has no directory yet, or is lost for good. */
+  /** The node must not be started, because it has no data directory yet or is permanently gone. */
   rests: boolean;
-  /** How often it ended because it was removed from its cluster. */
+  /** How many times the node exited because it was removed from its cluster. */
   removals: number;
 }
 
@@ -34,7 +34,7 @@ export class Keeper {
   readonly #expectations = new Map<SimNode, Expectations>();
   readonly #forgetful = new Map<SimNode, readonly SimNode[]>();
   #disksLeft: number;
-  /** No fault begins any more. */
+  /** True once the fault phase is over and no new fault begins. */
   over = false;
 
   constructor(
@@ -59,7 +59,7 @@ export class Keeper {
     });
   }
 
-  /** A machine that joins: nobody starts it before it is made. */
+  /** Registers a joining machine. It is not started until `made` reports that its data directory exists. */
   adopt(node: SimNode): void {
     this.#keep(node);
     this.#of(node).rests = true;
@@ -70,17 +70,24 @@ export class Keeper {
     this.startIn(node, 1);
   }
 
-  /** It never comes back. */
+  /** Ensures that the node is never started again. */
   bury(node: SimNode): void {
     this.#of(node).rests = true;
   }
 
-  /** It was removed, and again when somebody started it all the same. Nobody starts one whose disk is lost. */
+  /**
+   * Whether a removed node is down permanently: it exited when it was removed, and again when it was restarted. A node whose disk
+   * is lost counts as well, because it is not restarted.
+   */
   isRefused(node: SimNode): boolean {
     return !node.up && (node.lost || this.#of(node).removals >= STARTS_OF_REMOVED);
   }
 
-  /** A node whose disk may be damaged for good; undefined when no more may. @param may which ones make sense */
+  /**
+   * Picks a node whose disk a fault may permanently corrupt, and charges it to the seed's budget of lost disks.
+   * @param may selects the nodes that suit the fault
+   * @returns the node, or undefined if no disk may be corrupted at present
+   */
   spendDisk(random: SeededRandom, may: (node: SimNode) => boolean = () => true): SimNode | undefined {
     const lost = this.cluster.nodes.filter((node) => node.lost);
     if (lost.length > 0 && (this.#disksLeft === 0 || random.chance(0.5))) return undefined;
@@ -96,7 +103,7 @@ export class Keeper {
     return node;
   }
 
-  /** Nothing was found to damage. */
+  /** Undoes `spendDisk`, for a fault that found nothing to corrupt. */
   giveBack(node: SimNode): void {
     node.lost = false;
     this.#disksLeft += 1;
@@ -106,35 +113,41 @@ export class Keeper {
     this.#of(node).exits.add(words);
   }
 
-  /** Its next start must not succeed. */
+  /** Expects the node's next start to fail. */
   mustBeRefused(node: SimNode): void {
     this.#of(node).mustBeRefused = true;
   }
 
-  /** At its next start its replica of the group must be given up. */
+  /** Expects the node to report its replica of the group as corrupt at its next start. */
   mustBeDamaged(node: SimNode, group: number): void {
     this.#of(node).damaged.add(group);
   }
 
-  /** It has forgotten what it promised to those who heard it: they must not let it go on. */
+  /**
+   * Expects the node to exit, because its disk has lost promises that it made to the peers in `heardBy`. Those peers must reject
+   * it.
+   */
   mustEnd(node: SimNode, heardBy: readonly SimNode[]): void {
     this.#forgetful.set(node, heardBy);
   }
 
-  /** Those that should have ended and run; once all can reach each other. */
+  /** Returns the nodes that `mustEnd` expects to exit but that still run. Call it once all nodes can reach each other. */
   stillRunning(): readonly SimNode[] {
     return [...this.#forgetful]
       .filter(([node, heardBy]) => node.up && heardBy.some(({ lost }) => !lost))
       .map(([node]) => node);
   }
 
-  /** Neither starting nor stopping. */
+  /** Whether the node is running, and is neither starting nor stopping. */
   settled(node: SimNode): boolean {
     const { stopping, planned } = this.#of(node);
     return !stopping && !planned && node.transport?.live === true;
   }
 
-  /** @param prepare just before the process begins */
+  /**
+   * Schedules a start of the node.
+   * @param prepare runs just before the process starts
+   */
   startIn(node: SimNode, delayMs: number, prepare?: () => void): void {
     const expectations = this.#of(node);
     if (expectations.planned || expectations.rests) return;
@@ -162,7 +175,7 @@ export class Keeper {
     });
   }
 
-  /** A process ended by itself. */
+  /** Handles a process that exited by itself. */
   exited(node: SimNode, reason: string): void {
     const expectations = this.#of(node);
     const { exits, planned } = expectations;
@@ -176,12 +189,12 @@ export class Keeper {
     if (!planned && !node.lost) this.startIn(node, this.random.between(RESTART_MS_MIN, RESTART_MS_MAX));
   }
 
-  /** Everybody who can runs. */
+  /** Ends the fault phase, and starts every node that is able to run. */
   startAll(): void {
     this.over = true;
     for (const node of this.cluster.nodes) {
       node.disarm();
-      // A write that is to be cut short may be under way.
+      // A write that was chosen for a power cut may still be in progress. Restart the node if that happens.
       node.onBoundary = () => this.startIn(node, 10);
       if (!node.lost && !node.up) this.startIn(node, 10);
     }

@@ -4,13 +4,13 @@ import type { RunKey } from '../../src/client/types/ticket-types.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { formatOrderReference } from '../../src/proto/order-reference.js';
 
-/** Asks after an order that nobody has made: a question goes through the log as every command does. */
+/** Settles an order that does not exist. That changes nothing, but it goes through the Raft log like every other command. */
 export async function isLate(client: RailkvClient, run: RunKey): Promise<boolean> {
   try {
     await client.tickets.settle(formatOrderReference({ ...run, orderId: 'never-made' }));
     return false;
   } catch (error) {
-    // Else it is the answer: nobody knows any more.
+    // An error without a request id is the result of `settle` (the order's outcome is unknown), not a rejection of the command.
     const refused = error instanceof RailkvError && error.metadata.requestId !== undefined;
     return refused && error.reason === 'REQUEST_EXPIRED';
   }

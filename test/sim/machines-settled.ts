@@ -8,7 +8,7 @@ import type { Keeper } from './keeper.js';
 import type { Machines } from './machines.js';
 import type { SimNode } from './sim-node.js';
 
-/** @returns what is not so yet, or undefined */
+/** @returns a description of the first condition that is not met yet, or undefined if all are met */
 export function unsettled(cluster: Cluster, machines: Machines, keeper: Keeper): string | undefined {
   for (const node of cluster.nodes) {
     const missing = node.leaving ? stillThere(cluster, node, keeper) : undefined;
@@ -25,7 +25,7 @@ function stillThere(cluster: Cluster, node: SimNode, keeper: Keeper): string | u
   const state = cluster.leaderOf(0)?.running.core.view.node(node.id)?.state;
   if (state === 'removed')
     return keeper.isRefused(node) ? undefined : `node ${node.id} was removed, and has not ended for good`;
-  // With a disk lost for good there may be nowhere to go for a copy, until that machine counts as down.
+  // If a disk is permanently lost, a replica may have no node to move to until that machine is declared down.
   if (node.lost || cluster.nodes.some(({ lost }) => lost)) return undefined;
   return `node ${node.id} is decommissioned, and still ${state}`;
 }
@@ -44,8 +44,11 @@ function notServing(cluster: Cluster, node: SimNode): string | undefined {
   return hasLittle(cluster, node);
 }
 
-/** Voting copies are spread to within one, where every node could take any. Group 0 is not moved to make things even, and a
- *  group of which the node holds a learner that a person brought there cannot send it a second copy. */
+/**
+ * Checks that the node hosts its share of voters. If every node could host any group, the counts may differ by at most one. Two
+ * kinds of group cannot be moved to the node: the placement group (group 0), which is never rebalanced, and a group for which an
+ * administrator has already put a learner on the node.
+ */
 function hasLittle(cluster: Cluster, node: SimNode): string | undefined {
   if (cluster.nodes.some(({ lost }) => lost)) return undefined;
   const view = cluster.leaderOf(0)?.running.core.view;

@@ -15,9 +15,9 @@ import type { SimNode } from './sim-node.js';
 
 const ATTEMPT_MS = 5_000;
 const AGAIN_MS = 300;
-/** So soon that a simulation sees it: of silence, until a machine counts as away, and as gone. */
+/** How long a machine may be unresponsive before it counts as disconnected, and as down. Both are short enough for a simulation. */
 const SETTINGS = { disconnectedAfterMs: 2_000, downAfterMs: 6_000 };
-/** Whom a refusal leaves nothing to do for but to ask again. */
+/** The error reasons that are final. A request that fails for any other reason is retried. */
 const FINAL: ReadonlySet<string> = new Set([
   'NOT_ENOUGH_NODES',
   'NODE_EXISTS',
@@ -29,9 +29,9 @@ const FINAL: ReadonlySet<string> = new Set([
 ]);
 
 export class Machines {
-  /** By the order in which they joined. */
+  /** The machines that joined, in the order of joining. */
   readonly joined: SimNode[] = [];
-  /** Their directories are lost for good. */
+  /** The machines whose data directories are permanently lost. */
   readonly dead = new Set<SimNode>();
   readonly #open = new Map<string, string>();
   #client: Promise<RailkvClient> | undefined;
@@ -45,13 +45,15 @@ export class Machines {
     this.#lastId = cluster.nodes.length;
   }
 
-  /** What has not come to an end, and what it waits for. */
+  /** The unfinished operations, each with what it is waiting for. */
   get open(): readonly string[] {
     return [...this.#open].map(([what, waits]) => `${what}: ${waits}`);
   }
 
-  /** A machine with an id and a zone of its own.
-   *  @param entered called once group 0 has it, before it has a directory */
+  /**
+   * Adds a machine that has a new id and a zone of its own.
+   * @param entered called when the placement group has registered the machine, before it has a data directory
+   */
   async join(random: SeededRandom, entered: (node: string) => void = () => undefined): Promise<SimNode> {
     this.#lastId += 1;
     const nodeId = `n${this.#lastId}`;
@@ -91,7 +93,7 @@ export class Machines {
       });
     let others = await enter();
     if (random.chance(0.3)) {
-      // The command was cut short before it had made a directory: it asks again under the same join id.
+      // Simulate a join that was interrupted before it created the data directory, and is repeated with the same join id.
       await this.#pass(random.between(10, 3_000));
       others = await enter();
     }
@@ -105,8 +107,10 @@ export class Machines {
     return node;
   }
 
-  /** Where too few would stay, another joins first.
-   *  @param begun called once the placement driver has taken it up */
+  /**
+   * Decommissions a node. If too few nodes would remain, another machine joins first.
+   * @param begun called when the placement driver has accepted the request
+   */
   async decommission(
     node: SimNode,
     random: SeededRandom,
@@ -128,7 +132,7 @@ export class Machines {
           throw error;
         }
       });
-      // Taken up before, and the answer was lost.
+      // NODE_REMOVED means that an earlier attempt was accepted, and its response was lost.
       if (refusal === undefined || refusal.reason === 'NODE_REMOVED') {
         this.#open.delete(what);
         begun();
@@ -139,16 +143,16 @@ export class Machines {
     }
   }
 
-  /** Silence counts soon. */
+  /** Shortens the timeouts after which the placement driver treats an unresponsive machine as down. */
   async hurry(): Promise<void> {
     const what = 'silence soon counts as death';
-    this.#client = undefined; // an operator's command is a process of its own, told who lives now
+    this.#client = undefined; // reconnect with current addresses, as each new CLI process does
     this.#open.set(what, 'nobody was asked yet');
     await this.#insist(what, (client) => client.operations.setSettings(SETTINGS, { timeoutMs: ATTEMPT_MS }));
     this.#open.delete(what);
   }
 
-  /** The directory is lost and the machine never comes back. */
+  /** Loses the machine permanently: its disk is wiped and it never restarts. */
   die(node: SimNode): void {
     if (node.up) node.kill('the machine is lost for good');
     node.disk.wipe();
@@ -157,7 +161,10 @@ export class Machines {
     this.keeper.bury(node);
   }
 
-  /** As many machines as the most copies that any group wants, those that leave not counted: what `group why` asks for. */
+  /**
+   * Adds machines until there are enough for the group with the most replicas, as `railkv group why` advises. Machines that are
+   * lost or leaving do not count.
+   */
   async replaceDead(random: SeededRandom): Promise<void> {
     const { nodes } = this.cluster;
     const staying = nodes.filter(({ lost, leaving }) => !lost && !leaving).length;
@@ -182,5 +189,5 @@ export class Machines {
   }
 }
 
-/** What a node says that was removed. */
+/** Part of the exit reason of a node that was removed. */
 export const REMOVED = 'was removed from its cluster';

@@ -24,7 +24,7 @@ interface Flags {
   readonly keepGoing?: true;
   readonly menu?: true;
   readonly core?: true;
-  /** Names, or parts of them; true: all. */
+  /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
   readonly planted?: true | readonly string[];
 }
 
@@ -116,7 +116,7 @@ async function main(flags: Flags): Promise<number> {
   return result.failures.length === 0 ? 0 : 1;
 }
 
-/** Needs the compiler, which a simulation does not. */
+/** Imports its code lazily, because planted bugs need the TypeScript compiler and an ordinary simulation does not. */
 async function lookForPlanted(flags: Flags): Promise<number> {
   const { runPlanted } = await import('./planted/index.js');
   const found = await runPlanted({

@@ -9,7 +9,7 @@ import type { SeededRandom } from './seeded-random.js';
 import { lossBudget } from './shape.js';
 import type { SimNode } from './sim-node.js';
 
-/** The metadata of each group's newest configuration among nodes that run and whose disks are sound, by group. */
+/** Returns, for each group, the metadata with the newest configuration. Only running nodes with intact disks are considered. */
 export function newestMetas(cluster: Cluster): Map<number, GroupMeta> {
   const newest = new Map<number, GroupMeta>();
   for (const node of cluster.live()) {
@@ -25,14 +25,14 @@ export function newestMetas(cluster: Cluster): Map<number, GroupMeta> {
 const isNewer = ({ epoch: a }: GroupMeta, { epoch: b }: GroupMeta): boolean =>
   a.confVersion > b.confVersion || (a.confVersion === b.confVersion && a.rangeVersion > b.rangeVersion);
 
-/** Neither lost nor told to leave. */
+/** Whether the node has its disk and is not being decommissioned. */
 const staysSound = (node: SimNode): boolean => !node.lost && !node.leaving;
 
 export interface Carriers {
   readonly group: number;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** Sound nodes without a copy. */
+  /** The healthy nodes that have no replica of the group. */
   readonly free: readonly string[];
   readonly ackQuorum: number;
 }
@@ -51,7 +51,7 @@ function carriersOf(cluster: Cluster, meta: GroupMeta): Carriers {
   };
 }
 
-/** Whether every group can elect, commit and answer without what is lost and this node. */
+/** Whether every group could still elect a leader, commit and reach its ack quorum without this node and the nodes already lost. */
 export function couldSpare(cluster: Cluster, node: SimNode): boolean {
   return [...newestMetas(cluster).values()].every(({ configuration, members }) => {
     const gone = members.filter(({ node: id }) => id === node.id || cluster.node(id).lost);
@@ -64,9 +64,12 @@ export function couldSpare(cluster: Cluster, node: SimNode): boolean {
   });
 }
 
-/** What a person does when disks are lost for good. Where two changes at once left a group too few sound copies to sell, fewer have
- *  to hold a sale; a copy that was begun on such a disk is taken back, or whoever asked for it would wait for it for ever.
- *  Placement replaces copies only once their nodes have been away for long. */
+/**
+ * Returns the changes that an administrator makes after disks are permanently lost. They are needed because the placement driver
+ * replaces a replica only after its node has been unavailable for a long time.
+ * - If two concurrent changes left a group with fewer healthy voters than its ack quorum, the ack quorum is lowered.
+ * - A learner on a lost disk is removed, because the request that added it would otherwise wait forever.
+ */
 export function afterLosses(cluster: Cluster): { readonly group: number; readonly change: GroupChange }[] {
   return [...newestMetas(cluster).values()].flatMap((meta) => {
     const { group, voters, learners, ackQuorum } = carriersOf(cluster, meta);
@@ -80,7 +83,10 @@ export function afterLosses(cluster: Cluster): { readonly group: number; readonl
   });
 }
 
-/** Draws changes that make sense now. `sparesDisks`: every group must be able to lose a disk at any time. */
+/**
+ * Draws random membership changes that are valid in the current state. With `sparesDisks`, it draws only changes after which
+ * every group can still tolerate the loss of a disk.
+ */
 export class ChangeDrawer {
   constructor(
     private readonly cluster: Cluster,
@@ -88,20 +94,20 @@ export class ChangeDrawer {
     private readonly sparesDisks: boolean,
   ) {}
 
-  /** A group that sells. */
+  /** Picks a ticket group, that is, any group except the placement group. */
   pickGroup(): Carriers | undefined {
     const groups = [...newestMetas(this.cluster).values()].filter(({ group }) => group > 0);
     return groups.length === 0 ? undefined : carriersOf(this.cluster, this.random.pick(groups));
   }
 
-  /** Ack quorums that a group of so many voters may have. */
+  /** Returns the ack quorums that are allowed for a group with this many voters. */
   #quorums(voters: number): number[] {
     return Array.from({ length: voters }, (_, at) => at + 1).filter(
       (ackQuorum) => !this.sparesDisks || lossBudget({ replicas: voters, ackQuorum }) > 0,
     );
   }
 
-  /** One for so many voters; `undefined` leaves it as it is, where it may stay. */
+  /** Picks an ack quorum for this many voters. It may return undefined, meaning "unchanged", if the current one is still allowed. */
   #quorumFor({ ackQuorum }: Carriers, voters: number): number | undefined {
     const possible = this.#quorums(voters);
     return possible.includes(ackQuorum) && this.random.chance(0.5) ? undefined : this.random.pick(possible);
@@ -111,7 +117,7 @@ export class ChangeDrawer {
     return this.#quorums(voters).length > 0;
   }
 
-  /** Who leaves: one whose disk is gone before the others. */
+  /** Picks the voter to remove, preferring a voter whose disk is lost. */
   #leaver({ voters }: Carriers): string {
     const lost = voters.filter((id) => this.cluster.node(id).lost);
     return lost.length > 0 && this.random.chance(0.7) ? this.random.pick(lost) : this.random.pick(voters);
@@ -131,7 +137,7 @@ export class ChangeDrawer {
     const spare = [...now.free, ...now.learners.filter((id) => !this.cluster.node(id).lost)];
     if (spare.length > 0 && this.#fits(now.voters.length + 1))
       return [this.#addition(now, this.random.pick(spare))];
-    // Everybody votes: one leaves, and comes back as another.
+    // Every node is already a voter, so remove one voter and add it back as a new replica.
     if (!this.#fits(now.voters.length - 1)) return undefined;
     const sound = now.voters.filter((id) => !this.cluster.node(id).lost);
     if (sound.length === 0) return undefined;
@@ -160,7 +166,7 @@ export class ChangeDrawer {
   }
 
   move(now: Carriers): GroupChange[] | undefined {
-    // After two changes at once it may have one voter, which spares no disk: a copy comes first.
+    // After two concurrent changes the group may have one voter, and cannot tolerate a lost disk. A replica must be added first.
     if (!this.#fits(now.voters.length)) return undefined;
     const from = this.#leaver(now);
     const spare = [...now.free, ...now.learners.filter((id) => !this.cluster.node(id).lost)];

@@ -1,11 +1,13 @@
-/** What can go wrong in a simulation, and how often: every kind of fault against the list that fault-tolerance people work from
- *  (TigerBeetle's and FoundationDB's simulators, Jepsen, and what LevelDB was seen to do). FAULTS.md is printed from here. */
+/**
+ * Lists the simulator's faults and how often they occur. The list is compared with the faults known from the simulators of
+ * TigerBeetle and FoundationDB, from Jepsen, and from observed behaviour of LevelDB. FAULTS.md is generated from this file.
+ */
 import { drawPlan, FAULT_CLASSES, FAULT_KINDS, type FaultKind } from './plan.js';
 
 interface Row {
   readonly fault: string;
   readonly kinds?: readonly FaultKind[];
-  /** How it is there without being a kind, or why it is not. */
+  /** For a fault that has no `kinds`: how the simulator covers it in another way, or why it is not covered. */
   readonly note?: string;
 }
 
@@ -206,7 +208,7 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
   ],
 };
 
-/** Kinds that no row names: there are none. */
+/** Returns the fault kinds that are missing from `MENU`. The result must be empty. */
 export const unlisted = (): FaultKind[] => {
   const listed = new Set(Object.values(MENU).flatMap((rows) => rows.flatMap(({ kinds }) => kinds ?? [])));
   return FAULT_KINDS.filter((kind) => !listed.has(kind));

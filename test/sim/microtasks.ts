@@ -7,5 +7,5 @@ interface WithTickCallback {
   readonly _tickCallback?: () => void;
 }
 
-/** Only from a macrotask: within a microtask it does nothing. */
+/** Runs all pending microtasks. Call it only from a macrotask, because it does nothing inside a microtask. */
 export const drainMicrotasks = (process as unknown as WithTickCallback)._tickCallback?.bind(process);

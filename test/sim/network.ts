@@ -11,23 +11,26 @@ import type { NodeClock, VirtualTime } from './virtual-clock.js';
 export interface NetworkWeather {
   readonly delayMsMin: number;
   readonly delayMsMax: number;
-  /** Of a frame between nodes. */
+  /** The probability that a frame between nodes is lost. */
   readonly lossChance: number;
   readonly duplicateChance?: number;
-  /** Overtakes, or is overtaken. */
+  /** The probability that a frame is delivered out of order. */
   readonly reorderChance?: number;
-  /** Of a frame: a bit of it flips. TLS finds it by the record's MAC and gives the connection up, with all that is on it. */
+  /**
+   * The probability that a bit of a frame flips. TLS detects that by its MAC and closes the connection, which loses all data in
+   * flight.
+   */
   readonly corruptChance?: number;
-  /** Of a message of a client, either way: its connection breaks there. */
+  /** The probability that a message to or from a client is lost, which breaks the client's connection. */
   readonly clientLossChance?: number;
 }
 
 export const CALM: NetworkWeather = { delayMsMin: 1, delayMsMax: 3, lossChance: 0 };
 
-/** All clients stand here. */
+/** The network endpoint that all clients share. */
 export const CLIENTS = 'clients';
 
-/** Until keepalive notices that a link is silent: see `peer-channel.ts`. */
+/** How long keepalive takes to notice that a link delivers nothing. See `peer-channel.ts`. */
 const NOTICED_MS = 8_000;
 
 export interface NetworkEvents {
@@ -43,14 +46,14 @@ export class SimNetwork {
   readonly #ends = new Map<string, SimTransport>();
   readonly #cut = new Set<string>();
   readonly #clogs = new Map<string, Clog>();
-  /** Messages of one type that one direction swallows. */
+  /** For each direction of a link, the type of Raft message that it drops. */
   readonly #filters = new Map<string, Message['type']>();
-  /** When the last frame of a direction arrives: the next one is not before it. */
+  /** For each direction, the arrival time of its last frame. The next frame does not arrive earlier. */
   readonly #lastArrival = new Map<string, number>();
-  /** Which connection a direction is at: frames of an earlier one never arrive. */
+  /** For each direction, the number of its current connection. Frames of an earlier connection never arrive. */
   readonly #connection = new Map<string, number>();
   weather: NetworkWeather = CALM;
-  /** Share of processes that end with their machine: nobody says that they are gone. */
+  /** The fraction of crashes that take down the whole machine, so that peers get no connection reset. */
   silentDeaths = 0;
   framesSent = 0;
   messagesSent = 0;
@@ -69,7 +72,7 @@ export class SimNetwork {
     return new SimTransport(this, nodeId, clock);
   }
 
-  /** Stops both directions between two places. */
+  /** Cuts the link between two endpoints in both directions. */
   cut(a: string, b: string): void {
     this.#cut.add(`${a}>${b}`).add(`${b}>${a}`);
   }
@@ -87,7 +90,7 @@ export class SimNetwork {
     for (const other of others) if (other !== nodeId) this.cut(nodeId, other);
   }
 
-  /** What is sent stays on the way until it is released, then all arrives. */
+  /** Holds back everything that is sent in this direction, until `unclog` delivers it. */
   clog(from: string, to: string): void {
     const direction = `${from}>${to}`;
     if (!this.#clogs.has(direction)) this.#clogs.set(direction, { held: [] });
@@ -100,8 +103,10 @@ export class SimNetwork {
     for (const arrive of clog?.held ?? []) this.time.at(this.time.nowMs + 1, arrive);
   }
 
-  /** Swallows what is sent without a word, as a real network does: `cut` tells the sender at once. TCP holds on to all of it and
-   *  sends it again, until keepalive gives the connection up. */
+  /**
+   * Stops delivery without any error, as a real network does, whereas `cut` fails a send immediately. TCP buffers and retransmits
+   * the data until keepalive closes the connection.
+   */
   silence(from: string, to: string): void {
     const direction = `${from}>${to}`;
     this.clog(from, to);
@@ -114,7 +119,7 @@ export class SimNetwork {
     });
   }
 
-  /** Ends a silence. */
+  /** Undoes `silence`. */
   unsilence(from: string, to: string): void {
     this.unclog(from, to);
     this.mend(from, to);
@@ -129,7 +134,7 @@ export class SimNetwork {
     return this.#filters.get(`${from}>${to}`);
   }
 
-  /** What is on the way in this direction never arrives. */
+  /** Resets the connection in this direction, so that the data in flight never arrives. */
   reset(from: string, to: string): void {
     const direction = `${from}>${to}`;
     this.#connection.set(direction, (this.#connection.get(direction) ?? 0) + 1);
@@ -153,7 +158,7 @@ export class SimNetwork {
     if (this.#ends.get(transport.nodeId) === transport) this.#ends.delete(transport.nodeId);
   }
 
-  /** That a process ended. */
+  /** Notifies the other nodes that a process has exited. */
   tellOthers(dead: SimTransport): void {
     for (const end of this.#ends.values()) end.peerDied(dead);
   }
@@ -162,12 +167,12 @@ export class SimNetwork {
     return this.#cut.has(`${from}>${to}`);
   }
 
-  /** The transport at the other end, when a frame can pass now. */
+  /** Returns the transport of `to`, or undefined if a frame cannot reach it at present. */
   reach(from: string, to: string): SimTransport | undefined {
     return this.isCut(from, to) ? undefined : this.#ends.get(to);
   }
 
-  /** Delivers later, in order per direction, or never. */
+  /** Delivers a frame after a delay, normally in order within its direction. Network faults may drop it. */
   deliver(from: string, to: string, arrive: (at: SimTransport) => void): void {
     const end = this.reach(from, to);
     const { weather, random } = this;
@@ -193,7 +198,10 @@ export class SimNetwork {
     }
   }
 
-  /** One trip of anything: late, held up by clogs, gone with its connection. */
+  /**
+   * Carries any message over one link. The message is delayed, waits while the link is clogged, and is lost if its connection
+   * resets.
+   */
   carry(from: string, to: string, enter: () => void, inOrder: boolean): void {
     const direction = `${from}>${to}`;
     const connection = this.#connection.get(direction) ?? 0;

@@ -9,10 +9,10 @@ import { entryHash } from './entry-hash.js';
 import type { SimEvent } from './world.js';
 
 export interface Observer {
-  /** Of this process: what it does after its end does not count. */
+  /** Whether the observed process still runs. Anything that it does after it was killed is ignored. */
   readonly alive: () => boolean;
   readonly emit: (event: SimEvent) => void;
-  /** An entry is about to be applied, or was: the process may end here. */
+  /** Called before and after an entry is applied. The simulator may kill the process at these points. */
   readonly applying: () => void;
 }
 
@@ -25,7 +25,7 @@ interface Splitting {
   splitDone(): void;
 }
 
-/** Before the node runs: its recovered replicas, and those that it opens later. */
+/** Observes the node's recovered replicas and those that it opens later. Call it before the node runs. */
 export function observe(node: string, core: NodeCore, observer: Observer): void {
   const { host, registry } = core;
   for (const replica of host.replicas()) observeReplica(node, replica, observer);
@@ -53,7 +53,7 @@ function observeReplica(node: string, replica: HostedReplica, observer: Observer
     range: replica.meta.range,
   });
   observeMachine(node, replica, observer);
-  // What is left of it after a split goes on under another machine.
+  // After a split the replica continues with a new state machine, which must be observed too.
   const splitting = replica as HostedReplica & Splitting;
   const splitDone = splitting.splitDone.bind(replica);
   splitting.splitDone = () => {
@@ -73,7 +73,7 @@ function observeReplica(node: string, replica: HostedReplica, observer: Observer
   };
 }
 
-/** What the entry that was just applied cuts off; an order that came too late cuts nothing. */
+/** Returns the split key and child group if the entry just applied splits the group. An outdated split command splits nothing. */
 function splitOf({ splitOrdered: order }: Applies): { key: Uint8Array; child: number } | undefined {
   if (order === undefined) return undefined;
   return { key: Uint8Array.from(order.key ?? []), child: order.child ?? 0 };

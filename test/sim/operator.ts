@@ -14,16 +14,16 @@ export interface OperatorWorld {
 }
 
 export interface ChangeWatcher {
-  /** A leader has taken it up, or there is nothing left to do. */
+  /** Called when a leader has accepted the change, or the change turns out to be done already. */
   begun(what: string): void;
   ended(what: string, refused: RailkvError | undefined): void;
 }
 
-/** Of one attempt; the change itself goes on at its leader. */
+/** The timeout of one attempt. The leader continues the change after the attempt has timed out. */
 const ATTEMPT_MS = 5_000;
 const AGAIN_MS = 300;
 
-/** Nothing was refused for good: somebody has to be found, or waited for. */
+/** The error reasons that are temporary. The request is retried until a leader is found or becomes ready. */
 const PASSING: ReadonlySet<string> = new Set([
   'CHANGE_PENDING',
   'NO_LEADER',
@@ -39,26 +39,26 @@ const PASSING: ReadonlySet<string> = new Set([
 
 interface Open {
   readonly what: string;
-  /** What it waits for, as the leader or the last refusal said. */
+  /** What the change is waiting for, according to the leader's last response or the last error. */
   waits: string;
 }
 
 export class Operator {
   readonly #open = new Set<Open>();
   #client: Promise<RailkvClient> | undefined;
-  /** Nodes to which it had copies brought, or tried to. */
+  /** The nodes to which this administrator added or moved a replica, or tried to. */
   readonly brought = new Set<string>();
   done = 0;
   refused = 0;
 
   constructor(private readonly world: OperatorWorld) {}
 
-  /** Changes that have not come to an end. */
+  /** The unfinished changes, each with what it is waiting for. */
   get open(): readonly string[] {
     return [...this.#open].map(({ what, waits }) => `${what}: ${waits}`);
   }
 
-  /** One after the other; what is refused ends them. Never rejects. */
+  /** Makes the changes in order, and returns false at the first one that is rejected. The promise never rejects. */
   async carryOut(group: number, changes: readonly GroupChange[], watcher: ChangeWatcher): Promise<boolean> {
     for (const change of changes) if (!(await this.#one(group, change, watcher))) return false;
     return true;

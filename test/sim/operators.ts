@@ -7,7 +7,7 @@ import type { Cluster } from './cluster.js';
 const OPERATOR: Caller = { id: 'operator', role: 'operator' };
 const PASSING = ['NOT_LEADER', 'NO_LEADER', 'NOT_PLACEMENT', 'SHUTTING_DOWN', 'UNKNOWN'];
 
-/** @throws RailkvError why it is refused */
+/** @throws RailkvError if the request is rejected */
 export async function ask<Answer>(
   cluster: Cluster,
   call: (operations: OperationsService, caller: Caller) => Promise<Answer>,

@@ -72,7 +72,11 @@ export class OrderServices {
     });
   }
 
-  /** @param beside another instance, which has the same bank  @param calls what it makes of its client */
+  /**
+   * Starts an instance of the services.
+   * @param beside another instance, whose bank this instance shares
+   * @param calls wraps the instance's railkv client, so that a test can intercept its calls
+   */
   static async start(
     cluster: Cluster,
     beside?: OrderServices,
@@ -128,7 +132,7 @@ export class OrderServices {
     return this.orders.get(caller, { reference }, this.byMs);
   }
 
-  /** Pays as a person does, and looks. */
+  /** Pays for the order at the bank as a buyer does, and then reads the order. */
   async pay(reference: string): Promise<pb.PlacedOrder.$Properties> {
     const { payment } = await this.payments.begin(ALICE, { reference });
     await this.bank.pay(payment ?? '');

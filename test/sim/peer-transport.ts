@@ -16,11 +16,11 @@ import type { Gate } from './gate.js';
 import type { SimNetwork } from './network.js';
 import type { NodeClock } from './virtual-clock.js';
 
-/** How long a call notices nothing when the other side says nothing: keepalive. */
+/** The keepalive timeout: how long a call waits for an unresponsive peer before it fails. */
 const KEEPALIVE_MS = 3_000;
-/** A process that died tells its connections, if the network lets it. */
+/** The delay until the connections of a dead process are reset, if the network is intact. */
 const RESET_MS = 5;
-/** Until it is dialled again, and nobody listens. */
+/** The range of delays until a node redials a dead peer and the connection is refused. */
 const REFUSED_MS_MIN = 40;
 const REFUSED_MS_MAX = 120;
 
@@ -30,12 +30,12 @@ export class SimTransport implements PeerTransport {
   /** Peers that accepted our Hello, by the transport object that did: a restarted peer is greeted again. */
   readonly #greeted = new Map<string, SimTransport>();
   readonly refusals: string[] = [];
-  /** Of this process: as its first Hello said. */
+  /** The incarnation of this process, as sent in its first Hello. */
   #incarnation: number | undefined;
   readonly #deathWatch = new Set<() => void>();
-  /** Hears that the node is about to listen: all its parts are there, and none has run. */
+  /** Called just before the node starts to listen, when all its components exist and none has run yet. */
   onStart: (() => void) | undefined;
-  /** Asked before each frame leaves; may end the process. */
+  /** Called before each frame is sent. It may kill the process. */
   beforeSend: (() => void) | undefined;
 
   constructor(
@@ -70,7 +70,7 @@ export class SimTransport implements PeerTransport {
     this.#deathWatch.clear();
   }
 
-  /** A peer's process ended, and its system is there to say so. */
+  /** Handles a peer whose process exited while its machine stayed up, so that new connections to it are refused. */
   peerDied(peer: SimTransport): void {
     const { network, nodeId, clock } = this;
     if (this.#greeted.get(peer.nodeId) !== peer) return;
@@ -81,7 +81,10 @@ export class SimTransport implements PeerTransport {
     });
   }
 
-  /** @returns how to watch no longer */
+  /**
+   * Calls `tell` when this process dies.
+   * @returns a function that cancels the subscription
+   */
   onDeath(tell: () => void): () => void {
     this.#deathWatch.add(tell);
     return () => this.#deathWatch.delete(tell);
@@ -96,7 +99,7 @@ export class SimTransport implements PeerTransport {
     end.clock.soon(() => end.handlers.refused(this.nodeId, refusal));
   }
 
-  /** The connection to a peer broke: the next frame greets it again. */
+  /** Records that the connection to a peer broke, so that the next frame is preceded by a new Hello. */
   forget(node: string): void {
     this.#greeted.delete(node);
   }

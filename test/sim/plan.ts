@@ -8,7 +8,7 @@ import type { StoreLimits } from '../../src/store/limits.js';
 import { SeededRandom } from './seeded-random.js';
 import { drawShape, lossBudget, type Shape } from './shape.js';
 
-/** Kinds by class; the class is what a seed switches on first. */
+/** The kinds of fault, grouped in classes. A seed first chooses classes, and then kinds within them. */
 export const FAULT_CLASSES = {
   weather: ['delay', 'loss', 'duplicate', 'reorder', 'corrupt', 'clientLoss'],
   partition: ['isolate', 'isolateLeader', 'split', 'oneWay', 'ring', 'bridge', 'cutLink', 'clientsCut'],
@@ -63,13 +63,13 @@ export type FaultKind = (typeof FAULT_CLASSES)[FaultClass][number];
 export const FAULT_KINDS: readonly FaultKind[] = Object.values(FAULT_CLASSES).flat();
 
 export interface Fault {
-  /** What `--keep` names. */
+  /** The number by which `--keep` selects this fault. */
   readonly id: number;
   readonly kind: FaultKind;
   readonly atMs: number;
-  /** How long it lasts, or until the node comes back. */
+  /** How long the fault lasts. For a crash, the time until the node restarts. */
   readonly forMs: number;
-  /** Seed of everything else about it. */
+  /** The seed for all other random choices of this fault. */
   readonly dice: number;
 }
 
@@ -78,33 +78,33 @@ export interface Plan {
   readonly shape: Shape;
   readonly limits: Partial<HostLimits>;
   readonly storeLimits: Partial<StoreLimits>;
-  /** After the bootstrap: how long faults may begin. */
+  /** The length of the period after the bootstrap in which faults may begin. */
   readonly durationMs: number;
   readonly faults: readonly Fault[];
-  /** How many disks these faults may damage or lose for good. */
+  /** How many disks these faults may permanently corrupt or lose. */
   readonly disksToLose: number;
-  /** The least ack quorum that any group may come to have. */
+  /** The lowest ack quorum that any group may have during the run. */
   readonly leastAckQuorum: number;
-  /** With no more machines than these, another one comes before one leaves: what is drawn has to be able to happen. */
+  /** If the cluster has at most this many machines, a new one joins before one leaves, so that the planned faults remain possible. */
   readonly machinesKept: number;
   /** The nodes start with an older version, which the fault `upgrade` replaces. */
   readonly startsOld: boolean;
-  /** Services run beside the cluster: buyers are told, and pay at a bank. */
+  /** Whether the notification and payment services run, so that buyers are notified and pay at a simulated bank. */
   readonly services: boolean;
 }
 
 export interface PlanOptions {
-  /** Only faults of these kinds; absent: all. */
+  /** Draws only faults of these kinds. By default all kinds may be drawn. */
   readonly kinds?: readonly FaultKind[];
-  /** Of the part with faults. */
+  /** The length of the period in which faults may begin. */
   readonly durationMs?: number;
   /** Only the faults with these ids. */
   readonly keep?: readonly number[];
-  /** Whether services run beside the cluster; absent: as each seed draws. */
+  /** Whether the notification and payment services run. By default each seed decides. */
   readonly services?: boolean;
 }
 
-/** How long a fault of the kind lasts, ms: least and most. */
+/** The minimum and maximum duration of each kind of fault, in ms. */
 const LASTS: Partial<Record<FaultKind, readonly [number, number]>> = {
   crashAll: [10, 3_000],
   crashLoop: [10, 500],
@@ -119,9 +119,9 @@ const LASTS: Partial<Record<FaultKind, readonly [number, number]>> = {
 };
 const LASTS_DEFAULT = [100, 8_000] as const;
 
-/** Where every group has to be able to lose a disk, its members can only change by way of a machine without a copy. */
+/** The machines needed to change members if every group must always tolerate a lost disk. One machine must have no replica. */
 const SPARING_MACHINES = 4;
-/** Of one machine alone no member can change. */
+/** The machines needed for any membership change. */
 const CHANGEABLE_MACHINES = 2;
 
 const isOf = (kind: FaultKind, group: FaultClass): boolean =>
@@ -129,11 +129,11 @@ const isOf = (kind: FaultKind, group: FaultClass): boolean =>
 
 const isMember = (kind: FaultKind): boolean => isOf(kind, 'members');
 
-/** Lasts to the end: it colours the whole run. */
+/** The network faults that last for the whole fault phase. */
 const WEATHER: ReadonlySet<FaultKind> = new Set(FAULT_CLASSES.weather);
-/** Nobody survives many of them. */
+/** The faults that are not repeated, because no cluster survives many of them. */
 const ONCE: ReadonlySet<FaultKind> = new Set([...FAULT_CLASSES.damage, 'deadForGood', 'lostQuorum']);
-/** A disk is damaged or lost for good. */
+/** Whether a fault of this kind permanently corrupts or loses a disk. */
 const costsDisk = (kind: FaultKind): boolean => isOf(kind, 'damage') || kind === 'deadForGood';
 
 export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
@@ -170,7 +170,10 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   };
 }
 
-/** Links need two ends, rings five nodes, and disks to lose must be spare, whoever the members are. */
+/**
+ * Whether the fault is possible in a cluster of this shape. Link faults need two nodes, and a ring needs five. A disk may be lost
+ * only if every group tolerates that, even after membership changes.
+ */
 function canHappen(kind: FaultKind, shape: Shape, kinds: readonly FaultKind[]): boolean {
   const sparesDisks = lossBudget(shape) > 0;
   if (costsDisk(kind)) return sparesDisks;
@@ -180,21 +183,21 @@ function canHappen(kind: FaultKind, shape: Shape, kinds: readonly FaultKind[]): 
     if (!sparesDisks || !kinds.some(costsDisk)) return true;
     return shape.nodes === 3 ? kind === 'transfer' : kind !== 'island';
   }
-  // Of a client that knew one node, and that one was removed, nobody can say whom to ask.
+  // If the only node that a client knows is removed, the client cannot find the rest of the cluster.
   if (kind === 'decommission') return shape.nodes > 1;
   if (kind === 'ring') return shape.nodes >= 5;
   if (kind === 'clientsCut' || shape.nodes > 1) return true;
   return !isOf(kind, 'partition') && !isOf(kind, 'link') && kind !== 'silence';
 }
 
-/** A kind for which no disk is left would never strike. */
+/** Drops random disk-destroying kinds until there are at most `disks` of them, because the others could never be injected. */
 function withinBudget(random: SeededRandom, kinds: readonly FaultKind[], disks: number): FaultKind[] {
   const damage = kinds.filter(costsDisk);
   while (damage.length > disks) damage.splice(random.between(0, damage.length - 1), 1);
   return kinds.filter((kind) => !costsDisk(kind) || damage.includes(kind));
 }
 
-/** Now and then so small that every bound is met. */
+/** Draws the host limits. They are sometimes very small, so that a short run reaches every limit. */
 function drawLimits(random: SeededRandom): Partial<HostLimits> {
   const limits: { -readonly [Key in keyof HostLimits]?: number } = {};
   if (random.chance(0.5)) {
@@ -208,7 +211,7 @@ function drawLimits(random: SeededRandom): Partial<HostLimits> {
   if (random.chance(0.2)) limits.frameBytesMax = random.between(256, 8_192);
   if (random.chance(0.2)) limits.cacheBytesMax = 0;
   if (random.chance(0.3)) limits.quiesceAfterTicks = random.between(3, 20);
-  // Not drawn by itself: what a seed draws after it stays what it was.
+  // These two limits are derived, because an extra random draw would change every later draw of existing seeds.
   if (limits.quiesceAfterTicks !== undefined) limits.quiesceDeadTicks = 2 * limits.quiesceAfterTicks + 20;
   if (limits.checkpointsAtOnce !== undefined) limits.longEntryBytes = 1;
   if (random.chance(0.2)) limits.heartbeatTicks = random.between(1, 4);
@@ -257,7 +260,7 @@ function drawFaults(random: SeededRandom, kinds: readonly FaultKind[], durationM
     }
   }
   if (kinds.includes('upgrade')) {
-    // Once and early, so that the migration meets the other faults.
+    // Upgrade once and early, so that the migration overlaps with the other faults.
     const thirdMs = Math.ceil(durationMs / 3);
     const [atMs, forMs] = [random.between(thirdMs >> 1, thirdMs), random.between(1, thirdMs)];
     drawn.push({ kind: 'upgrade', atMs, forMs, dice: dice() });

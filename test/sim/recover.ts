@@ -25,14 +25,21 @@ export async function survey(cluster: Cluster): Promise<Survey> {
   return { nodes, placed };
 }
 
-/** @throws Error with every reason why there is no plan */
+/**
+ * Makes a recovery plan.
+ * @throws Error with all the reasons if no plan is possible
+ */
 export async function planned(cluster: Cluster, lost: readonly string[]): Promise<RecoveryPlan> {
   const plan = planRecovery(await survey(cluster), lost, cluster.random);
   if ('refused' in plan) throw new Error(plan.refused.join('; '));
   return plan;
 }
 
-/** @returns how many replicas were not so already. @throws RailkvError as the nodes refuse */
+/**
+ * Applies a recovery plan.
+ * @returns how many replicas it changed
+ * @throws RailkvError if a node rejects a step
+ */
 export async function apply(cluster: Cluster, plan: RecoveryPlan): Promise<number> {
   let changed = 0;
   const { giveUp, takeOver } = ordersOf(plan);

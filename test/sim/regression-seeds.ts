@@ -6,9 +6,9 @@ import type { FaultKind } from './plan.js';
 
 export interface RegressionSeed {
   readonly seed: number;
-  /** As `--faults` gave them; absent: what the seed draws. */
+  /** The value of `--faults`. If absent, the seed chooses the kinds. */
   readonly kinds?: readonly FaultKind[];
-  /** Of the part with faults; absent: what the seed draws. */
+  /** The length of the fault phase. If absent, the seed chooses it. */
   readonly durationMs?: number;
   readonly found: string;
 }

@@ -6,7 +6,7 @@ import type { Route } from '../../src/client/routing/cluster-types.js';
 import { type Insertion, RouteCache } from '../../src/client/routing/route-cache.js';
 
 export class RememberingRoutes extends RouteCache {
-  /** In the order in which they came, each epoch of a group once. */
+  /** Every route that was ever inserted, oldest first, with one entry for each epoch of a group. */
   readonly #past = new Map<string, { readonly route: Route; readonly expiresMs: number }>();
 
   override insert(route: Route, expiresMs: number): Insertion {
@@ -16,12 +16,12 @@ export class RememberingRoutes extends RouteCache {
     return super.insert(route, expiresMs);
   }
 
-  /** Nothing is known any more. */
+  /** Clears the cache. */
   forget(): void {
     for (const { route } of this.#past.values()) this.invalidate(route.group);
   }
 
-  /** Of each key the first range that this client ever knew, with the members and the leader of then. */
+  /** Restores, for each key, the first route that this client ever had, with the members and the leader of that time. */
   goBack(): void {
     this.forget();
     for (const { route, expiresMs } of this.#past.values())

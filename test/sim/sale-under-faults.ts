@@ -18,7 +18,7 @@ export interface SaleReport {
   readonly unknown: number;
   readonly refused: ReadonlyMap<string, number>;
   readonly kills: number;
-  /** Snapshots installed by the nodes as they are at the end. */
+  /** The snapshots installed by the processes that are running at the end. Earlier processes are not counted. */
   readonly installs: number;
 }
 
@@ -118,7 +118,7 @@ class Sale {
     }
   }
 
-  /** To any node, leader or not: those that are not say so. */
+  /** Sends the attempt to the given node, which need not be the leader. A node that is not the leader rejects it. */
   #send(node: SimNode, attempt: Attempt): void {
     const command = pb.Command.encode(attempt.command).finish();
     const routed = { group: this.#group, maybeDone: attempt.maybeDone };
@@ -174,7 +174,10 @@ class Sale {
     this.#checkExits();
   }
 
-  /** What is unknown is asked again under its own id; it must come to an end now. */
+  /**
+   * Retries each attempt whose outcome is unknown, with the same request id. Each must get a result, because all faults are
+   * healed.
+   */
   async #settle(): Promise<void> {
     for (const attempt of this.#attempts) {
       if (attempt.seat !== undefined) continue;

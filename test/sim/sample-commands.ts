@@ -6,7 +6,7 @@ export const LINE = 'jinghu';
 export const RUN: pb.RunKey.$Properties = { line: LINE, train: 'G1', date: '2026-12-02' };
 const STATIONS = ['VNP', 'JNK', 'NKH', 'AOH'];
 
-/** notAfter of commands in tests: ten minutes after virtual time began, moved on with the clock. */
+/** The `notAfterMs` (expiry time) of a test command: ten minutes after the given virtual time. */
 export const notAfter = (nowMs: number): number => EPOCH_MS + nowMs + 10 * 60_000;
 
 export function lineEntry(line = LINE): pb.LineCatalogueEntry.$Properties {
@@ -39,7 +39,7 @@ export function purchase(
     readonly run?: pb.RunKey.$Properties;
     readonly holdMs?: number;
     readonly passenger?: string;
-    /** In CNY; absent: it has no price. */
+    /** The fare in CNY. If absent, the order has no price. */
     readonly fare?: number;
   } = {},
 ): pb.Command.$Properties {

@@ -13,7 +13,10 @@ import { StoreError } from '../../src/store/store-error.js';
 import type { Cluster } from './cluster.js';
 import type { SimNode } from './sim-node.js';
 
-/** At equal index. @returns the difference, or undefined */
+/**
+ * Compares the rows of replicas that have applied the same index.
+ * @returns the difference, or undefined if there is none
+ */
 export async function servedOtherwise(cluster: Cluster): Promise<string | undefined> {
   const seen = new Map<string, { readonly node: string; readonly digest: BucketDigest }>();
   for (const node of cluster.live())
@@ -26,7 +29,7 @@ export async function servedOtherwise(cluster: Cluster): Promise<string | undefi
   return undefined;
 }
 
-/** By group, index and bucket. What a node refuses to serve is none of it. */
+/** Returns the digests of the node's rows, keyed by group, index and bucket. Buckets that the node refuses to serve are left out. */
 async function served(node: SimNode): Promise<ReadonlyMap<string, BucketDigest>> {
   const found = new Map<string, BucketDigest>();
   const copy = new MemoryDisk();

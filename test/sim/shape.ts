@@ -10,7 +10,7 @@ export interface Shape {
   readonly withoutPlacement: number;
 }
 
-/** Those that people run. */
+/** The shapes that are common in production. `weight` is the relative probability of each. */
 const SHAPES: readonly (Shape & { readonly weight: number })[] = [
   { nodes: 3, replicas: 3, ackQuorum: 2, withoutPlacement: 0, weight: 9 },
   { nodes: 3, replicas: 3, ackQuorum: 3, withoutPlacement: 0, weight: 2 },
@@ -22,7 +22,10 @@ const SHAPES: readonly (Shape & { readonly weight: number })[] = [
   { nodes: 1, replicas: 1, ackQuorum: 1, withoutPlacement: 0, weight: 1 },
 ];
 
-/** @param members whether members are going to change: there is somebody who is none yet, as often as not */
+/**
+ * @param members whether the seed changes group members. If so, an arbitrary shape is more likely, because it often has a spare
+ *   node.
+ */
 export function drawShape(random: SeededRandom, members: boolean): Shape {
   if (members ? random.chance(0.7) : random.chance(0.2)) return drawAny(random);
   const total = SHAPES.reduce((sum, { weight }) => sum + weight, 0);
@@ -45,8 +48,10 @@ function drawAny(random: SeededRandom): Shape {
   };
 }
 
-/** How many disks may be damaged or lost for good so that the rest can elect, commit and answer, and nothing that was
- *  answered is lost. */
+/**
+ * Returns how many disks may be permanently corrupted or lost. The remaining replicas must still be able to elect a leader,
+ * commit and reach the ack quorum, and no acknowledged command may be lost.
+ */
 export function lossBudget({ replicas, ackQuorum }: Pick<Shape, 'replicas' | 'ackQuorum'>): number {
   const majority = Math.floor(replicas / 2) + 1;
   const election = Math.max(majority, replicas - ackQuorum + 1);

@@ -15,30 +15,35 @@ import type { VirtualTime } from './virtual-clock.js';
 import type { DurableGroup, EntrySeen } from './world.js';
 
 export interface DiskWeather {
-  /** Of a synced write. */
+  /** The range of latencies of a synced write. */
   readonly syncMsMin: number;
   readonly syncMsMax: number;
   readonly readMsMax: number;
 }
 
-/** A disk that no longer said how much is free would be taken for as full as it last said. */
+/**
+ * The free space that a disk reports when it stops being full. It must report a number, or the node would keep using the last
+ * one.
+ */
 export const ROOM_AGAIN_BYTES = 2 ** 40;
 
 export const PROMPT_DISK: DiskWeather = { syncMsMin: 1, syncMsMax: 3, readMsMax: 0 };
 
-/** Where a process may be stopped for good around its disk: before a write begins, while it is under way, or when it is
- *  durable and nobody was told. */
+/**
+ * The points of a disk write at which a process can be killed: before the write begins, while it is in progress, or after it is
+ * durable but before the process is notified.
+ */
 export type DiskBoundary = 'before' | 'during' | 'after';
 
 export interface DiskEvents {
   durable(groups: readonly DurableGroup[]): void;
-  /** The armed boundary was reached: the power goes. */
+  /** Called when an operation reaches the point that was chosen with `arm`. The node then loses power. */
   boundary(at: DiskBoundary, operation: DiskOperation): void;
-  /** How a completion reaches the process. */
+  /** Delivers the completion of a disk operation to the process. */
   pass(run: () => void): void;
 }
 
-/** One fault that waits for its operation. */
+/** A fault that is waiting for the disk operation that triggers it. */
 interface Armed {
   readonly boundary: DiskBoundary | 'error';
   readonly target: string | undefined;
@@ -57,16 +62,16 @@ const KINDS: Readonly<Record<Access, readonly DiskOperation['kind'][]>> = {
   open: ['open'],
 };
 
-/** Any write to the databases while a snapshot is received, put in place, or dropped. */
+/** A target that matches any database write while a snapshot is being received, installed or discarded. */
 export const INSTALL = 'an install';
 
 export interface ArmOptions {
   readonly kind?: Access;
-  /** A database or a file, or `INSTALL`. */
+  /** The name of a database or a file, or `INSTALL`. */
   readonly target?: string | undefined;
-  /** Of an error. */
+  /** For an injected error: its code. */
   readonly code?: DiskError['code'];
-  /** Of an error: it was done all the same. */
+  /** For an injected error: whether the operation takes effect although it reports failure. */
   readonly kept?: boolean;
   readonly struck?: (operation: DiskOperation) => void;
 }
@@ -74,12 +79,12 @@ export interface ArmOptions {
 export class SimDisk {
   readonly memory: MemoryDisk;
   weather = PROMPT_DISK;
-  /** Nothing completes before; 0: it works. */
+  /** No operation completes before this time. 0 means that the disk is not stalled. */
   stalledUntilMs = 0;
   readonly #armed = new Set<Armed>();
-  /** Rows of a snapshot are on the disk that are not dropped yet. */
+  /** Whether the disk holds staged rows of a snapshot that have not been deleted yet. */
   #installing = false;
-  /** There was no room: told once, then it is to be set again. */
+  /** Called when a write fails because the disk is full. It is called only once, and must then be set again. */
   onFull: (() => void) | undefined;
 
   constructor(
@@ -102,7 +107,10 @@ export class SimDisk {
     });
   }
 
-  /** The `nth` next operation of the kind is where it happens. @returns how to take it back */
+  /**
+   * Schedules a crash or an error for the `nth` matching operation from now.
+   * @returns a function that cancels the fault
+   */
   arm(boundary: DiskBoundary | 'error', nth: number, options: ArmOptions = {}): () => void {
     const { kind = 'write', target, code = 'EIO', kept = false, struck } = options;
     const armed = { boundary, target, kind, code, kept, struck, countdown: nth };
@@ -119,7 +127,7 @@ export class SimDisk {
     this.onFull = undefined;
   }
 
-  /** What a process opens. */
+  /** The disk interface that a node's process uses. */
   get disk(): Disk {
     const { memory } = this;
     return {
@@ -136,7 +144,7 @@ export class SimDisk {
     };
   }
 
-  /** The logs as the disk holds them now. */
+  /** Returns the Raft logs that are currently on the disk. */
   logs(): DurableGroup[] {
     const [, table] = this.memory.image().engines.find(([name]) => name === 'log') ?? [];
     if (table === undefined) return [];
@@ -203,7 +211,7 @@ export class SimDisk {
     return target === INSTALL && this.#installing && DATABASES.includes(operation.target);
   }
 
-  /** Looks only at whether a snapshot is staged. */
+  /** Wraps the state database, only to track whether a snapshot is staged. */
   #watched(engine: Engine): Engine {
     this.#installing = false;
     return {
@@ -247,7 +255,7 @@ const STAGED_TABLE = 4;
 const RECORD_TABLE = 2;
 const ENTRY_TABLE = 3;
 
-/** What a batch of the log says of each group: its record, and the entries beside it. */
+/** Decodes a write batch of the log database into each group's metadata record and entries. */
 function groupsOf(ops: readonly Op[]): DurableGroup[] {
   const entries = new Map<number, EntrySeen[]>();
   const groups: DurableGroup[] = [];

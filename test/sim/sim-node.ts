@@ -20,12 +20,12 @@ import { SimDisk } from './sim-disk.js';
 import { NodeClock } from './virtual-clock.js';
 import type { NodeView } from './world.js';
 
-/** How a simulated process ends. */
+/** Thrown to unwind the stack when a simulated process exits. */
 export class SimulatedExit extends Error {
   override readonly name = 'SimulatedExit';
 }
 
-/** Where a process may be made to end: `nth` effect of the kind from now. */
+/** The actions, other than disk operations, at which `armCrash` can kill a process: sending a frame and applying an entry. */
 export type CodeBoundary = 'send' | 'apply';
 
 const NO_DAMAGE: ReadonlyMap<GroupId, string> = new Map();
@@ -37,13 +37,13 @@ export class SimNode implements NodeView {
   transport: SimTransport | undefined;
   /** Why the process ended by itself. */
   exitReason: string | undefined;
-  /** Its disk is damaged or lost for good. */
+  /** Whether the node's disk is permanently corrupt or lost. */
   lost = false;
-  /** Somebody decommissions it. */
+  /** Whether the node is being decommissioned. */
   leaving = false;
-  /** Rises with each process. */
+  /** Incremented each time a process starts on this node. */
   life = 0;
-  /** A boundary was reached: told before the process ends there. */
+  /** Called when a scheduled crash point is reached, just before the process is killed. */
   onBoundary: ((where: string) => void) | undefined;
   readonly #random: SeededRandom;
   #armed: { readonly at: CodeBoundary; countdown: number } | undefined;
@@ -121,14 +121,16 @@ export class SimNode implements NodeView {
     };
   }
 
-  /** Whom it asks at its next start: as `serve` keeps it in a file beside the store. That it was removed is not kept, as if
-   *  that file were lost: its peers have to say so again. */
+  /**
+   * Stores the peers to contact at the next start, as `serve` does in a file beside the store. The node's own removal is not
+   * stored, as if that file were lost, so its peers must report the removal again.
+   */
   #remember(nodes: readonly NodeAddress[]): void {
     const own = this.config.nodes.filter(({ nodeId }) => nodeId === this.id);
     this.config = { ...this.config, nodes: [...own, ...nodes.filter(({ nodeId }) => nodeId !== this.id)] };
   }
 
-  /** Another version of the program from its next start on. */
+  /** Installs another version of railkv, which takes effect at the next start. */
   install(versions: Versions): void {
     this.config = { ...this.config, versions };
   }
@@ -142,7 +144,7 @@ export class SimNode implements NodeView {
     });
   }
 
-  /** A process begins; an earlier one must have ended. Never resolves when the process ends meanwhile. */
+  /** Starts a process. The previous process must have ended. The promise never resolves if the process dies while starting. */
   async start(): Promise<void> {
     const { rate, errorMs } = this.clock;
     const clock = new NodeClock(this.cluster.time);
@@ -190,12 +192,12 @@ export class SimNode implements NodeView {
       this.cluster.emit({ kind: 'started', node: this.id, incarnation: node.core.store.incarnation });
   }
 
-  /** The power goes: what was not synced is lost. */
+  /** Cuts the power. Writes that were not synced are lost. */
   kill(reason = 'power cut'): void {
     this.#end('fault', reason);
   }
 
-  /** At the `nth` next effect of the kind the power goes. */
+  /** Schedules a power cut for the `nth` send or apply from now. */
   armCrash(at: CodeBoundary, nth: number): void {
     this.#armed = { at, countdown: nth };
   }
@@ -233,7 +235,7 @@ export class SimNode implements NodeView {
     this.disarm();
   }
 
-  /** Graceful. */
+  /** Stops the process gracefully. */
   async stop(): Promise<void> {
     const { clock } = this;
     await this.running.stop();

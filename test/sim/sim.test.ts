@@ -13,7 +13,7 @@ import { type Outcome, simulate } from './simulation.js';
 
 const first = Number(process.env['SIM_SEED'] ?? 1_000);
 const count = Number(process.env['SIM_SEEDS'] ?? 3);
-/** A seed takes a second or two of processor; a busy machine gives it slowly. */
+/** The timeout for one seed. A seed needs one or two seconds of CPU time, which can take much longer on a busy machine. */
 const PATIENCE_MS = 300_000;
 /** No services beside the cluster. */
 const ALONE: PlanOptions = { services: false };

@@ -40,14 +40,14 @@ import { type Checker, PropertyViolation, type SimEvent, type Workload, type Wor
 export interface Failure {
   readonly property: string;
   readonly message: string;
-  /** The last things that happened. */
+  /** The last events before the failure, formatted as a transcript. */
   readonly dialogue: readonly string[];
 }
 
 export interface Outcome {
   readonly seed: number;
   readonly plan: Plan;
-  /** Of all events. */
+  /** The hash of all events, which is the same for every run of the seed. */
   readonly hash: string;
   readonly figures: Figures;
   readonly failure: Failure | undefined;
@@ -58,17 +58,20 @@ export interface SimulationOptions extends PlanOptions {
 }
 
 const DIALOGUE_LINES = 120;
-/** Share of clients. */
+/** The fraction of clients that are given only the cluster's DNS name, and no node addresses. */
 const ONLY_THE_NAME = 0.3;
-/** How much longer a run may take until each kind of fault that it drew has struck. */
+/** How long the fault phase may be extended so that each planned kind of fault is injected at least once. */
 const STRUCK_WITHIN_MS = 120_000;
 const BEGIN_AGAIN_MS = 250;
-/** After the faults: how long clients go on, and how long they may take to come to an end. */
+/** How long clients keep starting new work after the faults have ended. */
 const CALM_WORK_MS = 2_000;
 const SILENT_DEATHS = 0.3;
 const SALE_WITHIN_MS = 20_000;
 const ANSWERED_WITHIN_MS = 120_000;
-/** What a service had in hand is given out again after a minute, and what it tried in vain after two at most. */
+/**
+ * The time allowed for pending tasks. A task that a service had taken is redelivered after one minute, and a failed task is
+ * retried after at most two.
+ */
 const COMES_ABOUT_WITHIN_MS = 240_000;
 const CHANGED_WITHIN_MS = 120_000;
 const TOGETHER_WITHIN_MS = 60_000;
@@ -99,7 +102,10 @@ class Simulation implements World {
   readonly #machines: Machines;
   #violation: PropertyViolation | undefined;
   #over = false;
-  /** From then on what was lost has to be told from what may not be: others judge. */
+  /**
+   * Set when the simulated loss of quorum begins. From then on it replaces the checkers, because some data may legitimately be
+   * lost.
+   */
   #disaster: Disaster | undefined;
   calm = false;
 
@@ -175,7 +181,7 @@ class Simulation implements World {
     const clock = this.clock();
     const random = this.random();
     const env = { clock, random: this.random(), log: silentLogger };
-    // Some are told nothing but the name; nobody only addresses, whose machines may all be gone within a refresh of the client.
+    // Every client gets the DNS name, because all machines that it knows may be gone before it refreshes its addresses.
     const addresses = random.chance(ONLY_THE_NAME) ? [] : cluster.nodes.map(({ address }) => address);
     const seeds = [...addresses, CLUSTER_NAME];
     const routes = new RememberingRoutes();
@@ -216,7 +222,7 @@ class Simulation implements World {
     throw new PropertyViolation(property, message);
   }
 
-  /** The first one counts: what comes after it may follow from it. */
+  /** Records a violation. Only the first is kept, because later ones may be its consequences. */
   #note(property: string, message: string): void {
     this.#violation ??= new PropertyViolation(property, message);
   }
@@ -284,7 +290,7 @@ class Simulation implements World {
     const allStruck = (): boolean => this.#unstruck().length === 0;
     await this.#until(allStruck, STRUCK_WITHIN_MS);
     if (!allStruck()) {
-      // Some faults need a sale, and in some weather no election comes to an end.
+      // Heal the network, because some faults need a sale, and some network faults keep every election from finishing.
       this.cluster.network.weather = CALM;
       await this.#until(allStruck, STRUCK_WITHIN_MS);
     }
@@ -330,7 +336,7 @@ class Simulation implements World {
     for (const client of this.#clients) await client.close();
   }
 
-  /** First without help. */
+  /** Waits until no checker awaits anything: first with the services left alone, and then again after restarting them. */
   async #comesAbout(): Promise<void> {
     for (const isRenewed of [false, true]) {
       for (const checker of this.#checkers)
@@ -340,7 +346,7 @@ class Simulation implements World {
     await this.#eventually('PaidIsKept', COMES_ABOUT_WITHIN_MS, () => this.#workload.unsettled);
   }
 
-  /** All clocks are right again: nothing that comes in time by them is late for any group. */
+  /** Checks, once all clocks are correct again, that no group rejects a fresh command as expired. */
   async #askTheTime(): Promise<void> {
     const { cluster } = this;
     const client = await cluster.finish(this.connect('timekeeper'));
@@ -354,7 +360,7 @@ class Simulation implements World {
     }
   }
 
-  /** Placement says so to whoever looks at an operator that has nowhere to bring a copy. One after another, while it is true. */
+  /** Adds a machine if a replica has no node to go to, as the placement driver advises. Machines are added one at a time. */
   #addWhereMissing(): void {
     if (this.#machines.open.length > 0 || !machineIsMissing(this.cluster, this.#operator.brought)) return;
     this.#machines
@@ -385,7 +391,10 @@ class Simulation implements World {
     if (difference !== undefined) this.fail('SameState', difference);
   }
 
-  /** @param random the fault's own; goes on where an attempt that found nobody left it */
+  /**
+   * Injects a fault, and retries later if it finds no target.
+   * @param random the fault's own random stream, which a retry continues
+   */
   #begin(fault: Fault, random = new SeededRandom(fault.dice)): void {
     const { kind, forMs } = fault;
     if (this.calm || kind === 'lostQuorum') return;
@@ -410,7 +419,7 @@ class Simulation implements World {
       prepared: (detail) => this.emit({ kind: 'fault', what: `${label} prepared`, detail, excuses: [] }),
     });
     if (undo === undefined) {
-      // Nobody to strike just now.
+      // The fault found no target, so try again later.
       this.after(BEGIN_AGAIN_MS, () => this.#begin(fault, random));
       return;
     }
@@ -436,7 +445,10 @@ class Simulation implements World {
     this.#keeper.startAll();
   }
 
-  /** Kinds of fault that were drawn and have not struck; lost quorum comes later, and fails when it cannot. */
+  /**
+   * Returns the planned kinds of fault that were not injected yet. `lostQuorum` is left out, because it runs later and has its
+   * own check.
+   */
   #unstruck(): FaultKind[] {
     const drawn = new Set(this.plan.faults.map(({ kind }) => kind).filter((kind) => kind !== 'lostQuorum'));
     return [...drawn].filter((kind) => this.#figures.byKind[kind] === undefined);
@@ -459,7 +471,10 @@ class Simulation implements World {
     await this.cluster.time.runUntil(this.nowMs + limitMs, () => this.#failed() || holds());
   }
 
-  /** @param missing what is not so yet; undefined when all is well */
+  /**
+   * Waits for a condition, and fails the property after `limitMs`.
+   * @param missing describes what is not true yet, or returns undefined when the condition holds
+   */
   async #eventually(property: string, limitMs: number, missing: () => string | undefined): Promise<void> {
     const endMs = this.nowMs + limitMs;
     while (!this.#failed()) {

@@ -30,7 +30,7 @@ export async function connect(cluster: Cluster, caller: string): Promise<RailkvC
   return cluster.finish(connectOver(new SimClientTransport(cluster), env, { seeds, caller }));
 }
 
-/** People who buy on every run in turn, one after another, until they are told to stop. */
+/** Buyers that buy tickets for each train run in turn, until they are stopped. */
 export class Crowd {
   /** Order references by run. */
   readonly sold = new Map<string, Set<string>>();
@@ -87,7 +87,7 @@ export class Crowd {
   }
 }
 
-/** Seats sold of a run, as the group that holds it has them at a linearizable read. */
+/** Returns the number of seats sold on a train run, using a linearizable read. */
 export async function soldOf(cluster: Cluster, client: RailkvClient, run: RunKey): Promise<number> {
   const details = await cluster.finish(client.tickets.run(run, { read: 'linearizable' }));
   return details.inventory[0]?.sold[0] ?? 0;

@@ -1,10 +1,12 @@
-/** How most tests of a cluster begin: one line, and trains of it on sale. */
+/** The fixture of most cluster tests: a running cluster with one railway line whose trains are on sale. */
 import type { pb } from '../../src/proto/index.js';
 import { Cluster, type ClusterOptions } from './cluster.js';
 import { lineEntry, publish, RUN } from './sample-commands.js';
 
-/** @param rows of five seats in the one coach of each run
- *  @throws Error when a run is not published */
+/**
+ * @param rows the number of seat rows in each run's only coach. A row has five seats.
+ * @throws Error if a run cannot be published
+ */
 export async function trainOnSale(
   options: Partial<ClusterOptions> = {},
   rows = 5,

@@ -16,19 +16,19 @@ interface Slot {
 
 /** Callbacks run in one go before the real event loop gets a turn. */
 const EVENTS_PER_TURN = 2_000;
-/** Far more than a cluster does at one instant. */
+/** The limit on callbacks at one instant of virtual time. A healthy cluster runs far fewer, so exceeding it means an endless loop. */
 const EVENTS_AN_INSTANT_MAX = 200_000;
 
 export class VirtualTime {
   #nowMs = 0;
   #order = 0;
   #events = 0;
-  /** Put off by `soon` and run since the last timer. */
+  /** How many `soon` callbacks have run since the last timer. */
   #inARow = 0;
   readonly #heap: Slot[] = [];
-  /** What `soon` put off: runs at the present instant, before time moves. */
+  /** The callbacks queued by `soon`. They run at the current instant, before time advances. */
   #soon: (() => void)[] = [];
-  /** After each callback and what followed from it. */
+  /** Called after each callback and its microtasks. */
   afterEvent: (() => void) | undefined;
 
   get nowMs(): number {
@@ -55,11 +55,11 @@ export class VirtualTime {
     this.#soon.push(run);
   }
 
-  /** Runs everything due up to `untilMs`, then stands there. Stops early once `ended` says so. */
+  /** Runs all callbacks that are due by `untilMs`, and advances the time to it. Stops early if `ended` returns true. */
   runUntil(untilMs: number, ended?: () => boolean): Promise<void> {
     const events = drainMicrotasks === undefined ? 1 : EVENTS_PER_TURN;
     return new Promise((resolve, reject) => {
-      // Straight from the macrotask: what follows an await is a microtask, where others cannot be run.
+      // Use a plain callback, because code after an `await` runs in a microtask, from which other microtasks cannot be drained.
       const turn = (): void => {
         try {
           if (this.#turn(untilMs, events, ended)) {
@@ -76,7 +76,10 @@ export class VirtualTime {
     });
   }
 
-  /** @returns whether there may be more */
+  /**
+   * Runs up to `events` callbacks.
+   * @returns whether more may be due
+   */
   #turn(untilMs: number, events: number, ended: (() => boolean) | undefined): boolean {
     drainMicrotasks?.();
     for (let left = events; left > 0; left -= 1) {
@@ -153,13 +156,13 @@ function before(a: Slot, b: Slot): boolean {
 /** The wall time at virtual 0, so that dates in tests read as dates: 2026-12-01T00:00:00Z. */
 export const EPOCH_MS = Date.UTC(2026, 11, 1);
 
-/** One process' view of time. After `kill` nothing that it set runs any more. */
+/** The clock of one process. After `kill`, none of its timers fires. */
 export class NodeClock implements Clock {
   readonly gate: Gate;
-  /** Of the wall clock only. */
+  /** An offset that applies to the wall clock, but not to the monotonic clock. */
   offsetMs = 0;
   #rate = 1;
-  /** Both clocks as they stood when the rate was last changed. */
+  /** The virtual time (`#since`) and this clock's monotonic time (`#elapsed`) at the last change of the rate. */
   #since = 0;
   #elapsed = 0;
 
@@ -169,7 +172,7 @@ export class NodeClock implements Clock {
     this.#elapsed = time.nowMs;
   }
 
-  /** How fast it runs: 1.01 gains a hundredth. */
+  /** The speed of the clock. For example, 1.01 runs 1 % fast. */
   get rate(): number {
     return this.#rate;
   }
@@ -180,13 +183,13 @@ export class NodeClock implements Clock {
     this.#rate = rate;
   }
 
-  /** What the drift has made of the wall clock is put right. */
+  /** Stops the drift, and sets the wall clock to the correct time. */
   setRight(): void {
     this.rate = 1;
     this.offsetMs = this.time.nowMs - this.#elapsed;
   }
 
-  /** How wrong the wall clock is. */
+  /** How far the wall clock is ahead of the correct time. Negative if it is behind. */
   get errorMs(): number {
     return this.wallMs() - EPOCH_MS - this.time.nowMs;
   }

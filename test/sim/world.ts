@@ -13,7 +13,7 @@ import type { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { NodeClock } from './virtual-clock.js';
 
-/** An entry as a log holds it. `hash` is a CRC32C over term, type and data: equal entries, equal hashes. */
+/** A log entry. `hash` is a CRC32C of its term, type and data, so equal entries have equal hashes. */
 export interface EntrySeen {
   readonly index: LogIndex;
   readonly term: Term;
@@ -28,11 +28,11 @@ export interface DurableGroup {
   /** Position before the first entry. */
   readonly start: { readonly index: LogIndex; readonly term: Term };
   readonly last: LogIndex;
-  /** Written by this batch; whatever was from the first of them on is gone. */
+  /** The entries that this batch wrote. They replace all earlier entries from the first one's index on. */
   readonly entries: readonly EntrySeen[];
 }
 
-/** In the order in which they happen. `atMs` of all of them is `world.nowMs`. */
+/** An event of the simulation. Events are delivered in order as they happen, so the time of an event is `world.nowMs`. */
 export type SimEvent =
   | {
       readonly kind: 'sent';
@@ -48,15 +48,17 @@ export type SimEvent =
       readonly group: GroupId;
       readonly message: Message;
     }
-  /** A synced batch of the log completed; the store hears of it after this event. `whole`: not a batch but all that the
-   *  disk's logs hold, read before a process starts on them: what survived of writes that were under way is in it. */
+  /**
+   * A synced batch of the log has completed. The node's store is notified after this event. If `whole` is true, the event instead
+   * lists all logs on the disk just before a process starts, including whatever survived of writes that a crash interrupted.
+   */
   | {
       readonly kind: 'durable';
       readonly node: string;
       readonly whole: boolean;
       readonly groups: readonly DurableGroup[];
     }
-  /** The state machine was given an entry, and answered. `data` is only valid during the event: copy what you keep. */
+  /** The state machine applied an entry. `data` is valid only during the event, so copy it if you keep it. */
   | {
       readonly kind: 'applied';
       readonly node: string;
@@ -66,9 +68,12 @@ export type SimEvent =
       readonly term: Term;
       readonly hash: number;
       readonly data: Uint8Array;
-      /** pb.Answer of ticket groups, one for each command of the entry; the placement machine's own for group 0. */
+      /**
+       * For a ticket group, one `pb.Answer` for each command of the entry. For group 0, the results of the placement state
+       * machine.
+       */
       readonly answers: readonly unknown[];
-      /** The entry cuts the group: what lies from the key on is the child's from here on. */
+      /** Set if the entry splits the group. From this entry on, the keys from `key` upward belong to the group `child`. */
       readonly split?: { readonly key: Uint8Array; readonly child: GroupId };
     }
   | {
@@ -80,7 +85,10 @@ export type SimEvent =
       readonly term: Term;
       readonly leader: ReplicaId;
     }
-  /** A replica was opened: after a start, a creation, an installed snapshot. `applied` is where its state begins. */
+  /**
+   * A replica was opened: at a node's start, at its creation, or after a snapshot install. `applied` is its initial applied
+   * index.
+   */
   | {
       readonly kind: 'opened';
       readonly node: string;
@@ -90,27 +98,32 @@ export type SimEvent =
       readonly configuration: Configuration;
       readonly range: KeyRange;
     }
-  /** A replica stopped for good and says why. */
+  /** A replica stopped permanently, for the given reason. */
   | { readonly kind: 'halted'; readonly node: string; readonly group: GroupId; readonly reason: string }
   | { readonly kind: 'started'; readonly node: string; readonly incarnation: number }
-  /** It does not come up: what it said. */
+  /** A node refused to start, for the given reason. */
   | { readonly kind: 'startRefused'; readonly node: string; readonly reason: string }
-  /** `fault`: pulled from outside; `exit`: ended itself; `stop`: gracefully. What was not synced is lost (not by a stop). */
+  /**
+   * A process ended. `how` is `fault` if the simulator killed it, `exit` if it exited by itself, and `stop` if it was stopped
+   * gracefully. Unsynced writes are lost, except after a graceful stop.
+   */
   | {
       readonly kind: 'ended';
       readonly node: string;
       readonly how: 'fault' | 'exit' | 'stop';
       readonly reason: string;
     }
-  /** Something was done to the world: `what` names the kind of fault, `detail` is for people. `excuses` are nodes whose disk
-   *  it damages or makes fail: they may end themselves, refuse to start and have replicas that halt. */
+  /**
+   * A fault was injected. `what` is its kind, and `detail` is a readable description. `excuses` lists the nodes whose disks it
+   * corrupts or makes fail. Those nodes are allowed to exit, to refuse to start, and to have replicas that halt.
+   */
   | {
       readonly kind: 'fault';
       readonly what: string;
       readonly detail: string;
       readonly excuses: readonly string[];
     }
-  /** No fault begins any more, all are healed. */
+  /** All faults are healed, and no new fault begins. */
   | { readonly kind: 'calm' }
   /** Emitted by the workload through `world.emit`. */
   | {
@@ -128,12 +141,15 @@ export type SimEvent =
       readonly outcome: string;
       readonly detail: unknown;
     }
-  /** A service has sent a buyer the message of a change. `arrived`: he has it. `answered`: the service heard so. */
+  /**
+   * A service sent a buyer a notification of an order change. `arrived` means that the buyer received it, and `answered` that the
+   * service got the acknowledgement.
+   */
   | {
       readonly kind: 'message';
       readonly id: string;
       readonly buyer: string;
-      /** Its reference. */
+      /** The order's reference. */
       readonly order: string;
       readonly revision: number;
       readonly what: string;
@@ -141,45 +157,45 @@ export type SimEvent =
       readonly answered: boolean;
     };
 
-/** One place where a node lives: its disk outlives its processes. */
+/** A simulated machine. Its disk outlives its processes. */
 export interface NodeView {
   readonly id: string;
   readonly up: boolean;
-  /** Lives, but is stopped in the middle of what it did: it neither hears nor speaks nor sees time pass. */
+  /** The process is alive but suspended. It receives nothing, sends nothing and runs no timers. */
   readonly paused: boolean;
-  /** Its disk is damaged or lost for good: it need not come back. */
+  /** The node's disk is permanently corrupt or lost, so the node is not required to come back. */
   readonly lost: boolean;
   readonly running: RailNode | undefined;
   readonly disk: MemoryDisk;
   /** Replicas that run here, of every group, in a fixed order. */
   replicas(): readonly HostedReplica[];
   replica(group: GroupId): HostedReplica | undefined;
-  /** Replicas that stopped for good, with the reason. */
+  /** The replicas that stopped permanently, with the reason for each. */
   damaged(): ReadonlyMap<GroupId, string>;
-  /** How wrong its wall clock is, ms. */
+  /** The error of the node's wall clock, in ms. */
   readonly clockOffsetMs: number;
 }
 
 export interface World {
   readonly seed: number;
-  /** Of virtual time, from 0. */
+  /** The virtual time since the start of the simulation. */
   readonly nowMs: number;
   /** Wall time without any clock's error, ms since the epoch. */
   readonly wallMs: number;
-  /** Faults have ended: what is asked now must be answered within the bound. */
+  /** True once the faults have ended. From then on every request must be answered within a time limit. */
   readonly calm: boolean;
   readonly nodes: readonly NodeView[];
   readonly ackQuorum: number;
-  /** Services run beside the cluster: whoever buys is to be told. */
+  /** Whether the notification and payment services run. If so, every buyer must be notified. */
   readonly services: boolean;
   node(id: string): NodeView;
-  /** A new stream of chance, of this seed. */
+  /** Returns a new random stream, derived from the seed. */
   random(): SeededRandom;
   /** Calls back `delayMs` of virtual time from now. */
   after(delayMs: number, run: () => void): void;
-  /** Of a process beside the cluster: what ends with it is set by this clock. */
+  /** Returns a clock for a service process. Killing the clock cancels all timers of that process. */
   clock(): NodeClock;
-  /** The SDK, on its own (right) clock, over a network as faulty as the nodes'. Tries until a node answers. */
+  /** Connects an SDK client, and retries until a node responds. The client has a correct clock, but uses the faulty network. */
   connect(caller: string): Promise<RailkvClient>;
   emit(event: SimEvent): void;
   /** Ends the run as a failure of the property. */
@@ -188,43 +204,50 @@ export interface World {
 
 /** Clients of a simulation. */
 export interface Workload {
-  /** Called once the cluster has bootstrapped. Starts calls, returns at once; what it does later it does in callbacks. */
+  /** Called once the cluster has bootstrapped. It starts calls and returns immediately, and does all later work in callbacks. */
   start(world: World): void;
-  /** No new work from now on; what is unknown is settled. */
+  /** Stops starting new work, and resolves the requests whose outcome is unknown. */
   wind(): void;
-  /** One that has a hold to pay for ends, and never comes back. @returns its name; undefined when there is none */
+  /**
+   * Permanently kills a client that has an unpaid hold.
+   * @returns the client's name, or undefined if there is no such client
+   */
   loseClient(): string | undefined;
-  /** All calls have ended and nothing is unknown. */
+  /** Whether all calls have finished and every outcome is known. */
   readonly done: boolean;
-  /** Commands that were answered ok: a run in which nothing was sold after the last fault is void. */
+  /** The number of successful purchases. A simulation that sells nothing after the last fault fails, because it tests nothing. */
   readonly sales: number;
-  /** Processes beside the cluster end, and others begin: they try at once what those before had put off. */
+  /** Restarts the service processes. The new processes immediately retry the tasks that the old ones had postponed. */
   renewServices(): void;
-  /** Money that is not yet where it belongs, for people. */
+  /** A readable description of a payment or refund that is not settled yet, or undefined if there is none. */
   readonly unsettled: string | undefined;
-  /** For people, when a call does not end. */
+  /** Describes the calls in progress, for the failure message when a call does not finish. */
   describeOpen(): string;
 }
 
-/** A replica that is not as it was. */
+/** A replica whose state changed in the last event. */
 export interface Stepped {
   readonly node: string;
   readonly replica: HostedReplica;
 }
 
-/** A property, watched. Violations go to `world.fail`. */
+/** Checks one property during a simulation, and reports violations to `world.fail`. */
 export interface Checker {
   readonly name: string;
   begin?(world: World): void;
   see?(event: SimEvent): void;
-  /** After each event of the queue and what followed from it: replicas can be looked at. Keep it cheap.
-   *  @param changed those that are not as they were after the last event, as `ChangedReplicas` tells */
+  /**
+   * Called after each callback of the virtual clock and its microtasks, when replicas are safe to inspect. Keep it cheap.
+   * @param changed the replicas that changed since the previous call, as found by `ChangedReplicas`
+   */
   step?(changed: readonly Stepped[]): void;
-  /** Once all calls have ended.
-   *  @param isRenewed services have begun anew since
-   *  @returns what has to come about by itself, and has not yet */
+  /**
+   * Polled after all client calls have finished.
+   * @param isRenewed whether the service processes have been restarted since then
+   * @returns a description of something that must still happen without intervention, or undefined if there is nothing
+   */
   awaits?(isRenewed: boolean): string | undefined;
-  /** Once all is calm, answered, and replicas have come together. */
+  /** Called at the end, when the faults are healed, all requests are answered and the replicas have converged. */
   finish?(): void | Promise<void>;
 }
 

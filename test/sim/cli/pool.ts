@@ -10,9 +10,9 @@ export interface PoolOptions {
   readonly count: number;
   readonly jobs: number;
   readonly run: RunFlags;
-  /** One seed in so many runs twice. */
+  /** One in every `twice` seeds runs twice, to check that it is deterministic. */
   readonly twice: number;
-  /** Real time. */
+  /** When to stop starting seeds, in real time. */
   readonly endsAtMs: number | undefined;
   readonly keepGoing: boolean;
   readonly progress: (done: { readonly figures: Figures; readonly failures: number }) => void;
@@ -61,7 +61,7 @@ function drive(take: () => Task | undefined, took: (report: Report) => void): Pr
   return new Promise((resolve, reject) => {
     const worker = fork(fileURLToPath(new URL('../main.js', import.meta.url)), ['--worker'], {
       serialization: 'advanced',
-      execArgv: [...process.execArgv, '--max-semi-space-size=128'], // most of a seed's objects end with it
+      execArgv: [...process.execArgv, '--max-semi-space-size=128'], // most objects live only as long as their seed
     });
     let running: number | undefined;
     let over = false;

@@ -7,11 +7,11 @@ import type { PoolResult } from './pool.js';
 import type { Report } from './worker.js';
 
 export interface RunFlags extends PlanOptions {
-  /** Bare consensus cores: see core/. */
+  /** Simulates only Raft cores, without nodes or clients. See `test/sim/core/`. */
   readonly core?: true;
 }
 
-/** The one command that replays it. */
+/** Returns the shell command that replays the seed with the same options. */
 export function replayCommand(seed: number, run: RunFlags): string {
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];
   if (run.durationMs !== undefined) parts.push(`--duration ${run.durationMs}`);
@@ -31,7 +31,7 @@ export function printFailure({ seed, failure, shape }: Report, run: RunFlags): v
 
 const count = (number: number): string => Math.round(number).toLocaleString('en-US');
 
-/** There is no time in a schedule of cores: its measure is what happened. */
+/** Prints the statistics of core simulations. They have no simulated time, so only counts of events are reported. */
 export function printCoreFigures({ figures, failures, tookMs }: PoolResult, first: number): void {
   const perSecond = (number: number): string =>
     `${count(number)}, ${count(number / Math.max(0.001, tookMs / 1_000))} a second`;

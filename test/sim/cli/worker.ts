@@ -16,7 +16,7 @@ export interface Report {
   readonly hash: string;
   readonly figures: Figures;
   readonly failure: Failure | undefined;
-  /** Ids of its faults. */
+  /** The ids of the faults in the seed's plan. */
   readonly faults: readonly number[];
   readonly shape: string;
   readonly tookMs: number;

@@ -63,7 +63,10 @@ export function simulateCore(seed: number): CoreOutcome {
   return { schedule, hash: world.hash.text, figures: world.figures, failure };
 }
 
-/** An assertion of the core would end a node's process. */
+/**
+ * Converts an error into a failure. A failed assertion in the Raft core is `NoSurprisingExit`, because it would crash a real
+ * node.
+ */
 function judged(error: unknown, world: CoreWorld): Failure {
   const cause = error instanceof Error && error.cause !== undefined ? error.cause : error;
   const message = cause instanceof Error ? cause.message : String(cause);

@@ -35,14 +35,14 @@ export class CoreWorld implements Witness {
   readonly #views = new Map<string, CoreNode>();
   readonly #readsAsked = new Map<number, LogIndex>();
   readonly #changed = new ChangedReplicas();
-  /** What any leader has committed. */
+  /** The highest index that any leader has committed. */
   #committed: LogIndex = 1;
 
   constructor(private readonly checkers: readonly Checker[]) {
     for (const checker of checkers) checker.begin?.(this as unknown as World);
   }
 
-  // --- what checkers ask ---
+  // --- called by the checkers ---
 
   get nodes(): readonly NodeView[] {
     return [...this.#views.values()] as unknown as readonly NodeView[];
@@ -74,7 +74,7 @@ export class CoreWorld implements Witness {
     if (changed.length > 0) for (const checker of this.checkers) checker.step?.(changed);
   }
 
-  // --- what the network tells ---
+  // --- called by the test network ---
 
   added(replica: TestReplica): void {
     const node = nodeOf(replica.id);
@@ -97,7 +97,7 @@ export class CoreWorld implements Witness {
     });
   }
 
-  /** Asked again when it is durable. */
+  /** Called when a replica starts a disk write. The checkers run now, and again when the write is durable. */
   writing(): void {
     this.#step();
   }
@@ -128,7 +128,7 @@ export class CoreWorld implements Witness {
     this.#step();
   }
 
-  /** The configuration is as it was when copies were counted. */
+  /** Runs the checkers first, while the configuration is still the one under which the entry was committed. */
   applied(replica: TestReplica, { index, term, type, data }: Entry): void {
     this.#step();
     const hash = entryHash({ term, type, data });
@@ -186,7 +186,7 @@ function durableGroup({ id, storage }: TestReplica, entries: readonly Entry[]): 
   };
 }
 
-/** A node with one replica, as far as checkers of consensus look. */
+/** A node with one replica. It implements only what the consensus checkers read. */
 class CoreNode {
   readonly lost = false;
   readonly #hosted: HostedReplica;
@@ -228,7 +228,7 @@ class CoreNode {
   }
 }
 
-/** Its rows are not judged: there is no state machine. */
+/** A replica without a state machine, so the checkers do not compare its rows. */
 class CoreReplica {
   readonly group = GROUP;
   readonly machine = { flush: (): void => undefined };
