@@ -12,7 +12,7 @@ export interface Observer {
   /** Whether the observed process still runs. Anything that it does after it was killed is ignored. */
   readonly alive: () => boolean;
   readonly emit: (event: SimEvent) => void;
-  /** Called before and after an entry is applied. The simulator may kill the process at these points. */
+  /** Called just before an entry is applied. The simulator may kill the process at this point. */
   readonly applying: () => void;
 }
 

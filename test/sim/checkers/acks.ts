@@ -36,7 +36,7 @@ export class AcksAreDurable implements Checker {
     for (const { node, replica } of changed) if (replica.isLeader) this.#counts(node, replica);
   }
 
-  /** The leader's own copy counts like any other: from its fsync on. */
+  /** Checks the match indexes that a leader counts. The leader's own log is no exception: it counts only after its fsync. */
   #counts(node: string, replica: HostedReplica): void {
     const { term } = replica.raft;
     const key = `${node}/${replica.group}`;
@@ -63,9 +63,9 @@ export class AcksAreDurable implements Checker {
 export class AnsweredIsDurable implements Checker {
   readonly name = 'AnsweredIsDurable';
   readonly #answerable = new Map<string, { readonly term: Term; index: LogIndex }>();
-  /** By group: the highest that any leader might have answered. */
+  /** For each group, the highest index that any leader may have acknowledged to a client. */
   readonly #answered = new Map<GroupId, LogIndex>();
-  /** By node and group: whether its configuration was joint when it was last looked at. */
+  /** For each node and group, whether the configuration was joint at the last check. */
   readonly #joint = new Map<string, boolean>();
   #world: World | undefined;
 
@@ -89,13 +89,16 @@ export class AnsweredIsDurable implements Checker {
     }
   }
 
-  /** A host answers what is applied, thus by the configuration that is in effect there. */
+  /**
+   * Records the highest index that may have been acknowledged. A node acknowledges only applied entries, so the configuration in
+   * effect at the applied index decides.
+   */
   #note({ group, raft }: HostedReplica): void {
     const answered = Math.min(raft.answerable, raft.appliedIndex);
     if (answered > (this.#answered.get(group) ?? 0)) this.#answered.set(group, answered);
   }
 
-  /** Who leaves a joint configuration takes along all that was answered: d of the voters that stay must hold it. */
+  /** When a leader leaves a joint configuration, an ack quorum of the remaining voters must have every acknowledged entry. */
   #left(key: string, replica: HostedReplica): void {
     const joint = replica.raft.configuration.votersOutgoing.length > 0;
     const was = this.#joint.get(key);
@@ -115,7 +118,7 @@ export class AnsweredIsDurable implements Checker {
       );
   }
 
-  /** A client was told. Disks that were lost since may have held it. */
+  /** Checks each successful response to a client. Disks that have been lost count as holding the entry, because they may have. */
   see(event: SimEvent): void {
     if (event.kind !== 'return' || event.outcome !== 'ok') return;
     const position = positionIn(event.detail);
@@ -132,7 +135,7 @@ export class AnsweredIsDurable implements Checker {
   }
 }
 
-/** Disks that hold an entry, of its newest term. */
+/** Counts the disks that hold the entry at `index`. If disks have different terms there, only the newest term counts. */
 export function copiesOf(
   logs: DurableLogs,
   group: GroupId,
@@ -146,7 +149,7 @@ export function copiesOf(
   return copies;
 }
 
-/** Of the command that was answered: what the workload notes. */
+/** Returns the log position of an acknowledged command, from the detail that the workload recorded. */
 function positionIn(detail: unknown): { group: GroupId; index: LogIndex } | undefined {
   if (typeof detail !== 'object' || detail === null || !('position' in detail)) return undefined;
   const { position } = detail as { position?: { group: GroupId; index: LogIndex } };

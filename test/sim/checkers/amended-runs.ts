@@ -33,7 +33,7 @@ function allows(plan: ModelPlan, order: Order, tickets: readonly pb.Ticket.$Prop
 
 export class AmendedRuns implements CanonListener {
   readonly #plans = new Map<string, ModelPlan>();
-  /** The runs that had a command, or a pass in progress, since their orders were last checked. */
+  /** The runs that had a command, or a pass (which adjusts their orders to an amendment), since their orders were last checked. */
   readonly #unchecked = new Set<string>();
 
   constructor(

@@ -1,4 +1,4 @@
-/** Shows the books valid and invalid logs of sales. */
+/** Tests `Books` with valid and invalid logs of sales. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Books } from './books.js';
 import {

@@ -24,21 +24,21 @@ export interface BookedOrder {
   readonly to: number;
   readonly deadlineMs: number;
   readonly tickets: readonly BookedTicket[];
-  /** When the last of its tickets so far ended. */
+  /** The latest time at which one of the order's tickets ended. */
   endedMs: number;
-  /** All of it ended a day ago, or more, by a time that its group once had. */
+  /** Whether the store may have deleted the order, because the group's time has been more than a day past its end. */
   mayBeForgotten: boolean;
-  /** Undefined: it has no price. */
+  /** Undefined if the order has no price. */
   readonly money: BookedMoney | undefined;
 }
 
-/** What the seats of an order wait for. */
+/** The payment state of an order, which decides how long its seats stay held. */
 interface BookedMoney {
   /** due, open, closing, paid, unpaid. */
   state: string;
-  /** When they are given up though its payment is open. */
+  /** When the seats are released even if the payment has not been closed. */
   closesMs: number;
-  /** Something has to go back. */
+  /** Whether a refund is pending. */
   owes: boolean;
 }
 
@@ -48,7 +48,7 @@ export const isUnsettled = ({ money }: BookedOrder): boolean =>
 interface Recorded {
   readonly body: string;
   readonly answer: string;
-  /** Kept at least so long. */
+  /** The store must keep the request's result at least until this time. */
   notAfterMs: number;
 }
 
@@ -59,7 +59,7 @@ export interface BookedClass {
 }
 
 export class BookedRun {
-  /** Whose log tells its time. */
+  /** The group that owns the run. The run's time comes from that group's log. */
   group = 0;
   nowMs = 0;
   open = true;
@@ -68,7 +68,7 @@ export class BookedRun {
   /** By caller and order id. */
   readonly orders = new Map<string, BookedOrder>();
   readonly requests = new Map<string, Recorded>();
-  /** Ids asked after that were told to have expired: a copy that comes later may hear the same. */
+  /** The request ids for which an outcome query returned REQUEST_EXPIRED. A late duplicate of the request may get that too. */
   readonly toldExpired = new Set<string>();
 
   free(name: string, from: number, to: number): number {
@@ -104,7 +104,7 @@ export class Books implements CanonListener {
   readonly runs = new Map<string, BookedRun>();
   /** Runs that the last entry touched. */
   touched = new Set<string>();
-  /** What the last entry changed of runs and orders, as `changeOf` writes it: what its events have to tell. */
+  /** The last entry's changes to runs and orders, in the format of `changeOf`. The entry's events must list exactly these. */
   changes: string[] = [];
   readonly amended = new Set<string>();
   /** Runs that a split has taken to another group, which has not applied anything yet. */
@@ -127,7 +127,7 @@ export class Books implements CanonListener {
     for (const name of this.amended) this.touched.delete(name);
   }
 
-  /** Runs change hands with all that is in them; the child's first entry is where that is looked at. */
+  /** Moves the runs from `key` upward to the child group. Their state is checked at the child's first entry. */
   #cut(group: number, { key, child }: { readonly key: Uint8Array; readonly child: number }): void {
     for (const [name, run] of this.runs)
       if (run.group === group && startsAt(key, name)) {
@@ -143,7 +143,7 @@ export class Books implements CanonListener {
       if (!lives && nowMs > order.endedMs + ENDED_ORDER_KEPT && !isUnsettled(order))
         order.mayBeForgotten = true;
       const { money } = order;
-      // The group's time was set back: the ten minutes begin anew.
+      // If the group's time was set back, the ten minutes for closing the payment start again.
       if (money?.state === 'closing') money.closesMs = Math.min(money.closesMs, nowMs + CLOSING);
       const untilMs = money?.state === 'closing' ? money.closesMs : order.deadlineMs;
       if (order.tickets[0]?.state !== 'held' || untilMs > nowMs) continue;
@@ -211,7 +211,7 @@ export class Books implements CanonListener {
     if (reason !== 'REQUEST_EXPIRED') this.#record(name, key, sent);
   }
 
-  /** What a service says of an order sells its tickets or ends the hold. What it does to the money is for the model to judge. */
+  /** Applies a service's report on an order, which may sell its tickets or end its hold. `ModelAgrees` checks the amounts. */
   #said(name: string, key: string, told: pb.Order.$Properties): void {
     const run = this.#run(name);
     const order = run.orders.get(key);
@@ -248,7 +248,7 @@ export class Books implements CanonListener {
         this.fail('D4Idempotency', `${key} is done ${nowMs - notAfterMs} ms after its notAfter`);
       return true;
     }
-    // Kept until its notAfter has passed, orders much longer; later it may be swept.
+    // A result is kept until its `notAfterMs`, and an order much longer. After that the store may delete it.
     const mayBeForgotten = nowMs > known.notAfterMs;
     const same = known.body === body || known.body === ABANDONED;
     if (!same) {
@@ -260,7 +260,7 @@ export class Books implements CanonListener {
       return reason !== 'REQUEST_ID_REUSED';
     }
     if (reason === 'REQUEST_EXPIRED') return false;
-    if (mayBeForgotten && answer.repeated !== true) return reason !== 'REQUEST_ID_REUSED'; // done or refused anew
+    if (mayBeForgotten && answer.repeated !== true) return reason !== 'REQUEST_ID_REUSED'; // the command ran again as a new one
     if (known.body !== ABANDONED && signature(answer) !== known.answer)
       this.fail('D4Idempotency', `${key} was answered ${known.answer}, then ${signature(answer)}`);
     if (known.body === ABANDONED && reason !== 'ABANDONED')
@@ -481,8 +481,7 @@ export function runOf(command: pb.Command.$Properties): pb.RunKey.$Properties | 
   return (plan ?? setSale ?? amend ?? purchase ?? order ?? getOutcome)?.run ?? undefined;
 }
 
-/** What of an answer must come again, byte for byte. Not the deadline of a hold, which comes nearer when the time of a group is
- *  set back. */
+/** The parts of an answer that a retry must repeat exactly. A hold's deadline is left out, because setting the time back moves it. */
 export function signature(answer: pb.Answer.$Properties): string {
   const { position, refusal, order, kv } = answer;
   return JSON.stringify([

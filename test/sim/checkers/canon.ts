@@ -9,9 +9,9 @@ import type { Checker, SimEvent } from '../world.js';
 
 export interface CanonCommand {
   readonly caller: string;
-  /** Undefined: not a command; refused. */
+  /** Undefined if the bytes do not decode as a command. The state machine rejects those. */
   readonly command: pb.Command.$Properties | undefined;
-  /** Of the bytes as they were sent, not_after left out: what a repetition has to equal. */
+  /** The encoded command without `notAfterMs`. A retry with the same request id must have the same body. */
   readonly body: string;
   readonly answer: pb.Answer.$Properties;
 }
@@ -20,12 +20,15 @@ export interface CanonEntry {
   readonly group: GroupId;
   readonly index: LogIndex;
   readonly format: number;
-  /** Effective time. */
+  /** The group's time at this entry, which can differ from the timestamp in the entry. */
   readonly nowMs: number;
   readonly commands: readonly CanonCommand[];
-  /** Where it was applied first: its machine holds the state as of this entry. */
+  /** The node that applied the entry first. While listeners run, its state machine has the state as of this entry. */
   readonly node: string;
-  /** It cuts the group: runs or plain keys from the key on are the child's, whose log goes on where this entry stands. */
+  /**
+   * Set if the entry splits the group. Runs and plain keys from `key` upward move to `child`, whose log continues from this
+   * index.
+   */
   readonly split?: { readonly key: Uint8Array; readonly child: GroupId };
 }
 
@@ -66,7 +69,7 @@ export class Canon implements Checker {
     const { timeMs, latestMs, commands } = decodeEntry(event.data, event.answers);
     const late = (command: CanonCommand['command']): boolean =>
       (command?.notAfterMs ?? 0) >= timeMs && (command?.notAfterMs ?? 0) < history.nowMs;
-    // Ahead of all clocks, and in the way.
+    // The group's time is set back if it is ahead of every node's clock and would make a command expire.
     const falls = latestMs > 0 && history.nowMs > latestMs && commands.some(({ command }) => late(command));
     history.nowMs = falls ? timeMs : Math.max(history.nowMs, timeMs);
     const { split } = event;
@@ -97,7 +100,7 @@ function decoded(bytes: Uint8Array | null | undefined): pb.Command.$Properties |
 
 type Sent = Pick<CanonCommand, 'caller' | 'command'>;
 
-/** By code of its own: the columns of an entry as the commands that they were made of. */
+/** Converts an entry's columnar batch of purchases back into commands, independently of the product's decoder. */
 function purchasesIn(columns: pb.Purchases): Sent[] {
   const people = columns.passengerId.map((passengerId, at) => ({
     passengerId,

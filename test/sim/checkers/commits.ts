@@ -12,7 +12,7 @@ import { type DurableLogs, holds, termAt } from './durable-logs.js';
 import { onLostDisks } from './lost-disks.js';
 import { commitSize, halves } from './quorums.js';
 
-/** Committed entries of a group, by the leaders that committed them. */
+/** The commit index and configuration of a replica at the last check. */
 interface Seen {
   readonly replica: HostedReplica;
   readonly commit: LogIndex;
@@ -22,14 +22,14 @@ interface Seen {
 class Committed {
   highest: LogIndex = 0;
   readonly terms = new Map<LogIndex, Term>();
-  /** In which term each was committed: who leads later than that must have it. */
+  /** The term in which each entry was committed. Every leader of a later term must have the entry. */
   readonly since = new Map<LogIndex, Term>();
 }
 
 export class Commits implements Checker {
   readonly name = 'Commits';
   readonly #groups = new Map<GroupId, Committed>();
-  /** By node and group: the commit index last seen, and who decided then. */
+  /** For each node and group, the commit index and the configuration at the last check. */
   readonly #seen = new Map<string, Seen>();
   #world: World | undefined;
 
@@ -61,14 +61,14 @@ export class Commits implements Checker {
       if (same && seen.commit === commit && seen.configuration === configuration) continue;
       this.#seen.set(key, { replica, commit, configuration });
       const committed = this.#of(replica.group);
-      // A change of members counts from its being applied, just after the old ones committed it.
+      // A membership change takes effect when it is applied, just after the old configuration committed it, so accept both.
       const before = same ? seen.configuration : configuration;
       if (commit > committed.highest && replica.raft.role === 'leader')
         this.#rose(replica, committed, commit, [before, configuration]);
     }
   }
 
-  /** The first to know is the leader that counted. */
+  /** Checks an increase of the group's commit index. The first replica to show it is the leader that counted the quorum. */
   #rose(
     replica: HostedReplica,
     committed: Committed,
@@ -101,7 +101,10 @@ export class Commits implements Checker {
     committed.highest = commit;
   }
 
-  /** @returns what a commit quorum of a half lacks, or undefined */
+  /**
+   * @returns a description of the half of the configuration in which no commit quorum has the entry, or undefined if there is
+   *   none
+   */
   #lacks(
     replica: HostedReplica,
     configuration: Configuration,
@@ -120,7 +123,7 @@ export class Commits implements Checker {
     return undefined;
   }
 
-  /** The newest term that any disk holds at the index: of a committed entry there is no newer one. */
+  /** Returns the newest term that any disk has at the index. If the index is committed, that is the committed entry's term. */
   #termOf(group: GroupId, index: LogIndex): Term | undefined {
     let newest: Term | undefined;
     for (const log of this.logs.logs(group)) {
@@ -175,7 +178,7 @@ export class Commits implements Checker {
     }
   }
 
-  /** What the power cut left. */
+  /** Checks the logs on a node's disk as a crash left them, before the process starts. */
   #started(node: string, groups: readonly DurableGroup[]): void {
     if (this.#world?.node(node).lost === true) return;
     for (const { group, replica, start, entries } of groups) {
@@ -184,11 +187,11 @@ export class Commits implements Checker {
     }
   }
 
-  /** What the store made of it. */
+  /** Checks a replica's log as the store recovered it from the disk. */
   #opened(node: string, group: GroupId): void {
     const view = this.#world?.node(node);
     const replica = view?.replica(group);
-    // An old copy of a disk comes up, and is refused by its peers.
+    // Skip lost disks, because a node restored from an old disk image does start, and is only then rejected by its peers.
     if (replica === undefined || view?.lost === true) return;
     const { log } = replica;
     this.#kept(node, group, replica.id, log.firstIndex() - 1, (index) => log.term(index));

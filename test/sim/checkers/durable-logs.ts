@@ -35,7 +35,7 @@ export class DurableLogs implements Checker {
 
   see(event: SimEvent): void {
     if (event.kind !== 'durable') return;
-    // At a start: what is there, whatever was there before.
+    // At a start, the event lists the whole disk, so it replaces everything known about the node.
     if (event.whole) for (const logs of this.#groups.values()) logs.delete(event.node);
     for (const written of event.groups) this.#write(event.node, written);
   }
@@ -70,7 +70,7 @@ export class DurableLogs implements Checker {
   }
 }
 
-/** Whether a disk holds the entry of this term, in its log or in what its log was cut to. */
+/** Whether a disk holds the entry with this index and term, either in its log or in the compacted prefix. */
 export function holds(log: DurableLog, index: LogIndex, term: Term): boolean {
   return index <= log.start.index || log.entries.get(index)?.term === term;
 }
@@ -79,6 +79,6 @@ export function termAt(log: DurableLog, index: LogIndex): Term | undefined {
   return index === log.start.index ? log.start.term : log.entries.get(index)?.term;
 }
 
-/** What a damaged disk says of itself at a start: nobody may believe it, and it breaks no promise. */
+/** Whether the event lists the contents of a corrupt disk at a start. Those are unreliable, and do not count as a violation. */
 export const isDamage = (world: World | undefined, event: Extract<SimEvent, { kind: 'durable' }>): boolean =>
   event.whole && world?.node(event.node).lost === true;

@@ -9,7 +9,10 @@ const GROUP = 2;
 const INDEX = 7;
 const { EVENT_KIND_KEY_SET: KEY_SET } = pb.EventKind;
 
-/** What is said of an entry that put the key `k`, when its row tells of these keys; undefined: there is no row. */
+/**
+ * Returns the violations reported for an entry that put the key `k`. `told` lists the keys in the entry's event row, and is
+ * undefined if the entry wrote no row.
+ */
 function complaints(
   told: readonly string[] | undefined,
   refused = false,

@@ -1,7 +1,9 @@
-/** EventsComplete: the row of events that an entry writes lists all that the entry changed and nothing else: what commands did by the
- *  books, holds that expired, keys that were set or deleted. Rows are read from the store of the replica that applied the entry
- *  first, those not yet checkpointed included. From KEY_RANGES_ENTRY_FORMAT on, an entry must write no such row. Listens after the
- *  books. */
+/**
+ * EventsComplete: the event row that an entry writes lists all of the entry's changes and nothing else. The changes are the
+ * effects of commands according to `Books`, expired holds, and keys that were set or deleted. From KEY_RANGES_ENTRY_FORMAT on, an
+ * entry must write no event row. Rows are read from the replica that applied the entry first, including rows that are not
+ * checkpointed yet. This listener must run after `Books`.
+ */
 import { pb } from '../../../src/proto/index.js';
 import { KEY_RANGES_ENTRY_FORMAT } from '../../../src/proto/versions.js';
 import { eventRow, eventsBucket } from '../../../src/store/tickets/buckets.js';
@@ -61,7 +63,7 @@ function keyChange({ command, answer }: CanonCommand): string[] {
   return set ? [changeOf('KEY_SET', set.key ?? '')] : [];
 }
 
-/** What of a sorted list is left when each of the others has taken one. */
+/** Returns the multiset difference: each item of `others` removes one equal item from the sorted list `all`. */
 function without(all: readonly string[], others: readonly string[]): string[] {
   const left = [...others];
   return all.filter((one) => {

@@ -22,26 +22,26 @@ interface Change {
 
 interface ToldOrder {
   isSold: boolean;
-  /** States, by number. */
+  /** The state of each refund record, in the order of their numbers. */
   debts: readonly string[];
-  /** Those of which its buyer is to be told. */
+  /** The changes of which the buyer must be notified. */
   readonly changes: Change[];
-  /** Revisions of which he was told, as they first came. */
+  /** The revisions of which the buyer was notified, in the order of first arrival. */
   readonly heard: number[];
-  /** Some try to tell him came to nothing, as far as its sender knows: the next may be hours away. */
+  /** Whether a delivery attempt failed, as far as the sender knows. The retry may be hours later. */
   isPutOff: boolean;
 }
 
-/** The plain key in which a buyer says where to tell him. */
+/** Matches the plain key that stores a buyer's contact details. */
 const CONTACT = /(?:^|\/)contact\/(.+)$/;
 
 export class EveryoneIsTold implements CanonListener, Checker {
   readonly name = 'EveryoneIsTold';
   /** By buyer and reference. */
   readonly #orders = new Map<string, ToldOrder>();
-  /** Who has said where to tell him. */
+  /** The buyers who have registered contact details. */
   readonly #reachable = new Set<string>();
-  /** What each id stands for, and the id of each message. */
+  /** The message for each message id, and the id for each message. */
   readonly #ids = new Map<string, string>();
   readonly #messages = new Map<string, string>();
 
@@ -51,7 +51,7 @@ export class EveryoneIsTold implements CanonListener, Checker {
     private readonly fail: Fail,
   ) {}
 
-  // --- what happened ---
+  // --- order changes in the log ---
 
   entry(entry: CanonEntry): void {
     for (const sent of entry.commands) {
@@ -63,7 +63,10 @@ export class EveryoneIsTold implements CanonListener, Checker {
     }
   }
 
-  /** @returns what its buyer is to be told of */
+  /**
+   * Applies a command to the tracked order.
+   * @returns the changes of which the buyer must be notified
+   */
   #follow(sent: CanonCommand): readonly string[] {
     const { command = {}, answer } = sent;
     const name = nameOf(sent);
@@ -87,7 +90,7 @@ export class EveryoneIsTold implements CanonListener, Checker {
     this.#orders.get(nameOf(sent) ?? '')?.changes.push(change);
   }
 
-  // --- what was told ---
+  // --- notifications ---
 
   see(event: SimEvent): void {
     if (event.kind !== 'message') return;
@@ -111,7 +114,7 @@ export class EveryoneIsTold implements CanonListener, Checker {
     this.#messages.set(message, id);
   }
 
-  /** Of something new. */
+  /** Checks the first delivery of a notification. */
   #hear({ buyer, order: reference, revision, what }: Message, order: ToldOrder): void {
     const { changes, heard } = order;
     const change = changes[heard.length];

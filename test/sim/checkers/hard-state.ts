@@ -1,5 +1,7 @@
-/** HardStateNeverRegresses: on a replica's disk the term and the commit index never fall, and a vote of a term never changes,
- *  over crashes too. HardStateCoversEntries: no entry is on a disk whose hard state is of an older term. */
+/**
+ * HardStateNeverRegresses: the term and the commit index on a replica's disk never decrease, and its vote within a term never
+ * changes, even across crashes. HardStateCoversEntries: no disk holds an entry with a newer term than its hard state.
+ */
 import type { HardState } from '../../../src/raft/message.js';
 import type { Checker, DurableGroup, SimEvent, World } from '../world.js';
 import { type DurableLogs, isDamage } from './durable-logs.js';

@@ -1,4 +1,4 @@
-/** Shows History responses to clients that do and do not match the log. */
+/** Tests `History` with client responses that do and do not match the log. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Operation, Outcome } from '../workload/operation.js';
 import type { SimEvent } from '../world.js';
@@ -160,7 +160,7 @@ describe('the responses to clients', () => {
     const placed = new Places();
     placed.entry({ group: 2, index: 4, format: 1, nowMs: 4, node: 'n1', commands: [] });
     world.see(call(2, second));
-    // Its position lies below what was acknowledged: as if another log had been written.
+    // Record the command at a position below an acknowledged one, as if the log had been rewritten.
     const canon = world.checkers.find((checker): checker is Canon => checker instanceof Canon);
     const { listeners } = canon as unknown as { listeners: readonly object[] };
     const places = listeners.find((listener): listener is Places => listener instanceof Places);

@@ -31,7 +31,7 @@ interface Logged {
   readonly answer: pb.Answer.$Properties;
 }
 
-/** Every request id's place in the log: where it was done or refused for the first time. */
+/** The log position of each request id: the entry in which the request first succeeded or was rejected. */
 export class Places implements CanonListener {
   readonly #places = new Map<string, Logged>();
 
@@ -62,24 +62,24 @@ export class Places implements CanonListener {
 interface Open {
   readonly client: string;
   readonly operation: Operation;
-  /** By group: the newest position acknowledged to anybody when the call began. */
+  /** For each group, the highest position that had been acknowledged to any client when the call began. */
   readonly floors: ReadonlyMap<number, number>;
-  /** By group: the newest this client had seen. */
+  /** For each group, the highest position that this client had seen when the call began. */
   readonly seen: ReadonlyMap<number, number>;
   readonly watch: Watch | undefined;
   readonly calledMs: number;
-  /** How the log had the tickets of the order that is read back, when it was called. */
+  /** For a call that reads an order back: the order's tickets according to the log when the call began. */
   readonly booked: string | undefined;
 }
 
-/** `caller` or `caller#connection`: several connections of one caller have sessions of their own. */
+/** Extracts the caller from `caller` or `caller#connection`. Each connection of a caller has its own session. */
 const callerOf = (client: string): string => client.split('#', 1)[0] ?? client;
 
 export class History implements Checker {
   readonly name = 'History';
   readonly #open = new Map<number, Open>();
   readonly #acknowledged = new Map<number, number>();
-  /** By group: when each position was acknowledged, rising in both. */
+  /** For each group, when each position was acknowledged. Both times and positions ascend. */
   readonly #told = new Map<number, { readonly atMs: number; readonly index: number }[]>();
   readonly #sessions = new Map<string, Map<number, number>>();
   readonly #claims: {
@@ -162,7 +162,7 @@ export class History implements Checker {
       this.#refused(open, operation, outcome, logged);
       return;
     }
-    if (requestId === '') return; // of the SDK's own, which it tells of a purchase only
+    if (requestId === '') return; // the SDK generated the id, and returns it only for a purchase
     if (logged === undefined) {
       this.#fail(
         'D3AcknowledgedIsKept',
@@ -246,7 +246,7 @@ export class History implements Checker {
     }
   }
 
-  /** The answer was made after the call, and its age counts back from there. */
+  /** Checks the age that a read reports. The response was made after the call began, so counting back from the call is safe. */
   #checkAge({ client, calledMs }: Open, scope: string, { index, ageMs, nodeId }: AsOf): void {
     const sinceMs = calledMs - ageMs * (1 + DRIFT_MAX) - 1;
     const known = new Map<number, number>();
@@ -260,7 +260,7 @@ export class History implements Checker {
       );
   }
 
-  /** For a read that names no position: the key had this value, or none, in one of the states that the level allows. */
+  /** Checks a read that reports no position. The result must match the key in one of the states that the read level allows. */
   #checkValue(open: Open, key: string, level: ReadLevel, shown: string | undefined): void {
     const known = level === 'linearizable' ? open.floors : open.seen;
     const floor = level === 'stale' ? 0 : this.lineage.floor(keyScope(key), known);
@@ -272,7 +272,7 @@ export class History implements Checker {
       );
   }
 
-  /** Each page of a scan is as of its own moment, so each key is judged by itself. */
+  /** Checks each key of a scan separately, because each page of a scan may be read at a different position. */
   #scanned(open: Open, { from, to, limit, level }: Scan, pairs: NonNullable<Outcome['pairs']>): void {
     const keys = pairs.map(([key]) => key);
     const isAsked = (key: string): boolean => !isBefore(key, from) && (to === '' || isBefore(key, to));
@@ -289,7 +289,7 @@ export class History implements Checker {
         this.#checkValue(open, key, level, shown.get(key));
   }
 
-  // --- what was unknown, and the end ---
+  // --- unknown outcomes and final checks ---
 
   #settled(open: Open, { scope, requestId }: { scope: string; requestId: string }, said: string): void {
     const caller = callerOf(open.client);
@@ -307,7 +307,7 @@ export class History implements Checker {
       );
   }
 
-  /** By a linearizable read: as it was when it was called, as it is now, or as it was in between. */
+  /** Checks the linearizable read of an acknowledged order. It must show a state that the order had at some point during the call. */
   #readBack(
     open: Open,
     { reference, bought }: { reference: string; bought: { tickets: readonly unknown[] } },
@@ -356,7 +356,7 @@ export class History implements Checker {
   }
 }
 
-/** Of a clock that runs too slowly. */
+/** The largest fraction by which a node's clock may run slow. */
 const DRIFT_MAX = 0.1;
 
 const isBefore = (a: string, b: string): boolean => compareKeys(plainKey(a), plainKey(b)) < 0;
@@ -369,7 +369,10 @@ function describe({ order, kv }: pb.Answer.$Properties): string {
   return kv?.value ? Buffer.from(kv.value).toString('latin1') : `found: ${kv?.found === true}`;
 }
 
-/** In the same words; undefined where the SDK says less. */
+/**
+ * Formats the SDK's result as `describe` formats a logged answer. Returns undefined if the result has too little detail to
+ * compare.
+ */
 function toldOf(operation: Operation, { order, counter, found }: Outcome): string | undefined {
   if (order !== undefined)
     return order.tickets.map(({ passengerId, coach, seat }) => `${passengerId} ${coach}-${seat}`).join(', ');

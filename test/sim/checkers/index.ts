@@ -29,7 +29,10 @@ import { StateMachineSafety } from './state-machine-safety.js';
 import { VoteQuorums } from './vote-quorums.js';
 import { OneVoteATerm, VotesAreDurable } from './votes.js';
 
-/** Those that judge consensus, in their order. @param logs looks last, after all others */
+/**
+ * Returns the consensus checkers in the order in which they run.
+ * @param logs must get each event after all other checkers
+ */
 export const consensusCheckers = (logs: DurableLogs): Checker[] => [
   new ElectionSafety(),
   new VoteQuorums(),
@@ -45,7 +48,7 @@ export const consensusCheckers = (logs: DurableLogs): Checker[] => [
   new StateMachineSafety(),
 ];
 
-/** @param excuses ids of nodes whose disk an event is about: their replicas may give up */
+/** @param excuses returns the nodes whose disks an event corrupts or makes fail. Their replicas are allowed to halt. */
 export function createCheckers(excuses: (event: SimEvent) => readonly string[]): Checker[] {
   const logs = new DurableLogs();
   let world: World | undefined;

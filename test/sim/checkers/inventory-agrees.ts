@@ -15,10 +15,10 @@ import { type BookedRun, type Books, type Fail, isUnsettled } from './books.js';
 import type { CanonEntry, CanonListener } from './canon.js';
 import { runNamed } from './scopes.js';
 
-/** Of ticket states, by number. */
+/** The names of the ticket states, indexed by their numbers. */
 const WORDS = ['', 'held', 'sold', 'expired', 'cancelled', 'refunded'];
 
-/** Undefined if the orders are not open, or a disk fault keeps one of their rows from being read. */
+/** Returns the run's orders, or undefined if its order table is not open or a disk fault makes a row unreadable. */
 export function ordersOf({ table }: Run): OrderRecord[] | undefined {
   try {
     return table?.rowsWith(() => true).flatMap((row) => table.ordersOf(row));

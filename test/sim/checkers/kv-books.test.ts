@@ -1,4 +1,4 @@
-/** Shows KvBooks valid and invalid logs of commands on plain keys. */
+/** Tests `KvBooks` with valid and invalid logs of commands on plain keys. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { KvBooks } from './kv-books.js';
 import { entriesOf, type Given, LATER, worldWith } from './sample-log.js';

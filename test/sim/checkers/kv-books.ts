@@ -36,7 +36,7 @@ export class KvBooks implements CanonListener {
     return this.#past.keys();
   }
 
-  /** The value as of a position; undefined: none. */
+  /** Returns the key's value at a log index, or undefined if it had none. */
   at(key: string, index: number): string | undefined {
     let value: string | undefined;
     for (const version of this.#past.get(key) ?? []) {

@@ -1,4 +1,4 @@
-/** Shows Lineage commands that the wrong half of a split carries out. */
+/** Tests `Lineage` with commands that the wrong group executes after a split. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Lineage } from './lineage.js';
 import { buy, cut, entriesOf, type Given, inChild, publish, worldWith } from './sample-log.js';

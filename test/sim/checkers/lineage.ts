@@ -1,6 +1,9 @@
-/** Which group holds which key at which position, from nothing but the splits that logs carry: a child goes on where its parent was
- *  cut, so positions rise along a key's lineage. OneOwnerOfAKey: no command is carried out and no read is answered by a group
- *  at a position at which the key is another's; no node opens two replicas whose ranges overlap. */
+/**
+ * Tracks which group owns each key at each log position, using only the splits in the logs. A child group's log continues from
+ * the index at which its parent split, so positions keep increasing when a key changes groups. OneOwnerOfAKey: a group never
+ * executes a command or serves a read for a key that another group owns at that position, and no node opens two replicas whose
+ * ranges overlap.
+ */
 import { compareKeys, inRange } from '../../../src/proto/keys.js';
 import type { GroupId, LogIndex } from '../../../src/raft/ids.js';
 import type { Checker, SimEvent, World } from '../world.js';
@@ -15,20 +18,20 @@ interface Cut {
   readonly index: LogIndex;
 }
 
-/** A group that holds a key, or held it: from its birth to the entry that cut the key away. */
+/** A group that owns or owned a key. It owns the key from its creation until the index of the split that moved the key away. */
 export interface Holding {
   readonly group: GroupId;
   readonly until: LogIndex;
 }
 
-/** Commands with these answers were not carried out, or not by this group. */
+/** A command that is rejected for one of these reasons was not executed, at least not by this group. */
 const NOT_DONE = new Set(['EPOCH_STALE', 'INVALID_REQUEST']);
 
 export class Lineage implements CanonListener {
-  /** In the order of the log: each takes what is left from its key on. */
+  /** The splits of each group in log order. Each split takes the group's remaining keys from its split key upward. */
   readonly #cuts = new Map<GroupId, Cut[]>();
   readonly #parents = new Map<GroupId, GroupId>();
-  /** The first group of each line, and of plain keys. */
+  /** The initial group of each railway line, and of the plain keys. */
   readonly #roots = new Map<string, GroupId>();
 
   constructor(private readonly fail: Fail) {}
@@ -62,7 +65,10 @@ export class Lineage implements CanonListener {
     this.#roots.set(space, root);
   }
 
-  /** The group that holds it now first, then those before it; none when nothing was ever done there. */
+  /**
+   * Returns the groups that have owned a run or plain key, the current owner first. It is empty if no command has reached the
+   * run's railway line (or any plain key) yet.
+   */
   holdings(scope: string): Holding[] {
     const key = scopeKey(scope);
     const found: Holding[] = [];
@@ -75,7 +81,10 @@ export class Lineage implements CanonListener {
     return found;
   }
 
-  /** The newest of these positions, by group, that says anything of the key: what is known of a parent after it was cut does not. */
+  /**
+   * Returns the highest of the given positions that applies to the run or key. A former owner's position counts only up to the
+   * split that moved the key away.
+   */
   floor(scope: string, positions: ReadonlyMap<GroupId, LogIndex>): LogIndex {
     let floor = 0;
     for (const { group, until } of this.holdings(scope))
@@ -83,7 +92,7 @@ export class Lineage implements CanonListener {
     return floor;
   }
 
-  /** A group answered from its state as of a position. */
+  /** Checks that the group that served a read owned the run or key at that index. */
   read(scope: string, group: GroupId, index: LogIndex): void {
     const held = this.holdings(scope);
     if (held.length === 0) return;

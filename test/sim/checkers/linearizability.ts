@@ -10,12 +10,12 @@ import { type Interval, linearizable, type Model } from './wgl.js';
 
 export interface Told {
   readonly operation: Operation;
-  /** Undefined: unknown. */
+  /** Undefined if the outcome is unknown. */
   readonly outcome: string | undefined;
   readonly detail: Outcome;
 }
 
-/** More than these are left to the replay by position. */
+/** Longer histories are not searched. They are covered only by the checkers that use log positions. */
 const OPS_MAX = 60;
 
 export class Linearizability implements Checker {
@@ -45,7 +45,7 @@ export class Linearizability implements Checker {
     const isRead = operation.type === 'get' || operation.type === 'run';
     if (isRead && (operation.level !== 'linearizable' || outcome !== 'ok')) return;
     const effect = isRead || JUDGED.has(outcome);
-    if (!effect && !MAYBE.has(outcome)) return; // certainly not done
+    if (!effect && !MAYBE.has(outcome)) return; // the command certainly had no effect
     const returnedMs = MAYBE.has(outcome) ? Number.POSITIVE_INFINITY : (this.#world?.nowMs ?? 0);
     const told: Told = { operation, outcome: MAYBE.has(outcome) ? undefined : outcome, detail };
     const scope = scopeOf(operation);
@@ -71,14 +71,14 @@ export class Linearizability implements Checker {
 }
 
 const JUDGED = new Set(['ok', 'SOLD_OUT', 'BELOW_FLOOR', 'KEY_NOT_FOUND', 'ALREADY_REFUNDED']);
-/** An attempt may have been done; the SDK says so. */
+/** The errors with which the SDK reports that a command may have been executed. */
 const MAYBE = new Set(['UNKNOWN']);
 
-/** A repeated id is not an operation of its own. */
+/** Histories that reuse a request id are skipped, because a retry is not a separate operation. */
 const isJudged = (history: readonly Interval<Told>[]): boolean =>
   history.every(({ op: { operation } }) => !('fresh' in operation) || operation.fresh);
 
-/** State: the value as JSON; null for none. */
+/** The model of one plain key. Its state is the value as JSON, or `null` if the key is absent. */
 export const KEY_MODEL: Model<string, Told> = {
   initial: 'null',
   key: (state) => state,

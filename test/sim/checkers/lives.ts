@@ -10,7 +10,7 @@ export class Lives implements Checker {
   readonly #excused = new Set<string>();
   #world: World | undefined;
 
-  /** @param excuses ids of nodes whose disk the event is about */
+  /** @param excuses returns the nodes whose disks an event corrupts or makes fail. Those nodes are exempt from these checks. */
   constructor(private readonly excuses: (event: SimEvent) => readonly string[]) {}
 
   begin(world: World): void {

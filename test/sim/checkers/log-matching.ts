@@ -1,6 +1,8 @@
-/** Log Matching (Raft figure 3): entries of one index and term are the same everywhere, and so is all before them. Entry by
- *  entry: equal contents, and equal terms one place before; the rest follows by induction.
- *  Leader Append-Only: a leader's log never gets shorter while it leads. */
+/**
+ * Log Matching (Raft figure 3): entries with the same index and term are identical on all replicas, and so are all entries before
+ * them. The checker compares each entry's contents and the term of the preceding entry, and the rest follows by induction. Leader
+ * Append-Only: a leader's log never gets shorter while it leads.
+ */
 import type { GroupId, LogIndex, Term } from '../../../src/raft/ids.js';
 import type { Checker, DurableGroup, SimEvent, Stepped, World } from '../world.js';
 import { type DurableLogs, isDamage, termAt } from './durable-logs.js';

@@ -6,7 +6,7 @@ import type { ReplicaId } from '../../../src/raft/ids.js';
 import type { HostedReplica } from '../../../src/server/host/replica/hosted-replica.js';
 import type { World } from '../world.js';
 
-/** @returns of these voters, those that lie on a lost disk */
+/** @returns the voters whose disks are lost */
 export function onLostDisks(
   world: World | undefined,
   { members }: HostedReplica,

@@ -1,4 +1,4 @@
-/** Shows ModelAgrees valid and invalid logs of sales. */
+/** Tests `ModelAgrees` with valid and invalid logs of sales. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ModelAgrees } from './model-agrees.js';
 import { buy, DAY_MS, entriesOf, type Given, LATER, publish, RUN, refund, worldWith } from './sample-log.js';

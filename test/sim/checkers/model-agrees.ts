@@ -1,5 +1,7 @@
-/** ReplayAgrees: the log, replayed in order on the plain reference model of tickets, gives the answers that were given. Finds
- *  what the books do not name. */
+/**
+ * ReplayAgrees: replaying the log on the simple reference model of tickets gives the same answers as the replicas gave. This
+ * finds errors for which `Books` has no specific check.
+ */
 
 import { ModelMismatch } from '../../../src/store/tickets/testing/model-answers.js';
 import { ReferenceModel } from '../../../src/store/tickets/testing/reference-model.js';
@@ -11,12 +13,16 @@ const NOT_JUDGED = new Set(['EPOCH_STALE', 'INVALID_REQUEST']);
 
 export class ModelAgrees implements CanonListener {
   readonly #models = new Map<string, { group: number; readonly model: ReferenceModel }>();
-  /** By run: request ids that the log knew before the run was published, a publication whose outcome was asked for too early
-   *  among them. A model begins with its run, and cannot know them. */
+  /**
+   * For each run, the request ids that appeared in the log before the run was published. An example is a publish command whose
+   * outcome was queried too early. The run's model starts at publication, so it cannot know these ids.
+   */
   readonly #early = new Map<string, Set<string>>();
 
-  /** Effective time, by group. Infinite once it was set back: what that forgets, and how long holds last then, is for the books
-   *  to judge. */
+  /**
+   * The time of each group. It is Infinity once the time has been set back, which turns this checker off for the group. `Books`
+   * still checks which results may then be forgotten, and how long holds last.
+   */
   readonly #times = new Map<number, number>();
 
   /** The model cannot predict which seats moved passengers get, so `AmendedRuns` takes over with a run's first amendment. */
@@ -67,7 +73,7 @@ export class ModelAgrees implements CanonListener {
         this.fail('ReplayAgrees', `group ${group}, entry ${index}, run ${name}: ${error.message}`);
       }
     }
-    // A run's model goes on where its run does: request ids, holds and time are those of before.
+    // A run's model moves to the child group with the run, and keeps its request ids, holds and time.
     if (split !== undefined)
       for (const [name, known] of this.#models)
         if (known.group === group && startsAt(split.key, name)) known.group = split.child;

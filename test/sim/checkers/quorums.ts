@@ -9,15 +9,15 @@ export interface Half {
 
 const majority = (voters: number): number => Math.floor(voters / 2) + 1;
 
-/** Copies that commit. */
+/** The number of replicas that must have an entry for it to commit. */
 export const commitSize = ({ voters, ackQuorum }: Half): number =>
   Math.min(ackQuorum, majority(voters.length));
 
-/** Votes that elect. */
+/** The number of votes that elect a leader. */
 export const electSize = ({ voters, ackQuorum }: Half): number =>
   Math.max(majority(voters.length), voters.length - ackQuorum + 1);
 
-/** One half, or the incoming and the outgoing one. */
+/** Returns the voter sets of a configuration: normally one, or the incoming and the outgoing set of a joint configuration. */
 export function halves(configuration: Configuration): Half[] {
   const { voters, ackQuorum, votersOutgoing, ackQuorumOutgoing } = configuration;
   const incoming = { voters, ackQuorum };

@@ -264,7 +264,7 @@ describe('Commits', () => {
     leader(world, { term: 2, lastIndex: 4, ackQuorum: 1 });
     expect(world.step()).toBeUndefined();
     const raft = world.replicas.get('n1')?.raft ?? {};
-    // One copy commits by the old ack quorum; the same step applies the new one.
+    // Under the old ack quorum one replica is enough to commit. The same step applies the new ack quorum.
     Object.assign(raft, { commit: 3, configuration: { ...THREE, ackQuorum: 2 } });
     expect(world.step()).toBeUndefined();
     Object.assign(raft, { commit: 4 });

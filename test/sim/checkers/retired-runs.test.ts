@@ -1,4 +1,4 @@
-/** Shows RetiredRuns logs that do and do not remember a retired run. */
+/** Tests `RetiredRuns` with logs that do and do not remember a retired run. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RetiredRuns } from './retired-runs.js';
 import { buy, entriesOf, type Given, publish, RUN, worldWith } from './sample-log.js';

@@ -8,21 +8,21 @@ import type { Operation } from '../workload/operation.js';
 import type { Told } from './linearizability.js';
 import type { Interval, Model } from './wgl.js';
 
-/** The end of a hold by time: nobody called it. */
+/** The expiry of a hold. It is an operation in the history although no client calls it. */
 interface Expiry {
   readonly expires: string;
 }
 
 interface Seats {
-  /** Order by `coach-seat segment`. */
+  /** The order that owns each seat on each segment, keyed by `coach-seat segment`. */
   readonly owners: Record<string, string>;
   /** Orders that are held, not sold. */
   readonly held: string[];
-  /** A purchase is under way, or was, of which nobody knows the seats: reads can not be judged. */
+  /** Whether a purchase with unknown seats may have taken effect. If so, reads cannot be checked. */
   blind: boolean;
 }
 
-/** A hold may expire at any time since its call, by a clock that may be wrong; or never. */
+/** Adds an expiry for each hold. Because clocks may be wrong, it may take effect at any time after the purchase began, or never. */
 export function withExpiries(history: readonly Interval<Told>[]): Interval<Told | Expiry>[] {
   const expiries = history.flatMap(({ op: { operation, outcome, detail }, calledMs }) =>
     operation.type === 'buy' && operation.holdMs > 0 && outcome === 'ok' && detail.order
@@ -82,7 +82,7 @@ function bought(
   return { ...seats, owners, held: holdMs > 0 ? [...seats.held, reference] : seats.held };
 }
 
-/** All seats of an order are free again; undefined when it is not what it should be. */
+/** Frees all seats of an order. Returns undefined if the order is not in the state `should`. */
 function ended(seats: Seats, order: string, should: 'held' | 'sold'): Seats | undefined {
   if (seats.held.includes(order) !== (should === 'held')) return undefined;
   return {
@@ -109,7 +109,7 @@ function refunded(
   return { ...seats, owners: Object.fromEntries(left) };
 }
 
-/** Seats held and sold on each segment, over all classes. */
+/** Whether a read reports the model's numbers of held and sold seats on each segment, summed over all classes. */
 function isShown({ owners, held }: Seats, { detail }: Told): boolean {
   if (detail.detail === undefined) return true;
   const { inventory, stops } = detail.detail;
@@ -124,7 +124,7 @@ function isShown({ owners, held }: Seats, { detail }: Told): boolean {
   return true;
 }
 
-/** Equal states, equal words. */
+/** Serializes a state canonically, so that equal states give equal strings. */
 function written({ owners, held, blind }: Seats): string {
   const sorted = Object.fromEntries(Object.entries(owners).sort(([a], [b]) => compareText(a, b)));
   return JSON.stringify({ owners: sorted, held: [...held].sort(), blind });

@@ -26,7 +26,7 @@ export class RunPast implements CanonListener {
     for (const watch of this.#watches) if (this.books.touched.has(watch.run)) watch.look(this.books);
   }
 
-  /** '' before the run was published. */
+  /** Returns the run's inventory at a log index as a string, or '' if the run was not published yet. */
   at(name: string, index: number): string {
     let picture = '';
     for (const version of this.#past.get(name) ?? []) {
@@ -36,7 +36,7 @@ export class RunPast implements CanonListener {
     return picture;
   }
 
-  /** Looks at every state from now until it is closed. */
+  /** Starts to track whether a party of this size would find the journey sold out, in every state until the watch is closed. */
   watch(run: string, className: string, from: number, to: number, party: number): Watch {
     const watch = new Watch(run, className, from, to, party, () => this.#watches.delete(watch));
     watch.look(this.books);
@@ -62,7 +62,7 @@ export class RunPast implements CanonListener {
   }
 }
 
-/** A read's answer in the same shape. */
+/** Formats the result of a read in the same way as `RunPast.at`, so that the two can be compared. */
 export function pictureOf({ open, inventory }: RunDetail): string {
   const classes: Record<string, unknown> = {};
   for (const { class: name, published, free, held, sold } of inventory)
@@ -70,7 +70,7 @@ export function pictureOf({ open, inventory }: RunDetail): string {
   return JSON.stringify([open, classes]);
 }
 
-/** Whether a party would have been refused at some instant since. */
+/** Tracks whether a party would have been rejected as sold out at any instant since the watch began. */
 export class Watch {
   wasSoldOut = false;
 

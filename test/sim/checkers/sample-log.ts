@@ -95,7 +95,7 @@ export const setSale = (id: string, open: boolean): Given => ({
 export const entriesOf = (...commands: readonly Given[]): SimEvent[] =>
   commands.map((given, at) => applied(at + 2, at, [given]));
 
-/** A world whose only checkers are these listeners to the log. */
+/** Creates a fake world whose only checkers are the given log listeners. */
 export function worldWith(listeners: (fail: Fail) => readonly CanonListener[]): FakeWorld {
   const world: FakeWorld = new FakeWorld(
     new Canon(listeners((property, message) => world.fail(property, message))),
@@ -103,7 +103,7 @@ export function worldWith(listeners: (fail: Fail) => readonly CanonListener[]): 
   return world;
 }
 
-/** The entry that gives the run to group 3. */
+/** Returns a split entry that moves the run to group 3. */
 export const cut = (index: number): SimEvent =>
   ({ ...applied(index, index, []), split: { key: trainKey('l', 'G1'), child: 3 } }) as SimEvent;
 

@@ -25,10 +25,10 @@ export class SleepersAreHeard implements Checker {
   }
 }
 
-/** @returns what should have kept it awake */
+/** @returns the reason why the replica should not have quiesced, or undefined if there is none */
 function unheard(world: World, { id, running }: NodeView, replica: HostedReplica): string | undefined {
   const { members, group, isLeader, leaderNode } = replica;
-  // A replica that has stopped for good is called silent too, and elects nobody.
+  // A permanently halted replica is also reported as unavailable. It is ignored here, because it cannot vote.
   const isSilent = (node: string): boolean =>
     node !== id &&
     running?.core.liveness.isUnavailable(node, group) === true &&

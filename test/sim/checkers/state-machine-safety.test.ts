@@ -1,4 +1,4 @@
-/** Shows StateMachineSafety replicas that disagree. */
+/** Tests `StateMachineSafety` with replicas that disagree. */
 import { describe, expect, it } from 'vitest';
 import type { SimEvent } from '../world.js';
 import { publish } from './sample-log.js';

@@ -1,6 +1,8 @@
-/** State Machine Safety (Raft figure 3): no two replicas apply different entries at one index; and AppliesEveryEntry: a replica
- *  applies each entry of the state machine's once and in order, from where its state began. SameAnswers: replicas answer the
- *  same. SameState: at the same index they hold the same rows, by digest. */
+/**
+ * State Machine Safety (Raft figure 3): no two replicas apply different entries at the same index. AppliesEveryEntry: a replica
+ * applies each state machine entry once and in order, starting after the index at which it was opened. SameAnswers: all replicas
+ * compute the same answers. SameState: at the same index, all replicas have the same digest of their rows.
+ */
 import { partitionPoint } from '../../../src/env/sorted.js';
 import type { GroupId, LogIndex } from '../../../src/raft/ids.js';
 import type { Checker, SimEvent, World } from '../world.js';
@@ -14,15 +16,15 @@ interface First {
   digest: string | undefined;
 }
 
-/** Every so many entries the rows are compared: encoding them at each would cost more than the simulation. */
+/** Rows are compared only once in this many entries, because encoding them every time would cost more than the simulation itself. */
 const DIGEST_EVERY = 4;
 
 export class StateMachineSafety implements Checker {
   readonly name = 'StateMachineSafety';
   readonly #first = new Map<GroupId, Map<LogIndex, First>>();
-  /** Indexes that somebody applied, in order: what everybody applies. */
+  /** The indexes that any replica has applied, in order. Every replica must apply the same sequence. */
   readonly #order = new Map<GroupId, LogIndex[]>();
-  /** By node and group: the last index applied in this life. */
+  /** For each node and group, the last index that the current process applied. */
   readonly #applied = new Map<string, LogIndex>();
   #world: World | undefined;
 
@@ -107,7 +109,7 @@ export class StateMachineSafety implements Checker {
     return `${high.toString(16)}:${low.toString(16)}`;
   }
 
-  /** Those that are equally far hold the same rows. */
+  /** Checks that replicas with the same applied index have the same rows. */
   finish(): void {
     const digests = new Map<string, { readonly node: string; readonly digest: string }>();
     for (const node of this.#world?.nodes ?? []) {

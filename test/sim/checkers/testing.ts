@@ -99,7 +99,7 @@ export class FakeWorld {
   }
 }
 
-/** From the node of the sender, `n` and its id, to that of the receiver. */
+/** Returns a `sent` event for the message. The replica with id 1 is on node `n1`, and so on. */
 export const sent = (
   fields: Partial<Message> & Pick<Message, 'type' | 'from' | 'to' | 'term'>,
 ): SimEvent => ({
@@ -125,7 +125,10 @@ export const leads = (replica: number, term: number): SimEvent => ({
   leader: replica,
 });
 
-/** One batch on the disk of a replica. @param terms of the entries from `first` on; equal terms, equal contents */
+/**
+ * Returns the event for one synced batch on a replica's disk.
+ * @param terms the terms of the entries from index `first` on. By default, entries with equal terms have equal contents.
+ */
 export function durable(
   replica: number,
   hardState: HardState,

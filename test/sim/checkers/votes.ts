@@ -1,5 +1,7 @@
-/** Two properties of votes. OneVoteATerm: a replica promises its vote of a term to one candidate, crashes or not.
- *  VotesAreDurable: a vote that was promised, or that made a leader, is on the voter's disk. */
+/**
+ * OneVoteATerm: a replica votes for at most one candidate in a term, even across crashes. VotesAreDurable: a vote that was
+ * granted, or that elected a leader, is on the voter's disk.
+ */
 import type { GroupId, ReplicaId, Term } from '../../../src/raft/ids.js';
 import type { Checker, SimEvent, World } from '../world.js';
 import { type DurableLogs, isDamage } from './durable-logs.js';
@@ -58,7 +60,7 @@ export class VotesAreDurable implements Checker {
 
   #mustHold(node: string, group: GroupId, term: Term, vote: ReplicaId): void {
     const held = this.logs.of(node, group)?.hardState;
-    // A later term stands for every earlier promise.
+    // A later term on disk is enough, because the replica can never vote in the earlier term again.
     if (held !== undefined && (held.term > term || (held.term === term && held.vote === vote))) return;
     const found = held === undefined ? 'nothing' : `term ${held.term}, vote ${held.vote}`;
     this.#world?.fail(

@@ -7,13 +7,13 @@
 export interface Interval<Op> {
   readonly op: Op;
   readonly calledMs: number;
-  /** Infinity: not known to have ended. */
+  /** Infinity if the outcome is unknown. */
   readonly returnedMs: number;
 }
 
 export interface Model<State, Op> {
   readonly initial: State;
-  /** The state after `op`, or undefined when it could not have ended so. */
+  /** Returns the state after `op`, or undefined if the observed result of `op` is impossible in `state`. */
   step(state: State, op: Op): State | undefined;
   key(state: State): string;
 }
@@ -24,7 +24,7 @@ const STEPS_MAX = 200_000;
 
 export function linearizable<State, Op>(history: readonly Interval<Op>[], model: Model<State, Op>): Verdict {
   const ops = [...history].sort((a, b) => a.calledMs - b.calledMs || a.returnedMs - b.returnedMs);
-  // What is certain is tried first: what may never have happened mostly did not.
+  // Try operations with known outcomes first, because most operations with an unknown outcome never took effect.
   const isCertain = (at: number): number => (Number.isFinite(ops[at]!.returnedMs) ? 0 : 1);
   const order = [...ops.keys()].sort((a, b) => isCertain(a) - isCertain(b) || a - b);
   const certain = ops.filter(({ returnedMs }) => Number.isFinite(returnedMs)).length;
@@ -36,7 +36,7 @@ export function linearizable<State, Op>(history: readonly Interval<Op>[], model:
     const memory = `${done.join('')}|${model.key(state)}`;
     if (seen.has(memory)) return 'notLinearizable';
     seen.add(memory);
-    // What is called after another's end may not stand before it.
+    // An operation that was called after another one returned must not be ordered before it.
     let earliestEnd = Number.POSITIVE_INFINITY;
     for (let at = 0; at < ops.length; at += 1)
       if (done[at] === 0) earliestEnd = Math.min(earliestEnd, ops[at]!.returnedMs);

@@ -16,7 +16,7 @@ export const coldRoutes: Begin = (context) => again(context, (routes) => routes.
 
 export const staleRoutes: Begin = (context) => again(context, (routes) => routes.goBack());
 
-/** Now and then while it lasts, one client or all of them. */
+/** Repeatedly applies `strike` to the route cache of one client or of all clients, while the fault lasts. */
 function again(
   { cluster, keeper, routes, random, tell }: FaultContext,
   strike: (routes: RememberingRoutes) => void,

@@ -2,7 +2,7 @@
 import { type Begin, pickLeader, pickUp } from './fault.js';
 
 const STEPS_MS = [100, 1_000, 4_000, 6_000, 60_000, 3_600_000];
-/** As a hardware clock in local time, or a date from a wrong server. */
+/** Errors such as those from a hardware clock that is set to local time, or from a time server with the wrong date. */
 const JUMPS_MS = [60_000, 3_600_000, 8 * 3_600_000, 30 * 3_600_000];
 
 export const clockStep: Begin = (context) => {
@@ -17,7 +17,7 @@ export const clockStep: Begin = (context) => {
   };
 };
 
-/** Nobody in the cluster can tell: they agree with each other, and not with their clients. */
+/** Moves all nodes' clocks by the same amount. The cluster cannot detect this, because its clocks disagree only with the clients'. */
 export const clocksJump: Begin = (context) => {
   const { random, cluster } = context;
   const jumpMs = random.pick(JUMPS_MS) * (random.chance(0.7) ? 1 : -1);

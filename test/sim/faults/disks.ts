@@ -15,8 +15,10 @@ import { type Begin, type FaultContext, NOTHING_TO_UNDO, pickUp, type Undo, unti
 
 type DiskErrorCode = DiskError['code'];
 
-/** Arms the disk of a node that is up, again when its process ended before, until the error struck; then the process must have
- *  ended before it did anything more. */
+/**
+ * Schedules an error on the disk of a running node, and does so again if the process ends before the error occurs. After the
+ * error, the process must exit without doing anything else.
+ */
 function failing(context: FaultContext, arm: (node: SimNode, turn: number) => ArmedError): Undo | undefined {
   const { cluster, keeper, forMs } = context;
   let struck = false;
@@ -53,8 +55,10 @@ interface ArmedError extends ArmOptions {
   readonly what: string;
 }
 
-/** A write or its sync fails, and the next ones would succeed: the process must end at once (it cannot know what the disk has),
- *  and find everything that it acknowledged when it starts again. */
+/**
+ * One write or its sync fails, although later ones would succeed. The process must exit immediately, because it cannot know what
+ * is on the disk. After a restart it must have everything that it acknowledged.
+ */
 export const diskError: Begin = (context) =>
   failing(context, (_node, turn) => {
     const { random } = context;
@@ -64,8 +68,10 @@ export const diskError: Begin = (context) =>
     return { nth, code: 'EIO', what, ...(target !== 'anything' && { target }) };
   });
 
-/** A sync fails, and the disk has the write all the same: what was refused may be there after the next start. The sync after it
- *  would succeed (LevelDB's own, and the kernel's, that calls pages clean which it never wrote). */
+/**
+ * A sync fails although the write reaches the disk, so a failed write may be present after the next start. The following sync
+ * would succeed, as it does in LevelDB and in the kernel, which marks pages as clean even if it never wrote them.
+ */
 export const syncError: Begin = (context) =>
   failing(context, (_node, turn) => {
     const target = context.random.pick(['log', 'state']);
@@ -73,8 +79,10 @@ export const syncError: Begin = (context) =>
     return { nth, code: 'EIO', kept: true, what: `sync ${nth} of ${target}`, ...(turn < 2 && { target }) };
   });
 
-/** A start, or what a node reads soon after it, finds no file descriptor left; the next one does. No replica is damaged by it.
- *  Another node is taken when the first reads too little, or loses its disk before it starts again. */
+/**
+ * A node runs out of file descriptors during its start or in a read soon after it. The next start must succeed with no corrupt
+ * replica. The fault picks another node if the first reads too little to hit the error, or loses its disk before it restarts.
+ */
 export const tooManyFiles: Begin = (context) => {
   const { cluster, keeper, random, forMs } = context;
   let struck = false;
@@ -104,7 +112,7 @@ export const tooManyFiles: Begin = (context) => {
   return attempt(kind, random.between(1, kind === 'open' ? 3 : 6)) ? NOTHING_TO_UNDO : undefined;
 };
 
-/** No room for a while. */
+/** The disk is full for a while. */
 export const diskFull: Begin = (context) => {
   const { cluster, keeper, random, forMs } = context;
   let struck = false;
@@ -194,7 +202,10 @@ export const flipBit: Begin = (context) =>
     false,
   );
 
-/** Whose log the entry belongs to; undefined when it is none that counts: the chain does not reach what was cut off. */
+/**
+ * Returns the group whose log contains the entry. Returns undefined for an entry that was compacted or truncated, because the
+ * chained checksum does not cover it.
+ */
 function groupOfEntry({ store }: SimNode, key: Uint8Array): number | undefined {
   const at = decodeEntryKey(key);
   const log = store.logs().find(({ group }) => group === at?.group);
@@ -217,8 +228,10 @@ export const dropKey: Begin = (context) =>
     false,
   );
 
-/** The slot file is one batch behind the log, and may lose the write that is under way at a crash: more than these two
- *  cannot go unnoticed. */
+/**
+ * The smallest number of lost log batches that a node must detect. The slot file, which records where the log ends, is one batch
+ * behind the log and may lose one more write in a crash, so the loss of two batches can go unnoticed.
+ */
 const NOTICED_BATCHES = 3;
 
 export const loseTail: Begin = (context) =>
@@ -232,7 +245,7 @@ export const loseTail: Begin = (context) =>
     true,
   );
 
-/** LevelDB leaves out a block of its log that does not check, and goes on behind it without a word. */
+/** Loses writes in the middle of a database, because LevelDB silently skips a block of its log whose checksum is wrong. */
 export const loseBlock: Begin = (context) =>
   damaged(
     context,
@@ -245,7 +258,7 @@ export const loseBlock: Begin = (context) =>
     false,
   );
 
-/** Something about a running node's disk goes wrong at its next read or write; the node is started again when there was none. */
+/** Schedules a fault for the next read or write of a running node's disk. The node is restarted if no such operation occurs. */
 function lurking(
   context: FaultContext,
   lay: (node: SimNode, struck: (what: string) => void) => void,
@@ -282,14 +295,14 @@ export const readError: Begin = (context) =>
     });
   });
 
-/** A key shows what it held before, once. */
+/** One read returns the previous value of its key. */
 export const staleRead: Begin = (context) =>
   lurking(context, (node, struck) => {
     for (const name of DATABASES)
       node.disk.readStaleOnce(name, (key) => struck(`${hex(key)} in ${name} is read as it was`));
   });
 
-/** A value lands under another key, and its own keeps what it had. */
+/** A write goes to the wrong key, and the intended key keeps its old value. */
 export const misdirectedWrite: Begin = (context) =>
   lurking(context, (node, struck) => {
     const { random } = context;
@@ -313,7 +326,10 @@ export const wipe: Begin = (context) =>
     true,
   );
 
-/** It goes on in a directory without a name, and what it acknowledges there is lost with it: it has to find that out. */
+/**
+ * Checks that a node exits by itself after its data directory is deleted or moved. It could still write to its open files, but
+ * anything that it acknowledged there would be lost with the directory.
+ */
 function endsByItself(context: FaultContext, node: SimNode, ended: () => void): void {
   const { time } = context.cluster;
   const { life } = node;
@@ -331,10 +347,10 @@ function endsByItself(context: FaultContext, node: SimNode, ended: () => void): 
   look();
 }
 
-/** Looks every two seconds, by a clock that may be slow, on a processor that may be too. */
+/** The time allowed to notice a missing directory. A node checks every two seconds, but its clock and its CPU may be slow. */
 const NOTICED_S = 8;
 
-/** Somebody deletes the directory of a running node. */
+/** The data directory of a running node is deleted. */
 export const deleteDirectory: Begin = (context) => {
   const { keeper, forMs } = context;
   const node = keeper.spendDisk(context.random, (each) => each.up && keeper.settled(each));
@@ -348,7 +364,7 @@ export const deleteDirectory: Begin = (context) => {
   return NOTHING_TO_UNDO;
 };
 
-/** Somebody moves the directory of a running node away, finds that out, and brings it back: nothing of it is lost. */
+/** The data directory of a running node is moved away by mistake, and later moved back. No data is lost. */
 export const moveDirectory: Begin = (context) => {
   const { keeper, cluster, forMs } = context;
   const node = pickUp(context);
@@ -361,11 +377,13 @@ export const moveDirectory: Begin = (context) => {
   return NOTHING_TO_UNDO;
 };
 
-/** A copy of the disk, put back once the node has gone on without it and somebody has heard it; the others may all have been
- *  started anew by then. */
+/**
+ * Restores a node's disk from an old image. The image is restored after the node has run again and a peer has stored its new boot
+ * id. All other nodes may have restarted by then.
+ */
 export const oldCopy: Begin = (context) => {
   const { keeper, cluster, forMs, random } = context;
-  // A node whose directory has been moved away would yield an empty image, and would never be heard again.
+  // A node whose directory has been moved away would yield an empty image, and would never reach a peer again.
   const node = keeper.spendDisk(random, (each) => each.up && keeper.settled(each));
   if (node === undefined) return undefined;
   node.kill();
@@ -411,7 +429,7 @@ async function livesOf(image: ReturnType<SimNode['disk']['image']>): Promise<rea
   return (await NodeStore.identityOf(disk)).lives;
 }
 
-/** Whether a node knows, and would know after a power cut, a life of another one that is none of these. */
+/** Whether the node `by` has durably stored a boot id of the node `of` that is not in `lives`. */
 function heard(by: SimNode, of: string, lives: readonly number[] | undefined): boolean {
   if (lives === undefined || by.transport?.live !== true) return false;
   const { peerBootIds: peerLives } = by.running.core.store;

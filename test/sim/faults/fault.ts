@@ -15,24 +15,28 @@ export interface FaultContext {
   readonly operator: Operator;
   readonly machines: Machines;
   readonly workload: Pick<Workload, 'loseClient'>;
-  /** What each client knows of ranges. */
+  /** The route cache of each client. */
   readonly routes: readonly RememberingRoutes[];
-  /** A disk may be lost in this run: every group must be able to do without one at any time. */
+  /** Whether a disk may be lost in this simulation. If so, every group must be able to tolerate that at all times. */
   readonly sparesDisks: boolean;
-  /** With no more machines than these, another one comes before one leaves. */
+  /** If the cluster has at most this many machines, a new one must join before one leaves. */
   readonly machinesKept: number;
-  /** Of this fault alone. */
+  /** The fault's own random stream. */
   readonly random: SeededRandom;
   readonly forMs: number;
-  /** It happened: for people. @param excused the node whose disk is damaged or fails */
+  /**
+   * Records that the fault was injected.
+   * @param detail a readable description
+   * @param excused the node whose disk is corrupted or made to fail
+   */
   tell(detail: string, excused?: SimNode): void;
-  /** It was prepared, and may happen later. */
+  /** Records that the fault was scheduled, and may occur later. */
   prepared(detail: string): void;
-  /** A property does not hold. */
+  /** Reports a violated property. */
   fail(property: string, message: string): void;
 }
 
-/** Undoes it once its time is over. */
+/** Undoes a fault when its duration is over. */
 export type Undo = () => void;
 export type Begin = (context: FaultContext) => Undo | undefined;
 
@@ -40,7 +44,7 @@ export const NOTHING_TO_UNDO: Undo = () => undefined;
 
 const AGAIN_MS = 250;
 
-/** Tries until it comes about, or faults are over. */
+/** Repeats `attempt` until it returns true or the fault phase ends. */
 export function untilIt(context: FaultContext, attempt: () => boolean): void {
   const { cluster, keeper } = context;
   if (keeper.over || attempt()) return;
@@ -52,7 +56,7 @@ export function pickUp({ cluster, random }: FaultContext): SimNode | undefined {
   return up.length === 0 ? undefined : random.pick(up);
 }
 
-/** Who leads one of the groups, group 0 now and then. */
+/** Picks a node that leads a group. Leading only the placement group (group 0) qualifies a node only some of the time. */
 export function pickLeader({ cluster, random }: FaultContext): SimNode | undefined {
   const leaders = cluster
     .live()
@@ -64,7 +68,7 @@ export function pickLeader({ cluster, random }: FaultContext): SimNode | undefin
 
 export const nodeIds = ({ cluster }: FaultContext): string[] => cluster.nodes.map(({ id }) => id);
 
-/** Nodes and clients. */
+/** Returns all network endpoints: the nodes, and the one that the clients share. */
 export const places = (context: FaultContext): string[] => [...nodeIds(context), CLIENTS];
 
 export function shuffled<Item>(random: SeededRandom, items: readonly Item[]): Item[] {

@@ -15,7 +15,7 @@ import * as splits from './splits.js';
 import { upgrade } from './versions.js';
 import * as weather from './weather.js';
 
-/** `lostQuorum` comes when all of them are over: `disaster.ts`. */
+/** `lostQuorum` is not listed, because it runs after all other faults have ended. See `disaster.ts`. */
 export const FAULTS: Readonly<Record<Exclude<FaultKind, 'lostQuorum'>, Begin>> = {
   ...weather,
   ...partitions,

@@ -14,7 +14,7 @@ import {
   type Undo,
 } from './fault.js';
 
-/** A proposal never travels: it is made at the leader. */
+/** `prop` is left out, because proposals are made at the leader and never cross the network. */
 const TYPES = MESSAGE_TYPES.filter((type) => type !== 'prop');
 
 export const filter: Begin = (context) => {
@@ -37,7 +37,7 @@ export const clog: Begin = (context) => {
   return () => network.unclog(from, to);
 };
 
-/** Links clogged one after the other, and released in another order. */
+/** Clogs links one after another, so that they hold back their messages, and then releases them in a different order. */
 export const swizzle: Begin = (context) => {
   const { random, forMs, cluster } = context;
   const { network, time } = cluster;
@@ -63,7 +63,7 @@ export const swizzle: Begin = (context) => {
   };
 };
 
-/** Connections break, with all that is on the way on them. */
+/** Resets connections, which loses all data in flight on them. */
 export const reset: Begin = (context) => {
   const { random } = context;
   const { network } = context.cluster;
@@ -80,7 +80,7 @@ export const reset: Begin = (context) => {
 const DEAF = ['cannot hear', 'can do neither'] as const;
 const WAYS = [...DEAF, 'cannot speak'] as const;
 
-/** One node is not heard by others any more, or hears none of them, or neither. */
+/** Silently stops the messages from `node` to `others`, from `others` to `node`, or both. */
 function fallSilent(
   context: FaultContext,
   node: string,
@@ -100,7 +100,10 @@ function fallSilent(
   };
 }
 
-/** Who leads a group that sleeps, or is about to: it has least to notice by. */
+/**
+ * Picks the leader of a group that is quiesced or, with `soon`, about to quiesce. Such a leader is least likely to notice a
+ * fault.
+ */
 function pickSleeper({ cluster, random }: FaultContext, soon = false): SimNode | undefined {
   const sleepers = cluster
     .live()
@@ -112,8 +115,10 @@ function pickSleeper({ cluster, random }: FaultContext, soon = false): SimNode |
   return sleepers.length === 0 ? undefined : random.pick(sleepers);
 }
 
-/** Whether a leader that hears nobody from now on would fall asleep when that is noted and it has not stepped down: the next check of
- *  its quorum still finds what it heard before. */
+/**
+ * Whether a leader that receives nothing from now on would quiesce after the silence is noticed but before it steps down. That
+ * can happen because its next quorum check still counts the responses that it received earlier.
+ */
 function isFallingAsleep({ config }: SimNode, { group, idleTicks, raft }: HostedReplica): boolean {
   const { electionTicks, quiesceAfterTicks } = config.limits;
   const { electionElapsed } = raft.status();
@@ -126,12 +131,15 @@ function isFallingAsleep({ config }: SimNode, { group, idleTicks, raft }: Hosted
   );
 }
 
-/** Until a leader that hears nobody has surely stepped down. A silence that lasts longer waits for its moment. */
+/**
+ * The time after which a leader that receives nothing has certainly stepped down. Only a silence that lasts longer than this
+ * waits for a leader that is about to quiesce.
+ */
 const STEPS_DOWN_MS = 2_500;
-/** Of an attempt: some groups never come to rest. */
+/** The probability that an attempt settles for any leader, because some groups never quiesce. */
 const ANYWAY = 0.02;
 
-/** First nobody asks for anything any more. Then a leader hears nobody, at the worst moment. */
+/** Holds back all client requests so that groups quiesce, and then stops the messages to a leader at the worst moment. */
 const silenceAtRest: Begin = (context) => {
   const { random, cluster } = context;
   const { network, time } = cluster;

@@ -2,7 +2,7 @@
 import { couldSpare } from '../members.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
 
-/** What nobody expected ends the run. */
+/** Fails the simulation if `work` fails unexpectedly. */
 const watch = ({ fail }: FaultContext, work: Promise<unknown>): void => {
   work.catch((error: unknown) => fail('MachinesAreLetIn', String(error)));
 };
@@ -16,7 +16,7 @@ export const joinNode: Begin = (context) => {
   return NOTHING_TO_UNDO;
 };
 
-/** So that nearly all of a cluster does not leave at once. */
+/** Limits how many nodes are decommissioned, so that most of the cluster does not leave at the same time. */
 const LEAVING_MAX = 2;
 
 export const decommission: Begin = (context) => {
@@ -34,7 +34,7 @@ export const decommission: Begin = (context) => {
   return NOTHING_TO_UNDO;
 };
 
-/** Silence counts as death soon, so that placement repairs within the run. */
+/** Loses a machine permanently, and shortens the down timeout so that the placement driver replaces its replicas within the run. */
 export const deadForGood: Begin = (context) => {
   const { cluster, keeper, machines, random, tell } = context;
   const node = keeper.spendDisk(random, (candidate) => couldSpare(cluster, candidate));

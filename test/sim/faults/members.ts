@@ -24,9 +24,12 @@ const wanted = (context: FaultContext, draw: Draw, now: Carriers | undefined): W
   return now && changes && { group: now.group, changes };
 };
 
-/** @param draw asked again, for groups as they are then, until something is taken up
- *  @param taken called then
- *  @returns false when there is nothing that makes sense now */
+/**
+ * Asks the simulated administrator to make a change.
+ * @param draw draws a change for the groups' current state. It is called again after each rejection, until a change is accepted.
+ * @param taken called when a change is accepted
+ * @returns false if no change is possible at present
+ */
 export function attempt(
   context: FaultContext,
   draw: () => Wanted | undefined,
@@ -81,7 +84,7 @@ const ANY: readonly Draw[] = [
   (drawer, now) => drawer.ackQuorum(now),
 ];
 
-/** Two operators who do not know of each other. */
+/** Two administrators change the same group concurrently, unaware of each other. */
 export const twoChanges: Begin = (context) => {
   const now = drawerOf(context).pickGroup();
   const [one, other] = [context.random.pick(ANY), context.random.pick(ANY)];
@@ -93,7 +96,7 @@ const ASK_AGAIN_MS = 200;
 
 const SILENT = { begun: () => undefined, ended: () => undefined };
 
-/** A leader cut off from all others, and told to remove them. */
+/** A leader is cut off from all other nodes, and is then asked to remove them from its group. */
 export const island: Begin = (context) => {
   const { cluster, random } = context;
   const drawer = drawerOf(context);

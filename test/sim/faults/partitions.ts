@@ -19,7 +19,7 @@ const bothWays = (a: string, b: string): Direction[] => [
   [b, a],
 ];
 
-/** One from all other nodes; sometimes in one direction, sometimes from clients too. */
+/** Cuts one node off from all other nodes, sometimes in only one direction, and sometimes from the clients too. */
 function alone(context: FaultContext, node: string): Undo | undefined {
   const { random } = context;
   const others = (random.chance(0.5) ? places(context) : nodeIds(context)).filter((other) => other !== node);
@@ -67,7 +67,7 @@ export const cutLink: Begin = (context) => {
   return a === undefined || b === undefined ? undefined : cutAll(context, bothWays(a, b), `${a} | ${b}`);
 };
 
-/** Each node sees its neighbours on a ring: everybody sees a majority, and no two the same one. */
+/** Each node reaches only its two neighbours on a ring. With five nodes, each reaches a majority, but no two reach the same one. */
 export const ring: Begin = (context) => {
   const order = shuffled(context.random, nodeIds(context));
   if (order.length < 5) return undefined;
@@ -80,7 +80,7 @@ export const ring: Begin = (context) => {
   return cutAll(context, directions, `a ring: ${order.join(' ')}`);
 };
 
-/** Two halves that only one node sees both of. */
+/** Splits the cluster into two halves that cannot reach each other, and one node that reaches both. */
 export const bridge: Begin = (context) => {
   const [middle, ...rest] = shuffled(context.random, nodeIds(context));
   if (rest.length < 2) return undefined;

@@ -11,7 +11,7 @@ import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
 const OPERATOR: Caller = { id: 'operator', role: 'operator' };
 const FOREVER_MS = 1e15;
 const AGAIN_MS = 300;
-/** Nothing was refused for good. */
+/** The error reasons that are temporary, and are retried. */
 const PASSING: ReadonlySet<string> = new Set([
   'NOT_LEADER',
   'NO_LEADER',
@@ -24,13 +24,13 @@ const PASSING: ReadonlySet<string> = new Set([
 
 type Ask = (operations: OperationsService) => Promise<unknown>;
 
-/** Of whoever leads group 0, until it is done or refused for a reason. */
+/** Sends a request to the current leader of the placement group, and retries until it succeeds or is permanently rejected. */
 function insist(cluster: Cluster, ask: Ask, done: () => void = () => {}): void {
   const again = (): void => {
     cluster.time.at(cluster.time.nowMs + AGAIN_MS, () => insist(cluster, ask, done));
   };
   const leader = cluster.leaderOf(0);
-  // A process that ends meanwhile never answers: what is asked twice is done once.
+  // Retry if the leader's process dies, because it will never respond. That is safe, because the requests are idempotent.
   const { life } = leader ?? {};
   if (leader === undefined || leader.transport?.live !== true) {
     again();
@@ -59,7 +59,7 @@ function insist(cluster: Cluster, ask: Ask, done: () => void = () => {}): void {
 
 function forAWhile({ cluster, forMs }: FaultContext, begin: Ask, end: Ask): void {
   const endMs = cluster.time.nowMs + forMs;
-  // One after the other: what was begun late, while nobody led, would outlast its end.
+  // Send `end` only after `begin` has finished. Otherwise a `begin` that waited for a leader could take effect after its `end`.
   insist(cluster, begin, () => {
     cluster.time.at(Math.max(endMs, cluster.time.nowMs), () => insist(cluster, end));
   });

@@ -27,7 +27,7 @@ export const crashAll: Begin = ({ cluster, keeper, random, forMs, tell }) => {
   return NOTHING_TO_UNDO;
 };
 
-/** Exactly those whose disks hold the newest answered entry. */
+/** Crashes exactly the nodes whose disks hold the newest committed entry of a group. */
 export const crashAckers: Begin = (context) => {
   const { cluster, keeper, random, forMs, tell } = context;
   const leader = pickLeader(context);
@@ -47,7 +47,10 @@ export const crashAckers: Begin = (context) => {
 const BOUNDARIES: readonly DiskBoundary[] = ['before', 'during', 'after'];
 const TARGETS = ['anything', 'log', 'log', 'state', 'slots', 'identity', 'peers'];
 
-/** @returns what was armed, for people */
+/**
+ * Schedules a crash at a random upcoming send, apply or disk write.
+ * @returns a readable description of the crash point
+ */
 export function arm(node: SimNode, { random }: FaultContext, nthMax: number): string {
   const nth = 1 + Math.floor(random.next() ** 2 * nthMax);
   if (random.chance(0.3)) {
@@ -64,8 +67,10 @@ export function arm(node: SimNode, { random }: FaultContext, nthMax: number): st
 const INSTALL_EFFECTS_MAX = 40;
 const INSTALL_LOOKS_MAX = 80;
 
-/** Of whichever node takes a snapshot next: while rows come, are put in place, or what they came in is dropped. One is away for
- *  a while first, so that somebody may need one. */
+/**
+ * Crashes the next node that installs a snapshot, while it receives the rows, installs them or deletes the staged copy. One node
+ * is first taken down for a while, so that it may need a snapshot.
+ */
 const crashInInstall: Begin = (context) => {
   const { cluster, keeper, random } = context;
   const away = pickUp(context);
@@ -96,7 +101,10 @@ const crashInInstall: Begin = (context) => {
   return () => untilIt(context, attempt);
 };
 
-/** When it does not come to the effect in time, it happens between two. */
+/**
+ * Crashes a node at a chosen send, apply or disk write. If the node does not reach it in time, it crashes between two such
+ * effects.
+ */
 export const crashAtEffect: Begin = (context) => {
   const { random, keeper } = context;
   if (random.chance(0.4)) return crashInInstall(context);
@@ -112,7 +120,7 @@ export const crashAtEffect: Begin = (context) => {
   return () => untilIt(context, () => struck || crashOne(context, pickUp(context)) !== undefined);
 };
 
-/** A start that is cut short, several times, at any write of the recovery. */
+/** Crashes a node several times in a row while it starts, at any write of its recovery. */
 export const crashLoop: Begin = (context) => {
   const { random, keeper, forMs } = context;
   const node = pickUp(context);

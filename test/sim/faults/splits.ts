@@ -8,7 +8,7 @@ import { type Begin, type FaultContext, NOTHING_TO_UNDO, pickUp } from './fault.
 import { attempt, type Wanted } from './members.js';
 import { arm } from './processes.js';
 
-/** With runs on both sides, as long as nothing else was cut. */
+/** Split keys that leave runs in both halves, unless the group has already been split. */
 const BETWEEN_RUNS = LINES.flatMap((line, at) => [
   ...TRAINS(at).map((train) => trainKey(line, train)),
   ...TRAINS(at).flatMap((train) => DATES.map((date) => runKey(line, train, date))),
@@ -20,7 +20,7 @@ const BETWEEN_KEYS = [
   'railkv/contact/c3',
   'railkv/o',
 ].map(plainKey);
-/** Where nothing lies on one side: many, so that there is always something to cut. */
+/** Split keys that leave one half empty. There are many, so that some split is always possible. */
 const ELSEWHERE = LINES.flatMap((line) => [
   lineKey(line),
   ...Array.from({ length: 20 }, (_, at) => trainKey(line, `K${at}`)),
@@ -49,7 +49,7 @@ function draw(context: FaultContext, of?: number): Wanted | undefined {
 export const splitGroup: Begin = (context) =>
   attempt(context, () => draw(context)) ? NOTHING_TO_UNDO : undefined;
 
-/** Only one of two orders of an epoch takes effect; the other is given anew. */
+/** Requests two splits of one group concurrently. Only one takes effect in an epoch, and the other is requested again. */
 export const splitTwice: Begin = (context) => {
   const one = draw(context);
   if (one === undefined) return undefined;
@@ -60,7 +60,7 @@ export const splitTwice: Begin = (context) => {
 
 const EFFECTS_MAX = 25;
 
-/** The power goes at an effect soon after a leader took the split up, or not at all. */
+/** Schedules a power cut for soon after a leader accepts the split. It does not occur if the node never reaches the chosen point. */
 export const splitCrash: Begin = (context) => {
   const { cluster, keeper, random } = context;
   const taken = (group: number): void => {

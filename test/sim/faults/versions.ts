@@ -1,5 +1,7 @@
-/** A rolling upgrade from the last level that keeps plain keys in hash buckets. Once every node is upgraded, the level rises and
- *  the leader migrates the keys, while the other faults go on. */
+/**
+ * A rolling upgrade from the last cluster level (feature version) that stores plain keys in hash buckets. Once every node is
+ * upgraded, the level rises and the leader migrates the keys, while the other faults continue.
+ */
 import { LEVEL_OF, VERSIONS, type Versions } from '../../../src/proto/versions.js';
 import { PLAIN_GROUP } from '../../../src/shard/descriptor.js';
 import type { Cluster } from '../cluster.js';
@@ -11,7 +13,10 @@ export const OLD_VERSIONS: Versions = { ...VERSIONS, level: LEVEL_OF.keyRanges -
 
 const DOWN_MS_MAX = 600;
 
-/** It counts as struck when the last node has ended its old process, so that no seed calms down half upgraded. */
+/**
+ * The upgrade counts as injected only when the last old process has ended, so that no fault phase ends with a half-upgraded
+ * cluster.
+ */
 export const upgrade: Begin = (context) => {
   const { cluster, random, forMs, prepared, tell } = context;
   const nodes = shuffled(random, cluster.nodes);

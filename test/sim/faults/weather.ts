@@ -6,7 +6,7 @@ function change(context: FaultContext, changes: Partial<NetworkWeather>, what: s
   const { network } = context.cluster;
   network.weather = { ...network.weather, ...changes };
   context.tell(what);
-  return () => undefined; // all weather clears at once, when all is calm
+  return () => undefined; // these faults are all undone together when the fault phase ends
 }
 
 const percent = (chance: number): string => `${Math.round(chance * 1000) / 10} %`;

@@ -6,10 +6,10 @@ import type { PlantedBug } from './catalogue.js';
 import type { Tried } from './try-seeds.js';
 import type { Bench } from './workshop.js';
 
-/** Long ranges are cut, so that nobody waits for one alone. */
+/** The most seeds in one task. Long ranges are divided, so that the run does not end up waiting for a single worker. */
 const SEEDS_AT_ONCE = { nodes: 8, core: 200 } as const;
 
-/** What a bench is told: stage, first seed, how many, faults, clusters. */
+/** Returns the arguments of `try-seeds.ts`: stage, first seed, number of seeds, faults, and kind of cluster. */
 export function argumentsOf(bug: PlantedBug, firstSeed: number, count: number): string[] {
   return [bug.runs, String(firstSeed), String(count), faultsOf(bug), bug.where];
 }
@@ -17,7 +17,7 @@ export function argumentsOf(bug: PlantedBug, firstSeed: number, count: number): 
 const faultsOf = ({ faults }: PlantedBug): string =>
   faults === undefined ? 'all' : faults.length === 0 ? 'none' : faults.join();
 
-/** One task after the other for who has time. */
+/** Returns the baseline runs as tasks, which idle workers take one at a time. */
 export function baselineTasks(
   tried: readonly { readonly bug: PlantedBug; readonly seeds: readonly number[] }[],
   sound: Bench,

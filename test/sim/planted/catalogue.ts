@@ -8,30 +8,38 @@ import { join } from 'node:path';
 import { FAULT_CLASSES, FAULT_KINDS, type FaultKind } from '../plan.js';
 import { type FilePatch, parsePatch } from './patch.js';
 
-/** Which clusters can show it: those whose ack quorum is above or below a majority, those beside which services run, or any. Seeds that
- *  draw another are left out. */
+/**
+ * The kinds of cluster in which a bug can show: any, those with an ack quorum above or below a majority, or those with services.
+ * Seeds that draw another kind are skipped.
+ */
 const PLACES = ['any', 'largeAckQuorum', 'smallAckQuorum', 'services'] as const;
 export type Where = (typeof PLACES)[number];
 
-/** `nodes`: whole clusters with clients; `core`: consensus alone, many more schedules in the same time. */
+/** `nodes` simulates whole clusters with clients. `core` simulates only Raft, and runs many more schedules in the same time. */
 const STAGES = ['nodes', 'core'] as const;
 export type Stage = (typeof STAGES)[number];
 
 export interface PlantedBug {
-  /** Of its file. */
+  /** The name of the patch file, without its extension. */
   readonly name: string;
   readonly what: string;
-  /** One of them. */
+  /** One of these properties must find the bug. */
   readonly properties: readonly string[];
   readonly why: string;
   readonly runs: Stage;
-  /** Undefined: all of them, as each seed draws. Of no meaning to cores, which meet everything. */
+  /**
+   * The allowed kinds of fault. If undefined, each seed draws from all kinds. Core simulations ignore this and use all their
+   * faults.
+   */
   readonly faults: readonly FaultKind[] | undefined;
   readonly where: Where;
   readonly files: readonly FilePatch[];
 }
 
-/** @param root of the project @throws Error when a file is not a planted bug */
+/**
+ * @param root the project's root directory
+ * @throws Error if a patch file is not a valid planted bug
+ */
 export function readCatalogue(root: string): PlantedBug[] {
   const folder = join(root, 'test/sim/planted/bugs');
   return readdirSync(folder)
@@ -65,7 +73,7 @@ function readBug(name: string, text: string): PlantedBug {
   };
 }
 
-/** Kinds and classes, as `--faults` takes them. */
+/** Parses a list of fault kinds and classes, in the syntax of `--faults`. */
 function faultsOf(name: string, text: string): FaultKind[] | undefined {
   if (text === 'all') return undefined;
   if (text === 'none') return [];

@@ -1,2 +1,2 @@
-/** Bugs planted on purpose, and whether the simulator finds them. */
+/** Plants bugs in a copy of the source, and checks that the simulator finds them. */
 export { BUDGET, FIRST_SEED_DEFAULT, type PlantedOptions, runPlanted } from './run-planted.js';

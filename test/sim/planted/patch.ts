@@ -4,7 +4,7 @@
  */
 
 export interface Hunk {
-  /** From 1, in the file before. */
+  /** The hunk's first line in the unpatched file, counted from 1. */
   readonly line: number;
   readonly before: readonly string[];
   readonly after: readonly string[];

@@ -16,25 +16,25 @@ export interface PlantedOptions {
   /** Only bugs whose name contains one of these; absent: all. */
   readonly only?: readonly string[];
   readonly firstSeed?: number;
-  /** Benches at work at the same time. */
+  /** How many simulation processes run in parallel. */
   readonly jobs: number;
-  /** The tree; absent: the one this file is part of. */
+  /** The project's root directory. Defaults to the project that contains this file. */
   readonly project?: string;
   readonly write: (line: string) => void;
 }
 
 interface PlantedResult {
   readonly bug: PlantedBug;
-  /** Which of its properties found it; undefined: none. */
+  /** The expected property that found the bug, or undefined if none did. */
   readonly found: string | undefined;
-  /** All that were run, the one that found it last. */
+  /** All seeds that were run. If the bug was found, the last seed found it. */
   readonly seeds: readonly number[];
   readonly message: string;
-  /** What other properties said on the way. */
+  /** The violations of other properties that occurred during the search. */
   readonly others: readonly string[];
 }
 
-/** Seeds that a bug may take at most. */
+/** The most seeds that are tried for one bug. */
 export const BUDGET: Readonly<Record<Stage, number>> = { nodes: 60, core: 2_000 };
 export const FIRST_SEED_DEFAULT = 1;
 
@@ -80,7 +80,7 @@ export async function runPlanted(options: PlantedOptions): Promise<boolean> {
   }
 }
 
-/** So many at a time, in their order. */
+/** Runs the tasks in order, at most `jobs` at a time. */
 async function allOf(jobs: number, tasks: readonly (() => Promise<void>)[]): Promise<void> {
   const queue = [...tasks];
   const worker = async (): Promise<void> => {
@@ -130,7 +130,7 @@ function rowOf({ bug, found, seeds, message, others }: PlantedResult): string {
 const row = (bug: string, property: string, seeds: string, runs: string): string =>
   `${bug.padEnd(40)} ${property.padEnd(25)} ${seeds.padStart(6)}  ${runs}`.trimEnd();
 
-/** The folder with package.json, from the sources or from what was compiled of them. */
+/** Returns the directory with package.json, whether this file runs from the sources or from the compiled output. */
 export function projectRoot(): string {
   let folder = dirname(fileURLToPath(import.meta.url));
   while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder);

@@ -45,6 +45,6 @@ for (let tries = 0; tries < Number(count); seed += 1) {
   const { property, message } = failure ?? {};
   process.stdout.write(`${JSON.stringify({ seed, tries, property, message } satisfies TriedLine)}\n`);
 }
-process.exit(0); // what a failed simulation left behind waits for nothing real
+process.exit(0); // work left over from a failed simulation need not finish
 
 type TriedLine = { readonly [Key in keyof Tried]: Tried[Key] | undefined };

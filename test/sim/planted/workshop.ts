@@ -20,10 +20,10 @@ import { dirname, join, relative } from 'node:path';
 import ts from 'typescript';
 import { applyHunks, type FilePatch, PatchError } from './patch.js';
 
-/** What a bench runs: see try-seeds.ts. */
+/** The script that runs in each copy of the tree. */
 const ENTRY = 'test/sim/planted/try-seeds.js';
 
-/** As tsconfig.json has it, for one file at a time: what is an ES module is not looked up in any package.json. */
+/** The options of tsconfig.json, adapted for compiling single files: the output is an ES module regardless of any package.json. */
 const OPTIONS: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2022,
   module: ts.ModuleKind.ESNext,
@@ -34,7 +34,7 @@ const OPTIONS: ts.CompilerOptions = {
 
 export class Workshop {
   readonly #root: string;
-  /** Nothing is planted here. */
+  /** The copy without a planted bug. */
   readonly sound: Bench;
 
   /** @param project the tree that is copied */
@@ -49,7 +49,10 @@ export class Workshop {
     for (const folder of ['src', 'test/sim']) compileAll(copy, join(copy, folder));
   }
 
-  /** A bench with the bug. @throws PatchError when it no longer applies */
+  /**
+   * Creates a copy of the tree with the bug planted.
+   * @throws PatchError if the patch does not apply
+   */
   plant(name: string, files: readonly FilePatch[]): Bench {
     const changed = files.map((file) => {
       if (!file.path.startsWith('src/')) throw new PatchError(`${file.path} is not part of the product`);
@@ -67,13 +70,16 @@ export class Workshop {
   }
 }
 
-/** One copy, as it stands. */
+/** One compiled copy of the tree, with or without a planted bug. */
 export class Bench {
   readonly #children = new Set<ChildProcess>();
 
   constructor(readonly root: string) {}
 
-  /** Runs seeds in a process, and hands over each line that it prints. @param line says whether to go on */
+  /**
+   * Runs seeds in a child process.
+   * @param line receives each line of the output, and returns whether to continue
+   */
   async run(args: readonly string[], line: (text: string) => boolean): Promise<void> {
     const child = spawn(process.execPath, [join(this.root, 'dist', ENTRY), ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -118,7 +124,7 @@ function compiled(root: string, path: string): string {
   return to;
 }
 
-/** @throws Error with what the compiler says of the file's syntax */
+/** @throws Error with the compiler's message if the file has a syntax error */
 function compile(root: string, path: string, text: string): void {
   const { outputText, diagnostics = [] } = ts.transpileModule(text, {
     compilerOptions: OPTIONS,
@@ -129,7 +135,7 @@ function compile(root: string, path: string, text: string): void {
   if (wrong !== undefined)
     throw new Error(`${path}: ${ts.flattenDiagnosticMessageText(wrong.messageText, ' ')}`);
   const to = compiled(root, path).replace(/\.ts$/, '.js');
-  rmSync(to, { force: true }); // a link: the file it names belongs to all
+  rmSync(to, { force: true }); // it is a hard link, so writing to it would change every copy
   writeFileSync(to, outputText);
 }
 

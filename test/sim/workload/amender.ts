@@ -38,7 +38,7 @@ export class Amender {
   async #run(): Promise<void> {
     const client = await this.world.connect('amender');
     for (let train = 1; train <= TRAINS_MAX && !this.#winding; train += 1) {
-      // Only a train with more orders than one entry adjusts has a pass that can be interrupted.
+      // The orders must outnumber what one entry can adjust, or the pass that adjusts them cannot be interrupted.
       const orders = train === 1 && this.random.chance(0.5) ? ENTRY_ADJUSTS_MAX + 40 : 8;
       await this.#operate(client, { line: LINES[0] ?? '', train: `A${train}`, date: DATES[0] }, orders);
     }

@@ -25,7 +25,7 @@ const LINEARIZABLE = { ...OPTIONS, read: 'linearizable' } as const;
 const TRAINS = ['B1', 'H1', 'R1'];
 const FIRST_DATE = '2026-11-20';
 const RUNS_MAX = 4;
-/** The day of a run starts three days ago, and its times are published this much later than those that it ends up with. */
+/** A run is first published with times this much later than its final times, which are on a day that began three days ago. */
 const LATER_S = (6 * DAY_MS) / 1_000;
 const NEVER_HAPPENED = new Set(['never', 'ORDER_NOT_FOUND', 'RUN_NOT_FOUND']);
 

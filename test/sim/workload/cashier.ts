@@ -17,11 +17,11 @@ const TIMEOUT_MS = 5_000;
 const OPTIONS = { timeoutMs: TIMEOUT_MS };
 interface Sold {
   readonly reference: string;
-  /** What the bank has taken, by payment. */
+  /** The amount that the bank has charged, by payment id. */
   readonly received: Map<string, number>;
-  /** Whether the buyer pays by the payment that is opened for him. */
+  /** Whether the buyer completes the payment that is opened for the order. */
   readonly pays: boolean;
-  /** As it was last told. */
+  /** The order as the cluster last returned it. */
   order: Order;
 }
 
@@ -66,7 +66,7 @@ export class Cashier {
     this.done = true;
   }
 
-  /** One whose hold is not answered is not asked for money. */
+  /** Places a hold. Returns undefined if the hold is not acknowledged, and the buyer is then never charged. */
   async #hold(
     client: RailkvClient,
     run: { readonly line: string; readonly train: string; readonly date: string },
@@ -94,7 +94,7 @@ export class Cashier {
     }
   }
 
-  /** What happens at once to an order; the rest is left for the end, a day later where clocks jump. */
+  /** Performs the steps that follow a hold immediately. The others are left to the end, which may be a day later if clocks jump. */
   async #live(client: RailkvClient, sold: Sold): Promise<void> {
     const { random } = this;
     const { reference, pays } = sold;
@@ -119,7 +119,7 @@ export class Cashier {
     if (heard.some((order) => order !== undefined)) sold.received.set(payment, amount);
   }
 
-  /** Until nothing is open or owed. */
+  /** Continues until the order has no open payment and no pending refund. */
   async #settle(client: RailkvClient, sold: Sold): Promise<void> {
     const { reference } = sold;
     const { ledger, tickets } = client;
@@ -136,7 +136,7 @@ export class Cashier {
       order = await look();
     }
     if (order === undefined) {
-      // It has ended a day ago.
+      // The order was deleted, which happens a day after it ends.
       if (owes(sold.order))
         this.world.fail('PaidIsKept', `${reference} is gone, and its money was open or owed`);
       return;
@@ -147,7 +147,10 @@ export class Cashier {
       this.world.fail('PaidIsKept', `the bank took ${took} for ${reference}, which says ${paid}`);
   }
 
-  /** Again until it is certain. @returns the order; undefined: it was refused */
+  /**
+   * Retries the call until its outcome is certain.
+   * @returns the order, or undefined if the call was rejected
+   */
   async #say(sold: Sold, call: () => Promise<Order>): Promise<Order | undefined> {
     for (;;) {
       try {

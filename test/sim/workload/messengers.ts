@@ -9,10 +9,10 @@ import { ServiceProcesses } from './service-processes.js';
 import { untilDone } from './until-done.js';
 import { Webhooks, webhookOf } from './webhooks.js';
 
-/** Share of buyers who say so. */
+/** The fraction of buyers who register a contact. */
 const REACHABLE = 0.9;
 
-/** Resolves once the buyers can be told, before they buy. */
+/** Resolves once the buyers' contacts are registered, which must happen before they buy. */
 export async function startMessengers(
   world: World,
   random: SeededRandom,

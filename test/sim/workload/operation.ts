@@ -8,7 +8,7 @@ export interface TripOf {
   readonly to: number;
 }
 
-/** `fresh`: this request id was never used before, by this caller, for anything. */
+/** A client's request. `fresh` means that this caller has never used the request id before. */
 export type Operation =
   | {
       readonly type: 'buy';
@@ -68,12 +68,12 @@ export type Operation =
       readonly level: ReadLevel;
     }
   | { readonly type: 'run'; readonly run: RunKey; readonly level: ReadLevel }
-  /** After all has ended: an order that was acknowledged. */
+  /** The final read of an acknowledged order, after all other work has ended. */
   | { readonly type: 'readBack'; readonly reference: string; readonly bought: Order }
   | { readonly type: 'settle'; readonly scope: string; readonly requestId: string };
 
 export interface Outcome {
-  /** Of the command as it was sent; the SDK makes one where none was given. */
+  /** The request id that was sent. The SDK generates one if the caller gave none. */
   readonly requestId?: string;
   readonly position?: { readonly group: number; readonly index: number };
   readonly order?: Order;
@@ -81,17 +81,17 @@ export interface Outcome {
   readonly swapped?: boolean;
   readonly value?: string;
   readonly counter?: number;
-  /** Of a scan: keys and values, in the order in which they came. */
+  /** For a scan: the keys and values, in the order in which they arrived. */
   readonly pairs?: readonly (readonly [string, string])[];
   readonly asOf?: AsOf;
   readonly detail?: RunDetail;
   readonly settled?: 'done' | 'refused' | 'never';
   readonly message?: string;
-  /** Of a command that is unknown: ms since the epoch. */
+  /** For a command whose outcome is unknown: its expiry time, in ms since the Unix epoch. */
   readonly notAfterMs?: number;
 }
 
-/** Where a request id is kept: under its run or its plain key. */
+/** Returns the scope under which the operation's request id is stored: its run or its plain key. */
 export function scopeOf(operation: Operation): string {
   switch (operation.type) {
     case 'buy':

@@ -21,16 +21,16 @@ export interface Habits {
   readonly holdShare: number;
   readonly repeatShare: number;
   readonly keys: number;
-  /** Share of commands that are given up soon, and are unknown then. */
+  /** The fraction of commands that get a very short timeout, which often leaves their outcome unknown. */
   readonly hastyShare: number;
-  /** Share of commands whose effect is looked at as soon as they are answered. */
+  /** The fraction of commands that are followed immediately by a read of their effect. */
   readonly checkShare: number;
 }
 
 interface Unknown {
   readonly scope: string;
   readonly requestId: string;
-  /** Of a purchase: what settles it. */
+  /** For a command on a run: the reference that `settle` takes to resolve the outcome. */
   readonly reference: string | undefined;
   readonly key: string | undefined;
   readonly notAfterMs: number | undefined;
@@ -38,11 +38,11 @@ interface Unknown {
 
 const TIMEOUT_MS = 6_000;
 const HASTY_MS_MAX = 400;
-/** Share of acts, while something is unknown. */
+/** The probability that the next action resolves an unknown outcome, if there is one. */
 const EARLY_SETTLE = 0.2;
 /** Share of abandoned purchases that are sent again. */
 const TRY_ANYWAY = 0.5;
-/** Share of the commands and gets on plain keys that are about the stock. */
+/** The fraction of plain-key commands and gets that use `STOCK_KEYS` instead of the few contended keys. */
 const STOCK_SHARE = 0.25;
 /** Share of the reads of plain keys that are scans. */
 const SCAN_SHARE = 0.3;
@@ -70,7 +70,7 @@ export class Passenger {
     private readonly habits: Habits,
   ) {}
 
-  /** Two connections, with sessions and routes of their own: a repetition goes through the other. */
+  /** Starts the client. It opens two connections, each with its own session and routes, and sends duplicates through the second. */
   start(): void {
     this.#looping = true;
     void this.#run();
@@ -88,7 +88,10 @@ export class Passenger {
     return this.#dead;
   }
 
-  /** Between a hold and its payment: whoever it was never comes back. @returns whether it held anything */
+  /**
+   * Kills the client permanently between a hold and its payment.
+   * @returns false if it has no hold, in which case nothing happens
+   */
   die(): boolean {
     if (this.#dead || !this.#orders.some(({ state }) => state === 'held')) return false;
     this.#dead = true;
@@ -119,7 +122,7 @@ export class Passenger {
 
   #act(): Promise<unknown> {
     const { random, habits } = this;
-    // Impatient: asks what came of it, and may yet send it again.
+    // Sometimes resolve an unknown outcome early. The command may then still be sent again.
     if (this.#unknown.length > 0 && random.chance(EARLY_SETTLE)) return this.#settleOne();
     const dice = random.next();
     if (dice < habits.readShare) return this.#read();
@@ -129,7 +132,7 @@ export class Passenger {
     return order === undefined ? this.#buySome() : this.#end(order);
   }
 
-  /** @returns a connection, and the name its session goes by */
+  /** @returns a connection, and the name of its session */
   #connection(which = this.random.chance(0.7) ? 0 : 1): { client: RailkvClient; name: string } {
     const client = this.#connections[which];
     if (client === undefined) throw new Error('a passenger acts before it is connected');
@@ -178,7 +181,7 @@ export class Passenger {
       class: CLASS,
       passengers: Array.from({ length: party }, (_, at) => `${id}-p${at}`),
       holdMs: held ? random.between(200, 6_000) : 0,
-      // Without an id of one's own a refusal may come from memory.
+      // If the caller gives no request id, a node may reject the purchase from memory, without a log entry.
       requestId: random.chance(0.5) ? id : undefined,
       fresh: true,
     };
@@ -212,7 +215,7 @@ export class Passenger {
     }
   }
 
-  /** The same again through the other connection, or another purchase under the same id. */
+  /** Reuses a request id through the second connection, either for the same purchase or for a conflicting one. */
   #repeat(): Promise<void> {
     const buy = this.random.pick(this.#sent);
     const conflicting = this.random.chance(0.3);
@@ -222,7 +225,7 @@ export class Passenger {
     return this.#buy({ ...buy, trip, fresh: false }, this.#connection(1));
   }
 
-  // --- what may become of an order ---
+  // --- confirm, cancel and refund ---
 
   #takeOrder(): Order {
     const at = Math.floor(this.random.next() * this.#orders.length);
@@ -231,7 +234,7 @@ export class Passenger {
     return order;
   }
 
-  /** Sometimes two ends at the same moment: one of them has to lose. */
+  /** Confirms, cancels or refunds an order. Sometimes it sends competing commands concurrently, of which only one may succeed. */
   #end(order: Order): Promise<unknown> {
     const kinds = order.state === 'held' ? (['confirm', 'cancel'] as const) : (['refund'] as const);
     const wanted = this.random.chance(0.3) ? [...kinds, ...kinds] : [this.random.pick(kinds)];
@@ -322,7 +325,7 @@ export class Passenger {
     });
   }
 
-  /** Of those that have to show what was just done. */
+  /** Picks one of the read levels that must reflect a write that was just acknowledged. */
   #freshLevel(): ReadLevel {
     return this.random.chance(0.7) ? 'linearizable' : 'session';
   }
@@ -344,7 +347,7 @@ export class Passenger {
     });
   }
 
-  // --- what is unknown ---
+  // --- unknown outcomes ---
 
   #after({ outcome, detail }: Ended, scope: string, key: string | undefined, run: RunKey | undefined): void {
     if (outcome !== 'UNKNOWN' || detail.requestId === undefined) return;
@@ -357,7 +360,10 @@ export class Passenger {
     while (this.#unknown.length > 0) if (!(await this.#settleOne())) await this.#pause(200);
   }
 
-  /** The oldest. @returns whether it is settled */
+  /**
+   * Tries to resolve the oldest unknown outcome.
+   * @returns whether it is resolved
+   */
   async #settleOne(): Promise<boolean> {
     const unknown = this.#unknown.shift();
     if (unknown === undefined) return true;
@@ -376,13 +382,13 @@ export class Passenger {
       },
     );
     if (ended.detail.settled === 'never') await this.#tryAnyway(requestId);
-    // Asked so late that nobody knows any more: only for what is not a purchase.
+    // REQUEST_EXPIRED means that the result is no longer stored. That cannot happen for a purchase.
     if (ended.outcome === 'ok' || ended.outcome === 'REQUEST_EXPIRED') return true;
     this.#unknown.unshift(unknown);
     return false;
   }
 
-  /** A purchase that has just been declared never to happen: sent again, it must not happen either. */
+  /** Sometimes resends a purchase that `settle` has just declared never to happen. The cluster must not execute it. */
   async #tryAnyway(requestId: string): Promise<void> {
     const abandoned = this.#sent.find((buy) => buy.requestId === requestId);
     if (abandoned !== undefined && this.random.chance(TRY_ANYWAY))
@@ -405,7 +411,7 @@ export class Passenger {
   }
 }
 
-/** Not the order's fault. */
+/** The errors that say nothing about the order, so the read is retried. */
 const RETRIED: ReadonlySet<string> = new Set([
   'UNREACHABLE',
   'NO_LEADER',

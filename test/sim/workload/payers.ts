@@ -29,7 +29,7 @@ export const PAYER = 'payer';
 const FARE = 100;
 const TIMEOUT_MS = 5_000;
 const LOOK_AGAIN_MS = 5_000;
-/** A refund may fail three days later. */
+/** The time after which the bank has no delayed events left. A refund may fail as late as three days after it was issued. */
 const ALL_HAS_HAPPENED_MS = 4 * 86_400_000;
 const RUN = { line: LINES[0] ?? '', train: 'B1', date: '2026-12-20' };
 
@@ -37,7 +37,7 @@ export class Payers {
   readonly #bank: BankInMemory;
   readonly #clock: Clock;
   readonly #services: ServiceProcesses<ProviderPayments>;
-  /** References. */
+  /** The references of the orders that were placed. */
   readonly #held: string[] = [];
   #winding = false;
   #left: string | undefined = 'orders are still being placed';
@@ -85,7 +85,7 @@ export class Payers {
     this.#services.renew();
   }
 
-  /** What is not settled yet between the bank and the orders. */
+  /** Describes what is not yet settled between the bank and the orders, or is undefined if everything is. */
   get left(): string | undefined {
     return this.#left;
   }
@@ -118,7 +118,7 @@ export class Payers {
     } while (this.#left !== undefined);
   }
 
-  /** One whose hold is not answered is never paid. */
+  /** Places a hold. A hold that is not acknowledged is never paid. */
   async #hold(client: RailkvClient): Promise<Order | undefined> {
     const { random } = this;
     const passengers = Array.from({ length: random.between(1, 2) }, (_, at) => `b${this.#held.length}-${at}`);
@@ -151,7 +151,10 @@ export class Payers {
       await ledger.refund(reference, { owed: FARE / 2 }, OPTIONS).catch(() => undefined);
   }
 
-  /** Whoever runs is asked, until one answers. @returns undefined: it was refused */
+  /**
+   * Calls any running process of the payment service, and retries until one responds.
+   * @returns undefined if the call was rejected
+   */
   async #ask<T>(work: (service: ProviderPayments) => Promise<T>): Promise<T | undefined> {
     for (;;) {
       const found = this.#services.any();
@@ -168,21 +171,24 @@ export class Payers {
     }
   }
 
-  /** @returns what does not agree yet */
+  /**
+   * Compares the orders with the bank.
+   * @returns the first difference, or undefined if they agree
+   */
   async #compare({ tickets }: RailkvClient): Promise<string | undefined> {
     const orders: Order[] = [];
     for (const reference of this.#held) {
       try {
         orders.push(await tickets.order(reference, { ...OPTIONS, read: 'linearizable' }));
       } catch (error) {
-        if (error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND') continue; // it ended a day ago
+        if (error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND') continue; // deleted a day after it ended
         return `${reference} cannot be read: ${String(error)}`;
       }
     }
     for (const { reference, money } of orders) {
       const debts = money?.debts ?? [];
       if (debts.some(({ state }) => state === 'failed'))
-        await this.#ask(({ payments }) => payments.payBackAgain(reference, PAYER)); // as a person does
+        await this.#ask(({ payments }) => payments.payBackAgain(reference, PAYER)); // as an administrator does
       if (
         money?.state === 'open' ||
         money?.state === 'closing' ||
@@ -193,7 +199,7 @@ export class Payers {
     const payments = [];
     for await (const payment of this.#bank.provider.list(0)) payments.push(payment);
     const [difference] = disagreements(orders, payments);
-    // Money that came in when its order was gone waits for a person, who compares both sides.
+    // A payment that arrived after its order was deleted is handled only when an administrator runs a reconciliation.
     if (difference !== undefined) await this.#ask((service) => drained(service.reconcile(PERSON, {})));
     return difference;
   }

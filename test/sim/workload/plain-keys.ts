@@ -1,5 +1,7 @@
-/** The plain keys of a simulation: a few that everybody contends for, and a stock between them that is large enough for splits
- *  to divide, for scans to cross groups and for a migration to have work. */
+/**
+ * The plain keys of a simulation: a few hot keys that all clients contend for, and many filler keys (the stock) that sort between
+ * them. The stock is large enough for splits to divide it, for scans to cross groups, and for a migration to have work.
+ */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { Recorder } from './recorder.js';

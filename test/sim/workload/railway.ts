@@ -22,7 +22,7 @@ const RAILWAY = 'railway';
 export class Railway implements Workload {
   #recorder: Recorder | undefined;
   #passengers: Passenger[] = [];
-  /** Who sells at a price. */
+  /** The workload that sells orders with prices. */
   #till: Cashier | Payers | undefined;
   #amender: Amender | undefined;
   #archivist: Archivist | undefined;
@@ -47,7 +47,7 @@ export class Railway implements Workload {
     this.#archivist?.wind();
   }
 
-  /** One of them who holds seats is lost for good, never the last one. */
+  /** Permanently kills a passenger who has a hold, unless only one passenger is left. */
   loseClient(): string | undefined {
     const living = this.#passengers.filter(({ dead }) => !dead);
     if (living.length < 2) return undefined;
@@ -155,7 +155,7 @@ export class Railway implements Workload {
             return given;
           }));
           fresh = NEVER.has(outcome);
-          // Where a group's time was set back, only an id of the SDK's own is known not to have been sent before.
+          // After a group's time was set back, only an id that the SDK generates is known not to have been sent before.
           if (outcome === 'REQUEST_EXPIRED') requestId = undefined;
           else if (fresh) requestId = `sale-${turn}-${open}-${attempt}`;
           await new Promise<void>((resolve) => world.after(200, resolve));
@@ -166,7 +166,7 @@ export class Railway implements Workload {
   }
 }
 
-/** The id is spent, and the command was not done. */
+/** The errors which mean that the command was not executed, and that its request id cannot be used again. */
 const NEVER: ReadonlySet<string> = new Set(['ABANDONED', 'REQUEST_EXPIRED']);
 
 function habitsOf(random: SeededRandom): Habits {

@@ -23,7 +23,10 @@ export class Recorder {
     return [...this.#open.values()].join('; ');
   }
 
-  /** Never rejects. @param client whose session it is: `caller`, or `caller#connection` */
+  /**
+   * Runs and records one call. A RailkvError becomes the outcome instead of being thrown.
+   * @param client the name of the session: `caller`, or `caller#connection`
+   */
   async run(client: string, operation: Operation, call: () => Promise<Outcome>): Promise<Ended> {
     this.#calls += 1;
     const id = this.#calls;

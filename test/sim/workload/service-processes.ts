@@ -17,10 +17,10 @@ const CLOCK_WRONG_MS_MAX = 60_000;
 
 export class ServiceProcesses<Service extends Worker> {
   readonly #running = new Map<ServiceProcess, Service>();
-  /** How likely one dies at each thing that it says. */
+  /** The probability that a process crashes around any one outgoing call. */
   readonly #deadly: number;
 
-  /** @param name under which they connect */
+  /** @param name the caller name with which the processes connect */
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
@@ -34,19 +34,19 @@ export class ServiceProcesses<Service extends Worker> {
     for (let left = this.random.between(1, 3); left > 0; left -= 1) void this.#keep(this.random.fork());
   }
 
-  /** One that runs, with the promise of its end. */
+  /** Returns a random running process, with a promise that resolves when it ends. */
   any(): { readonly service: Service; readonly ended: Promise<void> } | undefined {
     if (this.#running.size === 0) return undefined;
     const [process, service] = this.random.pick([...this.#running]);
     return { service, ended: process.ended };
   }
 
-  /** All end in order, and others begin. */
+  /** Stops all processes gracefully. New ones replace them. */
   renew(): void {
     for (const [process, service] of this.#running) void process.stop(service);
   }
 
-  /** One after the other. */
+  /** Keeps one process running, by starting a new one whenever the previous one ends. */
   async #keep(random: SeededRandom): Promise<void> {
     const { world } = this;
     for (;;) {
@@ -87,13 +87,13 @@ export class ServiceProcess {
     this.env = { clock: this.clock, random: random.fork(), log: silentLogger };
   }
 
-  /** As this process calls others: it may die before, or after. The dead send nothing, and hear nothing. */
+  /** Wraps the process's HTTP calls, so that it may crash before or after each. A dead process sends and receives nothing. */
   calling(send: HttpSend): HttpSend {
     return async (request) => {
       if (this.#isFatal()) this.kill();
       if (!this.clock.dead) {
         const [heard] = await Promise.allSettled([send(request)]);
-        // What it says of it to the store is under way then, or not yet said.
+        // Crash shortly after the call, before or while the process records the result in the store.
         if (this.#isFatal()) this.world.after(this.random.between(0, 30), () => this.kill());
         if (!this.clock.dead) {
           if (heard.status === 'fulfilled') return heard.value;
@@ -108,7 +108,7 @@ export class ServiceProcess {
     return !this.world.calm && this.random.chance(this.deadly / 2);
   }
 
-  /** Whatever it has under way at others goes on there. */
+  /** Kills the process. Requests that it has already sent are still processed by their receivers. */
   kill(): void {
     if (this.clock.dead) return;
     this.clock.kill();

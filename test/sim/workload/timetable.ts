@@ -9,7 +9,7 @@ export const CLASS = 'second';
 const STATIONS = ['VNP', 'TJP', 'JNK', 'NKH', 'AOH'];
 export const LINES = ['jinghu', 'jingguang'];
 export const DATES = ['2026-12-20', '2026-12-21'] as const;
-/** Of a line, by its place among them. */
+/** Returns the trains of the railway line that has this index in `LINES`. */
 export const TRAINS = (line: number): string[] => [0, 1].map((number) => `G${10 * line + number + 1}`);
 const DAY_MS = 86_400_000;
 
@@ -18,7 +18,7 @@ export const stationOf = (stop: number): string => STATIONS[stop] ?? '';
 
 export interface Train {
   readonly plan: RunPlan;
-  /** Never held: bought outright and refunded. */
+  /** Whether the train's tickets are only bought outright and refunded, and never held. */
   readonly outright: boolean;
 }
 
@@ -30,7 +30,7 @@ export function registrations(): LineRegistration[] {
   }));
 }
 
-/** The first train is the hot one. */
+/** Returns the trains on sale. The first is the one in highest demand. */
 export function trains(random: SeededRandom, wallMs: number): Train[] {
   const dayStartMs = wallMs + 19 * DAY_MS;
   const runs = (at: number, day: number): Train[] =>
@@ -41,7 +41,7 @@ export function trains(random: SeededRandom, wallMs: number): Train[] {
   return [...runs(0, 0), ...runs(1, 0), ...runs(0, 1)];
 }
 
-/** All that are on sale. */
+/** Returns all runs that are on sale. */
 export function runs(): RunKey[] {
   return trains(new SeededRandom(0), 0).map(({ plan }) => plan.run);
 }

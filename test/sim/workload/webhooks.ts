@@ -7,15 +7,15 @@ import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { pause } from './until-done.js';
 
-/** The sender gives up then, as the one over sockets does. */
+/** The sender's timeout, as in the real HTTP sender. */
 const PATIENCE_MS = 15_000;
 const AWAY_MS_MAX = 10_000;
 
 type Mood = 'well' | 'slow' | 'away' | 'full' | 'silent' | 'cut' | 'deaf';
 const TROUBLES = ['slow', 'away', 'full', 'silent', 'cut', 'deaf'] as const satisfies readonly Mood[];
-/** In these the buyer has the message. */
+/** The webhook states in which the buyer receives the message. */
 const TAKES: readonly Mood[] = ['well', 'slow', 'silent', 'cut'];
-/** In these its sender hears so. */
+/** The webhook states in which the sender also receives the acknowledgement. */
 const ANSWERS: readonly Mood[] = ['well', 'slow'];
 
 export const webhookOf = (buyer: string): string => `https://${buyer}.example/orders`;
@@ -50,7 +50,7 @@ export class Webhooks {
     return mood;
   }
 
-  /** @throws Error as a connection that ends, or has no end */
+  /** @throws Error if the simulated connection is refused, breaks or times out */
   async #answer(mood: Mood): Promise<HttpResponse> {
     const { world, random } = this;
     if (mood === 'slow') await pause(world, random.between(100, PATIENCE_MS - 1_000));
@@ -71,7 +71,7 @@ interface Event {
   readonly data: { readonly buyer: string; readonly revision: number };
 }
 
-/** As a program of the buyer reads it. */
+/** Parses a webhook request as the buyer's program would. */
 function messageIn({ headers, body }: HttpRequest) {
   const { type, subject, data } = JSON.parse(body) as Event;
   const what = type.slice(type.lastIndexOf('.') + 1).replaceAll('_', ' ');
