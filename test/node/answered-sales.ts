@@ -22,7 +22,7 @@ export class AnsweredSales {
     return new AnsweredSales(cluster, group);
   }
 
-  /** Nobody gets a seat that another one has. */
+  /** Buys `count` tickets, and checks that no seat is sold twice. */
   async buy(count: number): Promise<void> {
     for (let at = 0; at < count; at += 1) {
       const id = `order-${this.#seats.size + 1}`;
@@ -34,7 +34,7 @@ export class AnsweredSales {
     expect(new Set(this.#seats.values()).size).toBe(this.#seats.size);
   }
 
-  /** Every one has its seat at whoever leads. */
+  /** Checks that the current leader has every acknowledged order, with its seat. */
   async expectKept(): Promise<void> {
     const leader = await this.cluster.waitForLeader(this.group);
     for (const [id, seat] of this.#seats) {
@@ -60,8 +60,10 @@ export class AnsweredSales {
   }
 }
 
-/** Their disks are gone.
- *  @returns their ids, sorted */
+/**
+ * Kills the nodes and marks their disks as permanently lost.
+ * @returns their ids, sorted
+ */
 export function lose(...nodes: SimNode[]): string[] {
   for (const node of nodes) {
     node.kill();

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-// The CLI loads these on demand, and simulated time would run on meanwhile.
+// Import these up front, because simulated time would keep advancing while the CLI loaded them on demand.
 import '../../src/cli/commands/archive/archive.js';
 import '../../src/cli/commands/archive/archived-order.js';
 import '../../src/cli/commands/order.js';
@@ -91,7 +91,7 @@ async function sell(key: string, run: RunKey): Promise<string> {
   return reference;
 }
 
-/** Sells one order on each of two runs, and moves on until both are old enough. */
+/** Sells one order on each of two runs, and advances the time until both runs are old enough to be archived. */
 async function twoDeparted(): Promise<string[]> {
   await finish(Promise.all([publish(1), publish(1, 'G3'), publish(30)]));
   const references = [await finish(sell('a', runOf(1))), await finish(sell('b', runOf(1, 'G3')))];
@@ -235,7 +235,7 @@ describe('railkv archive', () => {
     const [file = ''] = files();
     const written = readFileSync(file);
     cluster.shutDown();
-    await start(); // has the same name and id, but not the orders
+    await start(); // a new cluster with the same name and id, but without the orders
     await finish(publish(1));
     const soldAfterwards = await finish(sell('c', runOf(1)));
     goToDay(KEEP_DAYS + 2);

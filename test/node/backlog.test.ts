@@ -13,7 +13,10 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 const SALES = 4 * DEFERRED_MAX.entries;
 const NEVER_LOADED: Place = { taken: new Promise(() => undefined), hurry() {}, leave() {} };
 
-/** @param which of the two followers has missed the sales, and is started again */
+/**
+ * Restarts a follower that has missed many sales.
+ * @param which the index of that follower, 0 or 1
+ */
 async function afterItsStart(which = 0) {
   const { cluster, group } = await trainOnSale({}, SALES);
   onTestFinished(() => cluster.shutDown());
@@ -26,7 +29,10 @@ async function afterItsStart(which = 0) {
   return { cluster, group, leader, node, replica: node.replica(group)! };
 }
 
-/** On the clock of its node each entry takes a millisecond. @returns how many it applies in each pump that applies any */
+/**
+ * Makes each entry take one millisecond to apply, by the node's clock.
+ * @returns a live list of how many entries each call of `pump` applied, leaving out calls that applied none
+ */
 function slowToApply({ clock }: SimNode, replica: HostedReplica): readonly number[] {
   const monotonicMs = clock.monotonicMs.bind(clock);
   const first = replica.applied.index;

@@ -35,7 +35,7 @@ const asking = (type: Message['type'], to: number): Message => ({
   transfer: false,
 });
 
-/** A group is split while one of its followers is away, and its log does not reach back to that. */
+/** Splits a group while one follower is down, and lets the log be compacted past the split. */
 async function splitWithoutOne(
   options: Partial<ClusterOptions>,
 ): Promise<{ child: number; behind: SimNode }> {
@@ -57,7 +57,7 @@ async function splitWithoutOne(
   return { child: children()[0]!, behind };
 }
 
-/** No entry reaches it any more; heartbeats do. */
+/** Drops the appends that are sent to the node's replica. Heartbeats still arrive. */
 function deafen(node: SimNode, group: number): void {
   const replica = hosted(node, group)!;
   const receive = replica.receive.bind(replica);
@@ -98,7 +98,7 @@ describe('the child of a split', () => {
     const bucket = lineBucket(run.line ?? '');
     const buy = (id: string) => cluster.execute(child, purchase(cluster.time.nowMs, id, { run }));
     expect((await buy('order-1')).answer?.order?.tickets).toHaveLength(1);
-    await cluster.run(1_100); // the other one has applied it
+    await cluster.run(1_100); // until the running follower has applied it
     const wrong = cluster.live().find((node) => node !== leader)!;
     hosted(wrong, child)!.state.put(bucket, 'planted', new TextEncoder().encode('planted'));
     await buy('order-2');
@@ -126,7 +126,7 @@ describe('the child of a split', () => {
       expect(bought.answer?.order?.tickets).toHaveLength(1);
       leader.kill();
       await cluster.run(5_000);
-      expect(cluster.leaderOf(child)).toBeUndefined(); // three of the four that it takes
+      expect(cluster.leaderOf(child)).toBeUndefined(); // an election needs four votes, and only three voters run
       await cluster.finish(behind.start());
       const next = await cluster.waitForLeader(child);
       expect(deaf).not.toContain(next);

@@ -23,7 +23,7 @@ afterEach(async () => {
   cluster.shutDown();
 });
 
-/** Three nodes, and a client that has bought: it knows them and the route. */
+/** Starts three nodes, and a client that has made a purchase and so knows the nodes and the route. */
 async function start(seed: number, name: readonly string[]): Promise<void> {
   ({ cluster, group } = await onSale({ seed, nodes: 3 }));
   const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
@@ -51,7 +51,7 @@ async function joinAll(): Promise<void> {
   await cluster.hearEachOther();
 }
 
-/** Group 0 and the line go to n4, n5 and n6, and the first three are gone. */
+/** Moves the placement group and the railway line's group from n1, n2 and n3 to the new nodes n4, n5 and n6. */
 async function replaceAll(): Promise<void> {
   const PAIRS = [
     ['n1', 'n4'],
@@ -75,7 +75,7 @@ const loseTheFirst = (): void => {
 it('reaches the cluster after a refresh, given only its original seed addresses', async () => {
   await start(1, []);
   await joinAll();
-  await cluster.run(40_000); // more than the longest pause between two questions
+  await cluster.run(40_000); // longer than the SDK's longest refresh interval
   const operator = await connect(cluster, 'operator');
   for (const id of FIRST) await cluster.finish(operator.operations.decommission(id));
   await cluster.until(() => FIRST.every((id) => !cluster.node(id).up), 'they are removed', 120_000);

@@ -58,7 +58,7 @@ it('a sale opens and closes in a quiesced group, whose log does not move meanwhi
   const closesBeforeS = Math.floor(((await offers())[0]!.departureMs - opensMs - 20_000) / 1000);
   await cluster.finish(shop.railkv.tickets.setSaleTimes(RUN, { opensMs, closesBeforeS }));
   await expect(buy('early')).rejects.toMatchObject({ reason: 'NOT_YET_ON_SALE' });
-  /** Waits, and checks that no entry has told the group the new time. */
+  /** Waits, and checks that the group stayed quiesced, so that no log entry has advanced its time. */
   const idle = async (ms: number): Promise<void> => {
     const { index } = (await read()).asOf;
     await wait(ms);

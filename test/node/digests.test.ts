@@ -24,7 +24,7 @@ async function withTrain(options: Partial<ClusterOptions> = {}): Promise<number>
 const buy = (group: number, id: string): Promise<pb.Outcome.$Properties> =>
   cluster.execute(group, purchase(cluster.time.nowMs, id));
 
-/** A row that no entry wrote, as a bit that flipped in memory would leave it. */
+/** Adds a row that no log entry wrote, to simulate a bit flip in the replica's memory. */
 function plant(node: SimNode, group: number, row = 'planted'): void {
   node.replica(group)!.state.put(lineBucket(RUN.line ?? ''), row, new TextEncoder().encode(row));
 }
@@ -33,7 +33,7 @@ const damage = (node: SimNode, group: number): string => node.running.core.damag
 const followers = (group: number): SimNode[] =>
   cluster.live().filter((node) => node !== cluster.leaderOf(group));
 
-/** Buys now and then, so that positions are named. */
+/** Makes purchases about a second apart, so that the replicas get new log positions at which to compare digests. */
 async function sell(group: number, from: number, count: number): Promise<void> {
   for (let at = from; at < from + count; at += 1) {
     expect((await buy(group, `order-${at}`)).answer?.order?.tickets?.[0]?.seat).toBeTruthy();
@@ -63,7 +63,7 @@ describe('digests', () => {
 
   it('stop a follower with a wrong row, even across a restart, while the group keeps selling', async () => {
     const group = await withTrain();
-    // Placement would replace it by a good copy.
+    // Turn on maintenance, because the placement driver would otherwise replace the corrupt replica.
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
     await sell(group, 1, 1);
     const [wrong] = followers(group);
@@ -122,14 +122,14 @@ describe('digests', () => {
       await buy(group, id);
       await cluster.run(1_100);
     }
-    await cluster.run(3_000); // the log does not reach back to where the third one was
+    await cluster.run(3_000); // until the log is compacted past the stopped replica's position
     plant(wrong!, group);
     await buy(group, 'order-4');
     const disputed = (): boolean => cluster.leaderOf(group)?.replica(group)?.divergence !== undefined;
     await cluster.until(disputed, 'a dispute');
     await cluster.finish(late!.start());
     await cluster.run(60_000);
-    expect(disputed()).toBe(true); // a snapshot of either could spread the wrong rows
+    expect(disputed()).toBe(true); // a snapshot from either replica could spread the wrong rows
     const first = cluster.leaderOf(group)!.replica(group)!.log.firstIndex();
     expect(late!.replica(group)!.applied.index).toBeLessThan(first - 1);
     for (const node of cluster.live()) expect(node.running.core.damaged.size).toBe(0);

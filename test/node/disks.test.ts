@@ -60,7 +60,7 @@ describe('a disk that fills', () => {
     const full = leader();
     full.disk.capacityBytes = full.disk.usedBytes;
     const command = pb.Command.encode(purchase(cluster.time.nowMs, 'order-2')).finish();
-    // Whoever asked a process that ends is never answered: the same id is asked again below.
+    // The process exits without responding, so the request is retried below with the same id.
     void full.services.tickets.execute(
       { id: 'tests', role: 'operator' },
       { routed: { group }, command },
@@ -82,7 +82,7 @@ describe('a disk that stalls', () => {
     await buy();
     const slow = leader();
     slow.store.stalledUntilMs = cluster.time.nowMs + 30_000;
-    const stalled = buy().catch(() => undefined); // something for the writer to hang on
+    const stalled = buy().catch(() => undefined); // a write that blocks on the stalled disk
     await cluster.until(
       () => cluster.live().some((node) => node !== slow && node.replica(group)?.isCurrentLeader === true),
       'another leads',
@@ -123,7 +123,7 @@ describe('an old copy of a disk', () => {
 });
 
 describe('an old copy of a disk, after all other nodes have restarted,', () => {
-  /** It goes on after the copy was made, and falls. */
+  /** Takes an image of a follower's disk, lets the follower store another sale, and then kills it and restores the old image. */
   async function forget(): Promise<SimNode> {
     await withTrain();
     const node = follower();
@@ -213,7 +213,7 @@ describe('a row that is corrupted on disk', () => {
 
   it('leaves a replica that stays corrupt across restarts, and neither votes nor serves', async () => {
     await withTrain({ limits: { checkpointAgeMs: 500 } });
-    // Nobody makes it anew meanwhile.
+    // Turn off repairs, so that the placement driver does not recreate the corrupt replica.
     await ask(cluster, (operations, caller) =>
       operations.setMaintenance(caller, { on: true, repairs: false }, Infinity),
     );
@@ -226,7 +226,7 @@ describe('a row that is corrupted on disk', () => {
     expect(node.running.core.damaged.get(group)).toContain('scrubber');
     leader().kill();
     await cluster.run(10_000);
-    expect(cluster.leaderOf(group)).toBeUndefined(); // the damaged one gives no vote
+    expect(cluster.leaderOf(group)).toBeUndefined(); // the corrupt replica does not vote
     for (const other of cluster.nodes) if (!other.up) await cluster.finish(other.start());
     await cluster.until(() => cluster.leaderOf(group) !== undefined, 'the two others elect');
     await buy();

@@ -1,4 +1,4 @@
-/** Tests how an order service keeps the record of lines with fares, on three whole nodes. */
+/** Tests how an order service maintains the record of which railway lines have fares, on three whole nodes. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';

@@ -1,4 +1,4 @@
-/** Sales while things break, a few seeds each time. A failure prints its seed: RAILKV_SEED=… npx vitest run test/node/faults */
+/** Runs sales under faults for a few seeds. Replay a failed seed with: RAILKV_SEED=… npx vitest run test/node/faults */
 import { describe, expect, it } from 'vitest';
 import { type SaleReport, saleUnderFaults } from '../sim/sale-under-faults.js';
 

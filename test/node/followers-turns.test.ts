@@ -1,6 +1,6 @@
 /**
- * Tests that a follower, which applies entries in batches during a sale, hides that delay from reads and from anything else that
- * needs it.
+ * During a sale, a Raft follower defers committed entries and applies them in periodic batches, called turns. These tests check
+ * that reads, and anything else that needs the entries, do not see that delay.
  */
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
@@ -13,10 +13,10 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 
 const FOREVER = Number.POSITIVE_INFINITY;
 const TURN_MS = TURN_TICKS * 100;
-/** For a follower to hear of a commit. */
+/** The time that a follower needs to learn of a commit. */
 const HEARD_MS = 30;
 
-/** A follower just behind its turn, which has put off one purchase. */
+/** Sets up a follower that has just applied a batch, and has deferred one purchase since. */
 async function inSale(options: Partial<ClusterOptions> = {}) {
   const { cluster, group } = await trainOnSale(options, 50);
   onTestFinished(() => cluster.shutDown());

@@ -8,7 +8,7 @@ import type { SimNode } from '../sim/cluster.js';
 import { purchase } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 
-/** Each holds a copy up, and returns how to let it go on. */
+/** Ways to delay a replica. Each returns a function that lets the replica continue. */
 const DELAYS: Record<string, (node: SimNode, group: number, nowMs: number) => () => void> = {
   write: ({ store }, _, nowMs) => {
     store.stalledUntilMs = nowMs + 12_000;

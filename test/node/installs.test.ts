@@ -21,7 +21,7 @@ const hosted = (node: SimNode) => node.running.core.host.get(group);
 
 const buy = (id: string) => cluster.execute(group, purchase(cluster.time.nowMs, id, { run: runOf('G7') }));
 
-/** One of three copies is down, and further behind than the log of the others reaches. */
+/** Sets up a group in which one of three replicas is down, and needs a snapshot because the others have compacted their logs. */
 async function oneBehind(between: (leader: SimNode, other: SimNode) => void = () => undefined) {
   const made = await onSale({ limits: { logKeepEntries: 1, checkpointAgeMs: 500 } });
   cluster = made.cluster;
@@ -38,7 +38,7 @@ async function oneBehind(between: (leader: SimNode, other: SimNode) => void = ()
   return { leader, behind: behind!, other: other! };
 }
 
-/** It holds every entry from now on, and hears of none that it is committed. */
+/** From now on the node's replica receives every entry, but never learns that one is committed. */
 function hearsOfNoCommit(node: SimNode): void {
   const replica = hosted(node)!;
   const { commit } = replica.raft;

@@ -163,7 +163,7 @@ describe('a node that was removed', () => {
     await cluster.until(() => isRemoved('n4'), 'it is removed', 120_000);
     await cluster.until(() => !n4.up, 'it ends');
     expect(n4.exitReason).toContain('was removed from its cluster');
-    void n4.start(); // never resolves: it ends before
+    void n4.start(); // never resolves, because the node exits first
     await cluster.until(() => !n4.up, 'it ends again');
     expect(await refusal(cluster.join('n4', { joinId: 'again' }))).toBe('NODE_REMOVED');
   });
@@ -176,12 +176,12 @@ describe('a node that was removed', () => {
     await cluster.run(1_000);
     await decommission('n4');
     await cluster.run(60_000);
-    expect(isRemoved('n4')).toBe(false); // it may only be slow, and nobody else can say what it carries
+    expect(isRemoved('n4')).toBe(false); // it may only be slow, and no other node knows which replicas it has
     await ask(cluster, (operations, caller) =>
       operations.setSettings(caller, { settings: { disconnectedAfterMs: 2_000, downAfterMs: 6_000 } }, 1e15),
     );
     await cluster.until(() => isRemoved('n4'), 'it is removed once it is down', 120_000);
-    void n4.start(); // never resolves: it ends before
+    void n4.start(); // never resolves, because the node exits first
     await cluster.until(() => !n4.up, 'it ends');
     expect(n4.exitReason).toContain('was removed from its cluster');
   });

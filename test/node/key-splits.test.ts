@@ -1,4 +1,4 @@
-/** The plain keys are split over several groups while they are written, read and scanned. */
+/** Tests splitting the plain keys across several groups while they are written, read and scanned. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { KvScanOptions, RailkvClient } from '../../src/client/index.js';
 import { describeRange } from '../../src/proto/boundary.js';
@@ -39,13 +39,16 @@ async function scan(by: RailkvClient, options: KvScanOptions = {}): Promise<stri
 const textOf = async (key: string): Promise<string> =>
   Buffer.from((await cluster.finish(client.kv.get(key)))?.value ?? []).toString();
 
-/** What the groups other than group 0 hold, as placement has it. */
+/** Returns the key range of each group except the placement group, according to the placement driver. */
 async function held(): Promise<(string | undefined)[]> {
   const routes = await cluster.finish(client.cluster.routes());
   return routes.filter(({ group }) => group !== 0).map(({ range }) => describeRange(range));
 }
 
-/** Repeats `work` every 10 ms. @returns a function that ends it, and rejects if any turn did */
+/**
+ * Repeats `work` every 10 ms.
+ * @returns a function that stops the loop, and rejects if any call of `work` did
+ */
 function repeat(work: (turn: number) => Promise<unknown>): () => Promise<void> {
   let stopped = false;
   const loop = async (): Promise<void> => {
@@ -189,7 +192,7 @@ describe('placement', () => {
   const BUYERS = ['alice', 'bertram', 'carla', 'dorothea', 'emil', 'frieda', 'gustav', 'hanna'];
   const CONTACTS = BUYERS.map((buyer) => `railkv/contact/${buyer}`);
 
-  /** Over 300 requests a second for 12 s, against a threshold of 200. */
+  /** Sends more than 300 requests a second for 12 s, with the threshold for a split set to 200. */
   async function load(request: (key: string) => Promise<unknown>): Promise<void> {
     await cluster.finish(client.operations.setSettings({ splitCommandsPerSecond: 200, splitAfterMs: 2_000 }));
     const stops = CONTACTS.map((key) => repeat(() => request(key)));

@@ -1,4 +1,7 @@
-/** The leader of a group that sells is moved, leaves or dies in the middle of a change: another one goes on, and nothing is lost. */
+/**
+ * Tests that a group's leader can be moved, be removed or die during a membership change in a sale. Another replica must take
+ * over, and nothing may be lost.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import { askChange, changeGroup, move } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
@@ -18,7 +21,7 @@ async function selling(options: Partial<ClusterOptions> = {}): Promise<SteadySal
 const FIVE: Partial<ClusterOptions> = { nodes: 5, replicas: 3 };
 
 describe('a crash of the leader', () => {
-  /** Milliseconds after the request at which it dies: before, in and after each of the steps. */
+  /** The times, in ms after the request, at which the leader dies. They fall before, during and after each step of the move. */
   it.each([1, 10, 40, 80, 120, 180, 250, 350, 500, 800])(
     'in a move, %i ms after it began, delays it and loses nothing',
     async (afterMs) => {
@@ -104,7 +107,7 @@ describe('a leader', () => {
     const { group } = sale;
     const leader = await cluster.waitForLeader(group);
     const nodeId = sale.carriers().find((id) => id !== leader.id) ?? '';
-    // Placement would give another node as many to lead.
+    // Turn on maintenance, because the placement driver would otherwise rebalance the leaders.
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
     await changeGroup(cluster, group, { transferLeader: { nodeId } });
     await cluster.run(40_000);

@@ -1,4 +1,4 @@
-/** Leaders that an election took away go back to the nodes that should lead, however often that happens. */
+/** Tests that leadership returns to the node that should lead, however often an election moves it away. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry } from '../sim/sample-commands.js';
@@ -11,7 +11,7 @@ const GROUP = 2;
 const leads = (node: string, group = GROUP): boolean => cluster.leaderOf(group)?.id === node;
 
 async function hand(from: string, to: string, group = GROUP): Promise<void> {
-  await cluster.run(5_000); // all are caught up
+  await cluster.run(5_000); // until all replicas have caught up
   const replica = cluster.node(from).replica(group);
   const target = [...(replica?.members ?? [])].find(([, { node }]) => node === to)?.[0];
   if (replica === undefined || target === undefined) throw new Error(`the group has no copy on ${to}`);

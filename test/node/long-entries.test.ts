@@ -1,4 +1,4 @@
-/** Tests that spreading the work on a long entry over several turns changes only its timing, and not its results. */
+/** Tests that spreading the work on a large entry over several turns of the event loop changes only timing, and not results. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { Message } from '../../src/raft/message.js';
@@ -11,7 +11,7 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 const WAVES = 6;
 const BUYERS = 40;
 
-/** Waves of buyers, each while the one before it is under way. */
+/** Runs a sale with waves of buyers. Each wave starts while the previous one is still in progress. */
 async function sale(longEntryBytes: number) {
   const { cluster, group } = await trainOnSale({ limits: { longEntryBytes } }, 50);
   onTestFinished(() => cluster.shutDown());
@@ -51,8 +51,10 @@ it('a long entry sells the same seats as short ones, and leaves the same rows on
   for (const { digests } of [short, long]) expect(new Set(digests).size).toBe(1);
 });
 
-/** A follower that has written one entry, and is kept from the appends of two more. Each says that the one before it is committed.
- *  Somebody waits for them, so it puts none off. */
+/**
+ * Sets up a follower that has written one entry, while the appends of two more are held back. Each append reports that the
+ * previous entry is committed. The test waits for the follower to apply entries, so the follower does not defer any.
+ */
 async function followerBehind() {
   const { cluster, group } = await trainOnSale({
     limits: { longEntryBytes: 1 },

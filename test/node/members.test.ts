@@ -84,7 +84,7 @@ describe('a change whose target node was permanently lost before it had its repl
     const [leaving = ''] = sale.carriers();
     const [dead = '', alive = ''] = sale.others();
     const node = cluster.nodes.find(({ id }) => id === dead);
-    await node?.running.core.installs.stop(); // its copy never comes to be
+    await node?.running.core.installs.stop(); // so its new replica is never created
     await askChange(cluster, group, move(leaving, dead));
     await cluster.until(
       () => sale.meta.members.some((member) => member.node === dead),
@@ -210,7 +210,7 @@ describe('members of a group', () => {
   it('replace a corrupt replica, whose data is kept until then', async () => {
     const sale = await selling(FIVE);
     const { group } = sale;
-    // Placement would be faster.
+    // Turn on maintenance, because the placement driver would otherwise replace the replica before the test does.
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
     const node = cluster.nodes.find(
       (each) => sale.carriers().includes(each.id) && each !== cluster.leaderOf(group),

@@ -18,7 +18,7 @@ import { NodeClock } from '../sim/virtual-clock.js';
 
 let cluster: Cluster;
 let buyer: RailkvClient;
-/** Ids, as often as they were sent. */
+/** The ids of the messages that were sent, including duplicates. */
 let sent: string[];
 
 beforeEach(async () => {
@@ -33,7 +33,10 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.shutDown());
 
-/** @param heard what becomes of a message that was sent */
+/**
+ * Starts a notification service.
+ * @param heard awaited after each message is sent, so that a test can delay or fail the send
+ */
 async function service(name: string, heard: () => Promise<void> = async () => {}) {
   const railkv = await connect(cluster, name);
   const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };

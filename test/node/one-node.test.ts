@@ -24,7 +24,7 @@ it('a log that is truncated twice, the second time less far, never lowers its co
   const { index } = replica.applied;
   void replica.checkpoint();
   await cluster.run(100);
-  expect(replica.log.hardState.commit).toBeLessThan(index); // it is written with the next append
+  expect(replica.log.hardState.commit).toBeLessThan(index); // the commit index is written with the next append
   replica.compactTo(index);
   replica.compactTo(index - 1);
   await cluster.run(100);

@@ -264,7 +264,7 @@ it('an order right after an acknowledged publish finds the run, though one repli
   for (const train of ['G2', 'G3', 'G4']) {
     const run = { line: 'jinghu', train, date: '2026-12-02' };
     await cluster.execute(group, publish(cluster.time.nowMs, run));
-    // A process that has just started asks any replica.
+    // A service that has just started may read from any replica.
     for (let process = 0; process < 3; process += 1) {
       const fresh = await OrderServices.start(cluster, shop);
       const caller = { id: `${train}-${process}`, role: 'buyer' } as const;

@@ -1,6 +1,6 @@
 /**
- * Tests that outbox tasks reach a consumer, whatever happens to nodes, groups and services between an order change and its
- * `Told`.
+ * Tests that outbox tasks reach a consumer, whatever happens to nodes, groups and services between an order change and the `Told`
+ * command that marks its notification as delivered.
  */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Following, FollowOptions, OwedOrder, RailkvClient } from '../../src/client/index.js';
@@ -42,13 +42,13 @@ async function buy(count: number, train = 'G1'): Promise<string[]> {
   return references;
 }
 
-/** A service that tells buyers, and the store that it did. */
+/** A minimal notification service. It consumes outbox tasks, and reports each to the cluster as delivered. */
 class Teller {
-  /** References, as often as they were told. */
+  /** The references of the orders for which it notified the buyer, including duplicates. */
   readonly told: string[] = [];
-  /** Those of them that somebody may have told before. */
+  /** The references in `told` that were marked as possible redeliveries. */
   readonly again: string[] = [];
-  /** It takes orders, and nothing comes of them. */
+  /** If true, the service accepts tasks but never completes them. */
   silent = false;
   #following: Following | undefined;
 

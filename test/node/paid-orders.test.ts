@@ -1,7 +1,7 @@
 /**
- * Tests the crash table of payments on a whole cluster. A payment service dies at each call that it makes, and in the end the
- * bank must agree with the orders to the cent. All orders run concurrently, each with its own service. Every provider passes the
- * same table.
+ * Tests each crash scenario in `CRASH_TABLE` on a whole cluster. A payment service dies at each call that it makes, and in the
+ * end the bank must agree with the orders to the cent. All orders run concurrently, each with its own service. Every payment
+ * provider must pass the same scenarios.
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Following, Order, OwedOrder, RailkvClient } from '../../src/client/index.js';
@@ -55,10 +55,10 @@ async function close(): Promise<void> {
 
 const pass = (ms: number): Promise<void> => new Promise((resolve) => clock.after(ms, resolve));
 
-/** An order on its way, with the service that looks after it. */
+/** One order going through a scenario, together with the payment service that processes it. */
 class Passage {
   reference = '';
-  /** No payment service runs for it. */
+  /** If true, no payment service processes the order. */
   isAlone = false;
   readonly service: CrashingService;
 
@@ -71,7 +71,7 @@ class Passage {
     this.service.diesAt = diesAt;
   }
 
-  /** The same again is the same order. */
+  /** Places the order. Calling it again returns the same order. */
   async place(): Promise<void> {
     const offer = {
       run: runOf(this.train),
@@ -91,7 +91,7 @@ class Passage {
     if (settled === undefined) throw new Error('the service died');
   }
 
-  /** Whoever is asked dies once at most. */
+  /** Calls the payment service, and retries if the service dies, which it does at most once. */
   async ask<T>(work: (payments: Payments) => Promise<T>): Promise<T> {
     for (;;) {
       const answer = await this.service.pay(async (payments) => [await work(payments)] as const);
@@ -143,7 +143,7 @@ interface Way {
   go(passage: Passage): Promise<void>;
 }
 
-/** It takes a cluster of its own. */
+/** This scenario needs a cluster of its own. */
 const LOSES_DISKS = 'more disks fail than the ack quorum tolerates, and sales are lost';
 type Row = Exclude<CrashName, typeof LOSES_DISKS>;
 
@@ -245,7 +245,10 @@ const WAYS: Readonly<Record<Row, Way>> = {
 const isSettled = (order: Order): boolean =>
   order.state !== 'held' && order.money?.state !== 'open' && isBack(order);
 
-/** @returns how many points its service passed */
+/**
+ * Runs one scenario, with a crash at point `diesAt` (0 for none).
+ * @returns how many possible crash points the service passed
+ */
 async function travel(name: Row, diesAt: number): Promise<number> {
   const row = CRASH_TABLE.findIndex(({ dies }) => dies === name);
   const passage = new Passage(`${row}-${diesAt}`, TRAINS[row % TRAINS.length]!, diesAt);
@@ -259,13 +262,13 @@ async function travel(name: Row, diesAt: number): Promise<number> {
   return passage.service.points;
 }
 
-/** Once without a death, then once for each point at which the service may die. */
+/** Runs a scenario once without a crash, and then once for each point at which the service can crash. */
 async function travelAll(name: Row): Promise<void> {
   const points = await travel(name, 0);
   await Promise.all(Array.from({ length: points }, (_, at) => travel(name, at + 1)));
 }
 
-/** They go at the same time, but for the one that moves the clock of the bank. */
+/** All scenarios run concurrently except this one, because it moves the bank's clock. */
 const MOVES_CLOCK = 'a refund fails days later';
 const ROWS = CRASH_TABLE.map(({ dies }) => dies).filter((dies) => dies !== LOSES_DISKS);
 const TOGETHER = ROWS.filter((dies) => dies !== MOVES_CLOCK);
@@ -277,7 +280,7 @@ describe.each(RIGS)('with the provider %s', (provider, rigOf) => {
     await open(provider, rigOf);
     for (const dies of TOGETHER) {
       const travelling = travelAll(dies);
-      travelling.catch(() => {}); // its test says so
+      travelling.catch(() => {}); // the scenario's own test reports the failure
       travels.set(dies, travelling);
     }
   });
@@ -312,7 +315,7 @@ describe.each(RIGS)('with the provider %s', (provider, rigOf) => {
       cluster.finish(Promise.all(those.map(act)), 60 * MINUTE_MS);
     const [unpaid, unheard] = [passagesOf('unpaid'), passagesOf('unheard')];
     await all(unpaid, (passage) => passage.place());
-    // The one that will be left hears of no payment, and of nothing that is ordered since.
+    // Isolate the node that will survive, so that it misses all payments and all later orders.
     cluster.network.isolate(
       survivor!.id,
       cluster.nodes.map(({ id }) => id),

@@ -22,7 +22,7 @@ async function start(seed: number, nodes: number, lines: number): Promise<void> 
 
 const ofPlacement = () => cluster.leaderOf(0)?.running.core.placement?.machine;
 
-/** Copies of groups, by node. */
+/** Returns the number of replicas on each node. */
 function copies(): Map<string, number> {
   const counts = new Map<string, number>();
   for (const node of ofPlacement()?.view.nodes() ?? []) if (node.state === 'active') counts.set(node.node, 0);
@@ -42,7 +42,7 @@ const idle = (): boolean => ofPlacement()?.operators.size === 0;
 const balanced = (): Promise<void> =>
   cluster.until(() => spread() <= 1 && idle(), 'copies are spread to within one', 120_000);
 
-/** Every group has as many voters as wanted, none of them on these nodes. */
+/** Whether every group has three voters and no learner, and no replica is on one of the given nodes. */
 const whole = (...without: readonly string[]): boolean =>
   (ofPlacement()?.view.groups() ?? []).every(
     ({ replicas }) =>

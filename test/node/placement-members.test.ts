@@ -14,7 +14,7 @@ const start = async (seed: number): Promise<void> => {
   cluster = await Cluster.start({ seed, nodes: 6, withoutPlacement: 3 });
 };
 
-/** Every node that is up says the same: these carry group 0, and no other does. */
+/** Waits until every running node agrees that exactly these nodes host the placement group (group 0). */
 async function expectCarriers(...nodes: readonly string[]): Promise<void> {
   const agrees = (): boolean =>
     cluster.live().every((node) => {
@@ -28,7 +28,7 @@ async function expectCarriers(...nodes: readonly string[]): Promise<void> {
   await cluster.until(agrees, `everybody knows that ${nodes.join(', ')} carry group 0`);
 }
 
-/** Something that only group 0 can make reaches everybody. */
+/** Checks that the placement group works, by registering a railway line and waiting until every node knows it. */
 async function expectWorking(line: string): Promise<void> {
   const [group = 0] = await cluster.registerLines([{ ...lineEntry(), line }]);
   await cluster.until(

@@ -1,4 +1,7 @@
-/** Rounds of proposals in whole nodes, in virtual time: they change how many commands share an entry, and nothing that is sold. */
+/**
+ * Tests batching proposals into rounds, on whole nodes in virtual time. Rounds change how many commands share a log entry, but
+ * not what is sold.
+ */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { ProposalRounds } from '../../src/server/host/replica/proposal-rounds.js';
@@ -8,7 +11,7 @@ import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
 const LINES = 24;
 const PURCHASES_A_BUYER = 10;
 
-/** Each buyer goes from line to line, and buys again as soon as it is answered. */
+/** Runs a sale in which each buyer cycles through the railway lines, and buys again as soon as it gets a response. */
 async function sale(roundMsMax: number, buyers: number) {
   const purchases = buyers * PURCHASES_A_BUYER;
   const cluster = await Cluster.start({ seed: 1, limits: { roundMsMax } });

@@ -1,4 +1,4 @@
-/** Tests the checks around a purchase on three whole nodes: keys, passenger ids, and sales without a price. */
+/** Tests the checks around a purchase on three whole nodes: idempotency keys, passenger ids, and sales without a price. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';

@@ -23,7 +23,10 @@ interface Node {
   readonly release?: Promise<void>;
 }
 
-/** A node on which a run has as many versions as there were questions, and which takes its time for the odd ones. */
+/**
+ * Starts a fake node that numbers its `getRun` calls and returns the number as `planVersion`. Odd-numbered calls wait for
+ * `release`.
+ */
 async function open({ hasStream = true, limits, release = Promise.resolve() }: Node = {}) {
   let asked = 0;
   const range = { start: new Uint8Array(0), end: new Uint8Array(0) };

@@ -105,7 +105,7 @@ describe('a plan', () => {
     const { clusterId, recoveryEpoch } = plan;
     const successor = plan.groups.find((each) => each.group === group)?.successor ?? 0;
     const replicas = [{ group, successor }];
-    // The first record of a recovery raises the format of the directory: a slow disk takes its time for that.
+    // The first record of a recovery upgrades the format of the data directory. Stall the disk, so that this takes a while.
     free.store.stalledUntilMs = cluster.time.nowMs + 2_500;
     const given = free.services.admin.recover({
       clusterId,

@@ -139,7 +139,7 @@ describe('a line that lost two of three disks', () => {
     });
     await apply(cluster, plan);
     await sale.expectVerified(plan);
-    await expect(sale.expectKept()).rejects.toThrow(); // the three that two disks held
+    await expect(sale.expectKept()).rejects.toThrow(); // the three sales made under ack quorum 2 are lost
   });
 
   it('warns that acknowledged sales may be lost if the ack quorum was two', async () => {
@@ -155,7 +155,7 @@ describe('a line that lost two of three disks', () => {
 
   it('keeps the most advanced log, and the other replica keeps its data until it is replaced', async () => {
     await withTrain({ nodes: 5, replicas: 5, ackQuorum: 3 });
-    // Placement would replace the shorter one by itself.
+    // Turn on maintenance, because the placement driver would otherwise replace the replica with the shorter log.
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
     await sale.buy(2);
     const leader = cluster.leaderOf(group)!;

@@ -1,4 +1,7 @@
-/** Tests refunds on three whole nodes: the terms of the sale, the upgrade to the level that stores them, and refunds by staff. */
+/**
+ * Tests refunds on three whole nodes: the refund terms in force at the sale, the upgrade to the cluster level that stores those
+ * terms, and refunds by staff.
+ */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Order } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';

@@ -39,7 +39,7 @@ async function buy(at: Cluster, group: number, id: string): Promise<string> {
   return `${ticket?.coach}/${ticket?.seat}`;
 }
 
-/** The bytes of one group's file. */
+/** Returns the bytes of one group's snapshot file. */
 async function save(group: number): Promise<Buffer> {
   const { admin } = cluster.live().find((node) => node.replica(group) !== undefined)!.services;
   const parts: Uint8Array[] = [SNAPSHOT_FILE_MARK];
@@ -75,7 +75,7 @@ async function withTrain(): Promise<number> {
   return made.group;
 }
 
-/** A new cluster of five nodes, made of the files of all groups. */
+/** Restores a new cluster of five nodes from the snapshot files of all groups. */
 async function restore(files: ReadonlyMap<number, Buffer>): Promise<{ next: Cluster; metas: GroupMeta[] }> {
   const rows = new Map<string, Uint8Array>();
   const metas: GroupMeta[] = [];
@@ -87,7 +87,7 @@ async function restore(files: ReadonlyMap<number, Buffer>): Promise<{ next: Clus
   restored = next;
   const plan = planRestore(next.nodes[0]!.config, metas, rows);
   expect(plan.recoveryEpoch).toBe(1);
-  // A search of the list for each replica would take quadratic time.
+  // Empty the plan's list of groups to show that it is not searched for each replica, which would take quadratic time.
   const unlisted = { ...plan, groups: [] };
   for (const node of next.nodes) {
     const identity = { cluster: node.config.clusterId, node: node.id };

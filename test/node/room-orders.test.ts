@@ -81,7 +81,7 @@ describe('the nodes', () => {
       ['PAYMENT_REQUIRED', () => tickets.buy(direct('p1'))],
       ['PAYMENT_REQUIRED', () => tickets.buy({ ...direct('p1'), noPrice: true, requestId: 'k1' })],
       ['PAYMENT_REQUIRED', () => tickets.hold({ ...direct('p1'), holdMs: 60_000 })],
-      // An order service that knows no rooms sends the first of these holds.
+      // The first of these holds is what an older order service sends, which does not support waiting rooms.
       ['VERSION_TOO_OLD', () => ledger.hold({ ...direct('p1'), ...price })],
       ['VERSION_TOO_OLD', () => ledger.hold({ ...direct('p1'), ...price, room: serial - 1 })],
     ] as const)

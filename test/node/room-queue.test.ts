@@ -139,7 +139,7 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
     await scene.run(1_000);
   }
   expect(90_000 / scene.decrements).toBeGreaterThan(1_000);
-  // The buyers come back for their places evenly over the 30 s after the opening, and not all at its first moment.
+  // The buyers' polls for their queue positions are spread evenly over the 30 s after the opening, instead of coming all at once.
   const early = await scene.room();
   const pollsBySecond = Array.from({ length: 31 }, () => 0);
   for (const pass of waves[0]!) {
@@ -150,7 +150,7 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
   expect(Math.max(...pollsBySecond)).toBeLessThan(10_000 / 30 + 80);
   expect(await scene.admit(scene.a, 'wave0-0', waves[0]![0])).toBe('NOT_YOUR_TURN');
 
-  // The process dies as soon as the store has its lottery, before it has received the response.
+  // The process dies as soon as its lottery seed is stored, before it has received the store's response.
   await scene.time.runUntil(OPENS_AFTER_MS - 1);
   await scene.b.stop();
   const stored = () => [...scene.kv.keys.values()].map(String).find((value) => value.includes('"seed"'));
@@ -176,7 +176,7 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
   expect(scene.b.faults()).toEqual([]);
   await scene.run(3_000);
 
-  // No buyer orders, so the queue shows that it does not depend on those who leave.
+  // No buyer places an order, which shows that the queue advances even if admitted buyers leave.
   let before = await scene.room();
   const watched = [40, 400, 4_000].map((place) => {
     const pass = waves
@@ -196,7 +196,7 @@ it('serves 100,000 buyers fairly although one of two processes dies at the openi
     expect(room.seed).toBe(seed);
     expect(room.serving).toBeGreaterThan(before.serving);
     expect(room.serving - before.serving).toBeLessThanOrEqual(3 * 400);
-    // A buyer who waits as long as the room asks does not miss the turn.
+    // A buyer who polls at the interval that the room suggests does not miss their turn.
     for (const { place, pollMs } of watched)
       if (1_000 * (seconds + 3) < pollMs) expect(room.serving).toBeLessThan(place);
     before = room;

@@ -1,4 +1,4 @@
-/** Tests what a program that calls gRPC directly is told when it omits `routed.group`. */
+/** Tests the error that a program gets when it calls gRPC directly and omits `routed.group`. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { KV, type Method, TICKETS } from '../../src/proto/services.js';

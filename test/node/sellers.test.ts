@@ -38,7 +38,7 @@ function act(kind: 'confirm' | 'cancel' | 'refund', orderId: string, who: Who) {
 const reasonOf = ({ answer, failure }: pb.Outcome.$Properties): string =>
   failure?.reason ?? answer?.refusal?.reason ?? 'done';
 
-/** As the leader shows it; what it refuses with otherwise. */
+/** Reads an order from the leader as the given caller. Returns its state, or the reason of the rejection. */
 async function look(orderId: string, { caller, role, buyer }: Who): Promise<string> {
   const { services } = await cluster.waitForLeader(group);
   const request = { routed: { group, buyer: buyer ?? '' }, order: { run: RUN, orderId }, read: { level: 2 } };
@@ -132,8 +132,8 @@ describe('a command', () => {
     }).finish();
     const disguised = [
       pb.Command.encode({ getOutcome: {} }).finish(), // another body, which the last one replaces
-      Uint8Array.of(0x88, 0x01, 0x01), // field 17, which is none
-      Uint8Array.of(0x4b, 0x4c), // a group, which nothing here is
+      Uint8Array.of(0x88, 0x01, 0x01), // field 17, which a command does not have
+      Uint8Array.of(0x4b, 0x4c), // a protobuf group, a wire type that no command uses
     ].map((first) => Buffer.concat([first, closing]));
     for (const [at, command] of [...disguised, closing].entries()) {
       const asked = services.tickets.execute(

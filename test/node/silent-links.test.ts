@@ -12,7 +12,10 @@ import { connect, onSale, runOf } from '../sim/split-world.js';
 
 /** Of three nodes, the one that is behind the silent links. */
 const CUT_OFF = 'n1';
-/** Silence is noted after a second, a leader gives up after two more, and an election takes as long. */
+/**
+ * The time allowed for a new leader. The silence is noticed after 1 s, the leader steps down 2 s later, and an election takes 2
+ * s.
+ */
 const ELECTED_MS = 8_000;
 
 let cluster: Cluster;
@@ -37,12 +40,14 @@ async function leadAt(group: number, node: string): Promise<SimNode> {
 }
 
 describe('a leader that is about to quiesce', () => {
-  /** How long before the links fall silent each line has sold last: a leader sleeps after three seconds, having checked its
-   *  quorum every second since its first sale. */
+  /**
+   * For each railway line, how long before the links go silent it makes its last sale. The values cover different phases of two
+   * timers: a leader quiesces after three idle seconds, and checks its quorum every second from its first sale on.
+   */
   const QUIET_MS = [1_000, 1_200, 1_400, 1_600, 1_800, 2_000, 2_200, 2_600, 3_000, 3_400];
   const WAKE_MS = 1_800;
 
-  /** As many lines as there are moments, all led there. */
+  /** Returns one railway line for each value of `QUIET_MS`, all with their leader on the node `CUT_OFF`. */
   async function linesLedThere(): Promise<{ line: string; group: number }[]> {
     const lines = Array.from({ length: 3 * QUIET_MS.length }, (_, at) => `${LINE}-${at}`);
     const groups = await cluster.registerLines(lines.map((line) => lineEntry(line)));
@@ -135,7 +140,7 @@ describe('a client that knows the old leader and still reaches it', () => {
 
   it('buys although the old leader, on a busy machine, is slow to step down', async () => {
     await begin();
-    // A late turn of the event loop counts as one tick, however late.
+    // Stall the old leader repeatedly. A delayed turn of the event loop counts as only one tick, however long the delay.
     const { gate } = old.clock;
     const stall = (): void => {
       gate.pause();

@@ -9,7 +9,7 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 let cluster: Cluster;
 let group: number;
 
-/** A follower dies, and a sale that it never hears of follows. */
+/** Kills a follower, and then makes a sale that the follower misses. */
 async function withDeadFollower(): Promise<SimNode> {
   ({ cluster, group } = await trainOnSale());
   const dead = cluster.live().find((node) => node !== cluster.leaderOf(group))!;
@@ -80,7 +80,7 @@ describe('a group with a dead replica', () => {
     const leader = cluster.leaderOf(group)!;
     leader.kill();
     await cluster.run(3_000);
-    expect(cluster.leaderOf(group)).toBeUndefined(); // one of three
+    expect(cluster.leaderOf(group)).toBeUndefined(); // only one of three replicas runs
     await cluster.finish(dead.start());
     await buy('order-2');
     expect(cluster.leaderOf(group)).not.toBe(leader);

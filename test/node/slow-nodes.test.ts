@@ -19,7 +19,10 @@ const allLed = (): boolean => GROUPS.every((group) => cluster.leaderOf(group) !=
 const ledBy = (node: SimNode): number[] => GROUPS.filter((group) => node.replica(group)?.isLeader === true);
 const terms = (): unknown[] => GROUPS.map((group) => cluster.leaderOf(group)?.replica(group)?.term);
 
-/** No group sleeps, as in a sale. @returns a node that leads some */
+/**
+ * Starts a cluster in which no group quiesces, as during a sale.
+ * @returns a node that leads at least one group
+ */
 async function start(): Promise<SimNode> {
   isOver = false;
   cluster = await Cluster.start({ seed: 11, limits: { quiesceAfterTicks: 1_000_000 } });
@@ -28,7 +31,7 @@ async function start(): Promise<SimNode> {
   return await cluster.waitForLeader(LINES);
 }
 
-/** It gets a processor for a moment, then none for so long, again and again. */
+/** Starves the node of CPU: it repeatedly runs for a moment, and is then paused for `leastMs` to `mostMs`. */
 function starve({ clock }: SimNode, leastMs: number, mostMs: number): void {
   const { time, random } = cluster;
   const stall = (): void => {

@@ -44,7 +44,7 @@ function recorded<T extends object>(api: T): T {
   });
 }
 
-/** Each buyer has one key. */
+/** Places the buyer's order. Each buyer always uses the same idempotency key. */
 const place = (at: OrderServices, buyer: string, keyUse: pb.KeyUse) =>
   at.place(`key-${buyer}`, { caller: { id: buyer, role: 'buyer' }, keyUse });
 
@@ -73,7 +73,7 @@ async function sellOut(): Promise<void> {
   calls = [];
 }
 
-/** Another process, in which a first attempt of alice stands still right before its hold is sent. */
+/** Starts another order service, in which alice's first attempt is suspended just before it sends its hold. */
 async function stalledAttempt(keyUse: pb.KeyUse): Promise<{ resume(): ReturnType<typeof outcome> }> {
   let resume: (() => void) | undefined;
   const stalling = ({ ledger }: RailkvClient): RailkvClient['ledger'] =>

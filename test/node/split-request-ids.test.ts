@@ -16,7 +16,7 @@ afterEach(() => cluster.shutDown());
 const [LEFT, RIGHT] = [runOf('G1'), runOf('G7')];
 let questions = 0;
 
-/** Asks again under a fresh id: what became of `askedRequestId`. */
+/** Returns a command with a fresh request id that queries the outcome of `askedRequestId`. */
 function question(run: pb.RunKey.$Properties, askedRequestId: string): pb.Command.$Properties {
   questions += 1;
   const { nowMs } = cluster.time;

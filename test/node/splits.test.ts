@@ -28,7 +28,7 @@ async function selling(buyers = 4): Promise<{ group: number; crowd: Crowd; clien
   return { group: made.group, crowd, client: await connect(cluster, 'auditor') };
 }
 
-/** Every order that was answered is in the books of the one group that holds its run. */
+/** Checks that every acknowledged order is counted by the group that owns its run. */
 async function expectBooks(crowd: Crowd, client: RailkvClient): Promise<void> {
   await crowd.end();
   expect(crowd.failures).toEqual([]);
@@ -49,7 +49,7 @@ const carried = (group: number): string[] =>
     .filter((node) => node.running.core.host.get(group) !== undefined)
     .map(({ id }) => id);
 
-/** Drops what would tell a replica of new entries; heartbeats go on. */
+/** Drops the appends that are sent to the node's replica, but not the heartbeats. Returns a function that undoes this. */
 function deafen(node: SimNode, group: number): () => void {
   const replica = node.running.core.host.get(group)!;
   const receive = replica.receive.bind(replica);
@@ -259,7 +259,7 @@ describe('a split', () => {
     const { group, crowd, client } = await selling();
     await crowd.end();
     const node = cluster.live().find((each) => each !== cluster.leaderOf(group))!;
-    await cluster.finish(node.stop()); // its rows are on its disk then, and none in memory
+    await cluster.finish(node.stop()); // after the restart its rows are on disk only
     await cluster.finish(node.start());
     await cluster.until(() => node.running.core.host.get(group) !== undefined, 'it runs again');
     const moves = Buffer.from(runKey(LINE, 'G7', DATES[0] ?? ''));
@@ -294,7 +294,7 @@ describe('a split', () => {
   it('makes a replica of the child wait until a removed replica of the parent releases its keys', async () => {
     const made = await onSale({ nodes: 4 });
     cluster = made.cluster;
-    // Placement would replace the stale copy by itself.
+    // Turn on maintenance, because the placement driver would otherwise replace the stale replica.
     await ask(cluster, (operations, caller) => operations.setMaintenance(caller, { on: true }, 1e15));
     const { group } = made;
     const stale = cluster
@@ -311,7 +311,7 @@ describe('a split', () => {
     membership.onRemovalNotices = () => undefined;
     await cluster.run(1_000);
     expect(carried(group)).toContain(stale.id);
-    // Back to where the parent's old replica, with all its keys, still is.
+    // Move the child's replica to the node that still has the parent's old replica, which covers the keys of both halves.
     const moved = { moveReplica: { fromNodeId: free.id, toNodeId: stale.id } };
     await askChange(cluster, child, moved);
     await cluster.run(5_000);
@@ -325,7 +325,7 @@ describe('a split', () => {
   });
 });
 
-/** Every replica of each group has the same digest once it has applied the same. */
+/** Checks that all replicas of each group have the same digest once they have applied the same index. */
 async function expectSameRows(...groups: readonly number[]): Promise<void> {
   for (const group of groups) {
     const replicas = () => cluster.live().map((node) => node.running.core.host.get(group));

@@ -28,7 +28,7 @@ export class SteadySale {
     return sale;
   }
 
-  /** As its leader has it. */
+  /** The group's metadata, according to its leader. */
   get meta(): GroupMeta {
     return this.cluster.leaderOf(this.group)!.running.core.host.get(this.group)!.meta;
   }
@@ -49,7 +49,7 @@ export class SteadySale {
     this.cluster.time.at(this.cluster.time.nowMs + delayMs, () => this.#ask());
   }
 
-  /** Each order is asked for until it is answered. */
+  /** Sends the next purchase. Each purchase is retried until it gets a result. */
   #ask(): void {
     const { time } = this.cluster;
     this.#idle = this.#stopped && !this.#maybeDone;
@@ -74,7 +74,7 @@ export class SteadySale {
       .then(end, (error: unknown) => {
         this.#wrong = String(error);
       });
-    // A process that died answers nobody.
+    // A process that dies never responds, so watch for that.
     const watch = (): void => {
       if (ended) return;
       if (leader.up && leader.life === life) time.at(time.nowMs + 100, watch);
@@ -106,7 +106,7 @@ export class SteadySale {
     return this.meta.members.map(({ node }) => node).sort();
   }
 
-  /** Every order that was answered is on every member, and nothing else; who is no member has nothing. */
+  /** Checks that every member has exactly the acknowledged orders, and that no other node has data of the group. */
   async expectBooks(): Promise<void> {
     const { cluster, group } = this;
     await this.end();
@@ -135,7 +135,7 @@ export class SteadySale {
       () =>
         cluster.live().every((node) => {
           const placed = node.running.core.view.group(group);
-          const { epoch, configuration } = this.meta; // placement may have moved a copy since
+          const { epoch, configuration } = this.meta; // the placement driver may have moved a replica meanwhile
           return (
             placed?.epoch.confVersion === epoch.confVersion &&
             placed.ackQuorum === configuration.ackQuorum &&

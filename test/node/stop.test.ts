@@ -6,7 +6,10 @@ import type { SimEvent } from '../sim/world.js';
 
 const SLOW_DISK_MS = 20;
 
-/** Starts a cluster of one and stops it that much later. @returns how the node ended. */
+/**
+ * Starts a one-node cluster, and stops it after `afterMs`.
+ * @returns how the node ended
+ */
 async function startAndStop(
   afterMs: number,
   before: (node: SimNode) => void = () => undefined,

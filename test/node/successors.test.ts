@@ -32,7 +32,7 @@ async function spread(seed = 7): Promise<SimNode> {
   return [...cluster.live()].sort((a, b) => ledBy(b).length - ledBy(a).length)[0]!;
 }
 
-/** @returns ms until each of these groups has a leader that may sell */
+/** @returns the time in ms until each of these groups has a leader that can sell */
 async function pauseOf(lost: readonly number[]): Promise<number> {
   const fromMs = cluster.time.nowMs;
   await cluster.until(

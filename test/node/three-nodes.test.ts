@@ -1,4 +1,4 @@
-/** Three whole nodes: elect, publish, buy, lose a node, come back. */
+/** Tests the basics on three whole nodes: elections, publishing, buying, and the loss and return of a node. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { Cluster, type ClusterOptions } from '../sim/cluster.js';

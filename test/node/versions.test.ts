@@ -13,9 +13,9 @@ import { servedOtherwise } from '../sim/served-rows.js';
 import { at, Crowd, connect, DATES, onSale, runOf, soldOf } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
 
-/** The first version: no splits, no operators, no reports of nodes. */
+/** The first version. It has no splits, no placement operators and no node reports. */
 const BEFORE: Versions = { protocolMin: 1, protocolMax: 1, level: 1 };
-/** What GetOutcome told could change once the row of the id was swept. */
+/** The last version in which an outcome reported by GetOutcome could still change, once the request id's row had been deleted. */
 const LAST: Versions = { protocolMin: 1, protocolMax: 2, level: 2 };
 
 const BUCKET = runBucket(LINE, 'G1', DATES[0] ?? '');
@@ -36,7 +36,7 @@ async function restart(id: string, versions: Versions): Promise<void> {
 
 const levels = (): number[] => cluster.live().map((node) => node.running.core.view.level);
 
-/** Starts a node that may end by itself meanwhile. */
+/** Starts a node that is expected to exit by itself, and returns its exit reason. */
 async function ends(id: string): Promise<string> {
   const node = cluster.node(id);
   void node.start().catch(() => undefined);
@@ -167,7 +167,10 @@ describe('a result of GetOutcome', () => {
     getOutcome: { run: runOf('G1'), askedRequestId, askedNotAfterMs },
   });
 
-  /** Whether a copy that comes later than its first one could meets what was told of it. */
+  /**
+   * Whether a reported outcome is final. The test sends a duplicate of a request after the first attempt has expired, and the
+   * duplicate must get the stored result instead of running again.
+   */
   async function staysSo(group: number, id: string): Promise<boolean> {
     const bought = purchase(0, id, { run: runOf('G1') }).purchase;
     const refused = (ms: number) => ({

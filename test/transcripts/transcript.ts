@@ -11,13 +11,13 @@ export interface Step {
 
 export interface Transcript {
   readonly steps: readonly Step[];
-  /** The file as it would be with what was printed. */
+  /** The text of the file, with the actual outputs in place of the expected ones. */
   readonly recorded: string;
 }
 
 export interface Options {
   readonly dialect: Dialect;
-  /** Compare without the lines that only tell what a replica thought. */
+  /** Whether to ignore log lines (DEBUG, INFO, WARN and ERROR) in the comparison. */
   readonly ignoreLogLines: boolean;
 }
 
@@ -33,7 +33,7 @@ export function runTranscript(text: string, { dialect, ignoreLogLines }: Options
   return { steps, recorded: renderScript(directives, outputs, tail) };
 }
 
-/** Log lines are gone, and a command that printed nothing else said `ok`. */
+/** Removes the log lines from an output. If nothing else remains, the result is `ok`. */
 export function withoutLogLines(output: string): string {
   const kept = output.split('\n').filter((line) => !/^\s*(DEBUG|INFO|WARN|ERROR) /.test(line));
   const text = kept.join('\n').trimEnd();

@@ -1,4 +1,4 @@
-/** The comparison with etcd's test data, on data of our own: its files are read where the user has them. */
+/** Tests the comparison with etcd-io/raft on sample data of our own, because etcd's files are read from the user's checkout. */
 import { describe, expect, it } from 'vitest';
 import { compareConfChange } from './confchange.js';
 import { EXPECTATIONS } from './expectations.js';

@@ -13,7 +13,7 @@ import { describeProgress } from '../interpreter/describe.js';
 import { type Directive, parseScript } from '../interpreter/script.js';
 import type { Comparison } from './verdict.js';
 
-/** Our refusals in etcd's words. */
+/** Maps this core's rejection messages to etcd's. */
 const REFUSALS: Readonly<Record<string, string>> = {
   'the current joint configuration must be left first': 'config is already joint',
   'the configuration is not joint': "can't leave a non-joint config",
@@ -52,7 +52,7 @@ class Changer {
     return [describeConfiguration(tracker.configuration, 'etcd'), ...lines].join('\n');
   }
 
-  /** @returns why not */
+  /** @returns the reason if the change is rejected */
   #change({ command, input, arguments: given }: Directive): string | undefined {
     if (command === 'leave-joint')
       return this.#tracker === undefined ? 'the configuration is not joint' : this.#apply(LEAVE_JOINT);
@@ -67,8 +67,10 @@ class Changer {
     return this.#apply(LEAVE_JOINT);
   }
 
-  /** What etcd's single step refuses would be possible here; it is left undone, so that the next command finds what it
-   *  expects. */
+  /**
+   * Whether the change affects several voters, which etcd's single-step change rejects. This core could make such a change, but
+   * the comparison skips it, so that the next command starts from the state that etcd's file expects.
+   */
   #changesManyVoters(change: ConfChange): boolean {
     const from = this.#tracker?.configuration;
     if (from === undefined) return false;
@@ -80,7 +82,7 @@ class Changer {
     return gone.length + come.length > 1;
   }
 
-  /** A group begins with the voters it is created with. */
+  /** Creates the group with the voters that the first change adds, because this core has no empty configuration. */
   #begin(change: ConfChange): string | undefined {
     const voters = new Set<number>();
     for (const { type, replica } of change.changes)

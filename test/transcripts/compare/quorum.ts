@@ -45,7 +45,7 @@ function answer(directive: Directive): string {
 
 function halves(incoming: readonly number[], outgoing: readonly number[]): readonly Configuration[] {
   const both = [configurationOf(incoming, outgoing)];
-  // A joint configuration decides the same either way round; a single one the same as joint with itself.
+  // Swapping the halves of a joint configuration must not change the result, nor must joining a simple one with itself.
   both.push(outgoing.length > 0 ? configurationOf(outgoing, incoming) : configurationOf(incoming, incoming));
   return both;
 }

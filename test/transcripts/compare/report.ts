@@ -1,4 +1,4 @@
-/** Reads etcd-io/raft's test data where the user has it, compares, and prints a table. */
+/** Compares this core with the test data in the user's checkout of etcd-io/raft, and prints a table of the results. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { lineDiff } from '../line-diff.js';
@@ -14,9 +14,11 @@ const FOLDERS: readonly [string, (name: string, text: string) => Comparison][] =
   ['confchange/testdata', compareConfChange],
 ];
 
-/** @param directory a checkout of etcd-io/raft
- *  @param verbose print every difference
- *  @returns whether all differences are those that are meant */
+/**
+ * @param directory a checkout of etcd-io/raft
+ * @param verbose print every difference
+ * @returns whether all differences are intended
+ */
 export function compareDirectory(
   directory: string,
   verbose: boolean,

@@ -1,12 +1,14 @@
 /** The result of comparing one etcd-io/raft test file, and which of its differences are intended. */
 
-/** `same`: every step. `designed`: it differs where the design differs, and nowhere else. `leftOut`: it is about something
- *  this core does not have. */
+/**
+ * `same`: every step matches. `designed`: the output differs only where the design differs. `leftOut`: the file tests a feature
+ * that this core does not have.
+ */
 export type Verdict = 'same' | 'designed' | 'leftOut';
 
 export interface Expectation {
   readonly verdict: Exclude<Verdict, 'same'>;
-  /** Lines of the commands, in etcd's file, that print something else here. */
+  /** The line numbers, in etcd's file, of the commands whose output differs in this core. */
   readonly lines: readonly number[];
   readonly why: string;
 }

@@ -1,4 +1,4 @@
-/** Reads the arguments of a command. What a command does not know is an error, not ignored. */
+/** Reads the arguments of a transcript command. An unknown argument is an error. */
 import type { ReplicaId } from '../../../src/raft/ids.js';
 import { type Directive, ScriptError } from './script.js';
 
@@ -26,7 +26,7 @@ export class Arguments {
     return this.words.map((word) => this.#number(word));
   }
 
-  /** The replica a command is about: its first word. */
+  /** The replica that the command applies to, given by its first argument. */
   get replica(): ReplicaId {
     return this.#number(this.word(0));
   }

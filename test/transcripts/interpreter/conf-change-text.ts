@@ -10,7 +10,7 @@ const LETTERS: Readonly<Record<string, ConfChangeType>> = { v: 'addVoter', l: 'a
 
 interface Wording {
   readonly text: string;
-  /** etcd's first kind of change, of one replica. */
+  /** Whether this is etcd's original `ConfChange`, which changes one replica, instead of `ConfChangeV2`. */
   readonly v1: boolean;
 }
 
@@ -29,7 +29,7 @@ export function parseChange(text: string, transition: ConfChange['transition'], 
   return { transition, changes, ackQuorum, context: encodeWording({ text: words.join(' '), v1 }) };
 }
 
-/** The majority of whom a change leaves: etcd knows no other ack quorum. */
+/** Sets the change's ack quorum to a majority of the resulting voters, because etcd supports no other ack quorum. */
 export function withMajority(change: ConfChange, from: Configuration): ConfChange {
   if (change.changes.length === 0) return change;
   const voters = new Set(from.voters);
@@ -53,7 +53,7 @@ export function decodeChange(data: Uint8Array): ConfChange {
   return { ...parsed, context: new TextEncoder().encode(parsed.context) };
 }
 
-/** As etcd prints an entry: its kind, and the words. */
+/** Formats a change as etcd prints its entry: the entry type, followed by the text of the change. */
 export function describeChange(change: ConfChange): string {
   const { text, v1 } = decodeWording(change.context);
   return `${v1 ? 'EntryConfChange' : 'EntryConfChangeV2'}${text === '' ? '' : ` ${text}`}`;

@@ -1,4 +1,4 @@
-/** Entries, messages and states in the short forms of etcd-io/raft's DescribeMessage and its kin. */
+/** Formats entries, messages and states in the style of etcd-io/raft's `DescribeMessage` and related functions. */
 import type { ReplicaId } from '../../../src/raft/ids.js';
 import type {
   Configuration,
@@ -80,17 +80,17 @@ export function describeSnapshot(snapshot: SnapshotMetadata, dialect: Dialect): 
 
 export function describeMessage(message: Message, dialect: Dialect): string {
   const { type, from, to, term, commit, reject } = message;
-  // Our refusals of votes say how long the refuser's log is; etcd's do not.
+  // This core's vote rejections carry the length of the voter's log, but etcd's do not.
   const vote = type === 'voteResp' || type === 'preVoteResp';
   const refusal = reject && vote && dialect === 'etcd';
-  // Our heartbeats name all that is committed; etcd's do not.
+  // This core's heartbeats carry the leader's full commit position, but etcd's do not.
   const log = refusal || type === 'heartbeat' ? '0/0' : `${message.logTerm}/${message.index}`;
   let text = `${target(from)}->${target(to)} ${KINDS[type]} Term:${term} Log:${log}`;
   if (reject) text += ` Rejected (Hint: ${message.rejectHint})`;
   if (commit !== 0) text += ` Commit:${commit}`;
   if (dialect === 'own' && message.readPosition !== 0) text += ` Read:${message.readPosition}`;
   if (dialect === 'own' && message.transfer) text += ' Transfer';
-  // What the voter knows to be committed; etcd's says nothing of it.
+  // This core's vote responses carry the last entry that the voter knows to be committed, but etcd's do not.
   const known = vote ? message.entries[0] : undefined;
   if (known !== undefined && dialect === 'own') text += ` Committed:${known.term}/${known.index}`;
   if (!vote) text += entriesOf(message.entries, '');
@@ -98,7 +98,7 @@ export function describeMessage(message: Message, dialect: Dialect): string {
   return text;
 }
 
-/** Entries within a message: one beside it, more below it. */
+/** Formats the entries of a message. A single entry goes on the same line, and several go on lines of their own. */
 export function entriesOf(entries: readonly Entry[], indent: string): string {
   if (entries.length === 0) return '';
   if (entries.length === 1) return ` Entries:[${describeEntry(entries[0] as Entry)}]`;

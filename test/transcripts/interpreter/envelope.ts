@@ -43,7 +43,7 @@ function describeAppended(
   return snapshot === undefined ? line : `${line}\n  Snapshot: ${describeSnapshot(snapshot, dialect)}`;
 }
 
-/** Its own votes and acks, and what its storage says: the network can't lose these. */
+/** Whether the envelope is local, so that the network cannot lose it: a replica's own vote or ack, or a storage completion. */
 export function isLocal(envelope: Envelope): boolean {
   return envelope.kind !== 'message' || envelope.message.from === envelope.message.to;
 }

@@ -34,10 +34,10 @@ export interface AppendWork {
 export interface TakenReady {
   readonly ready: Ready;
   readonly hardState: HardState | undefined;
-  /** Entries, a term or a vote: what may not be lost. A commit index may. */
+  /** Whether the write must be synced. That is so for entries, a term or a vote, but not for a commit index alone. */
   readonly mustSync: boolean;
   readonly fromHost: readonly Message[];
-  /** When a leader may answer more than before. */
+  /** The new index up to which a leader may acknowledge commands, if it has increased. */
   readonly answerable: LogIndex | undefined;
 }
 
@@ -50,9 +50,9 @@ export class Replica {
   up = true;
   appendWork: AppendWork[] = [];
   applyWork: (readonly Entry[])[] = [];
-  /** What its host sends for it: forwarded proposals. */
+  /** The forwarded proposals that the interpreter sends on the replica's behalf. */
   outbox: Message[] = [];
-  /** A change its host offers again after the next Ready. */
+  /** A configuration change that the interpreter proposes again after the next Ready. */
   waitingChange: ConfChange | undefined;
   readonly appliedEntries = new Map<LogIndex, Entry>();
   #hardState: HardState;
@@ -126,7 +126,7 @@ export class Replica {
     this.storage.write(request);
   }
 
-  /** Applied is durable at once here: a snapshot can always be made of the last applied entry. */
+  /** Applies entries and checkpoints each immediately, so that a snapshot of the last applied entry is always available. */
   apply(entries: readonly Entry[]): void {
     for (const entry of entries) {
       if (entry.type === 'confChange') this.node.applyConfChange(decodeChange(entry.data));
@@ -135,7 +135,7 @@ export class Replica {
     }
   }
 
-  /** The process dies. What the append thread had is written, and reported to nobody, up to `written` appends. */
+  /** Kills the process. The first `written` queued appends reach the disk, but their completions are never delivered. */
   crash(written: number): void {
     for (const { request } of this.appendWork.slice(0, written)) this.storage.write(request);
     this.up = false;

@@ -18,7 +18,7 @@ export class Scene {
   readonly output = new Output();
   readonly #replicas = new Map<ReplicaId, Replica>();
   inFlight: Envelope[] = [];
-  /** Of the first replicas: what later ones of the group are created with. */
+  /** The configuration of the first replicas. Replicas that are added later are created with it too. */
   initial: Configuration | undefined;
 
   constructor(dialect: Dialect) {
@@ -54,8 +54,10 @@ export class Scene {
     this.inFlight.push(envelope);
   }
 
-  /** Takes one Ready and does what it asks for: at once, or by handing it to the storage threads.
-   *  @param header printed above it, if it holds anything */
+  /**
+   * Takes one Ready and processes it, either immediately or by passing its work to the storage threads.
+   * @param header printed above the Ready, unless the Ready is empty
+   */
   processReady(replica: Replica, header?: string): void {
     const { ready, hardState, mustSync, fromHost, answerable } = replica.takeReady();
     const { append, apply } = ready;
@@ -128,7 +130,7 @@ export class Scene {
     for (const response of request.responses) {
       const envelope = envelopeOf(replica, response, request);
       if (envelope === undefined) {
-        // Says nothing but that the write is done.
+        // This response only reports that the write is done, so it is delivered immediately and not printed.
         replica.node.stepResponse(response);
         continue;
       }
@@ -196,7 +198,10 @@ export class Scene {
     }
   }
 
-  /** A proposal that another replica's host passed on. @returns whether somebody took it */
+  /**
+   * Handles a proposal that another replica forwarded.
+   * @returns whether it was accepted or forwarded again
+   */
   forward(replica: Replica, message: Message): boolean {
     const change = message.entries.find(({ type }) => type === 'confChange');
     if (replica.node.role === 'leader' && change !== undefined) {
@@ -212,9 +217,11 @@ export class Scene {
     return true;
   }
 
-  /** In etcd's dialect: what its core does itself, a host does here. A change that can't be made now becomes an empty
-   *  entry; one that comes before the leader has committed anything in its term waits for that; a follower's goes on to
-   *  its leader. */
+  /**
+   * Proposes a configuration change in etcd's dialect, emulating what etcd's core does internally. A follower forwards the change
+   * to its leader. A leader that has not committed an entry in its term waits until it has. Any other change that cannot be made
+   * at present becomes an empty entry.
+   */
   offerChange(replica: Replica, change: ConfChange): void {
     if (replica.node.role !== 'leader') {
       this.#passOn(replica, { term: 0, index: 0, type: 'confChange', data: encodeChange(change) });
@@ -231,7 +238,7 @@ export class Scene {
     replica.outbox.push({ ...plain('prop', leader, replica.id, 0), entries: [entry] });
   }
 
-  /** Where a replica's core says what it does. */
+  /** Returns the function that prints the trace events of a replica's core. */
   trace(id: ReplicaId): (event: TraceEvent) => void {
     return (event) => this.output.log(...prose(id, event, this.dialect));
   }
@@ -260,7 +267,7 @@ export class Scene {
   }
 }
 
-/** Nothing, when it would only say that a write without entries is done. */
+/** Wraps a storage response for delivery. Returns undefined if it only reports that a write without entries is done. */
 function envelopeOf(
   replica: Replica,
   response: StorageResponse,

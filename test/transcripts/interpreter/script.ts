@@ -5,7 +5,7 @@
 
 export interface Argument {
   readonly key: string;
-  /** `key=value` has one, `key=(a,b)` many, a bare word none. */
+  /** `key=value` has one value, `key=(a,b)` has several, and a bare word has none. */
   readonly values: readonly string[];
 }
 
@@ -67,7 +67,7 @@ export function parseScript(text: string): {
   }
 }
 
-/** The file with `outputs` in place of what was expected. */
+/** Returns the text of the file, with `outputs` in place of the expected outputs. */
 export function renderScript(
   directives: readonly Directive[],
   outputs: readonly string[],

@@ -9,7 +9,7 @@ import type { Scene } from '../scene.js';
 import type { Directive } from '../script.js';
 import type { Commands } from './command.js';
 
-/** More rounds than any settling needs. */
+/** The limit on the rounds of `stabilize`. No correct scenario needs this many. */
 const ROUNDS_MAX = 1_000;
 
 export const deliver: Commands = {
@@ -64,7 +64,7 @@ function forEach(scene: Scene, directive: Directive, doing: string, body: (repli
   }
 }
 
-/** Until nothing moves: Readys, messages, appends, applies, in rounds, each in the order of the replicas. */
+/** Processes Readys, messages, appends and applies in rounds until no work is left. Each round visits the replicas in order. */
 function stabilize(scene: Scene, all: readonly Replica[]): void {
   const { output } = scene;
   for (let round = 0; round < ROUNDS_MAX; round++) {

@@ -88,7 +88,10 @@ function tick(replica: Replica, count: number): void {
   for (let i = 0; i < count; i++) replica.node.tick();
 }
 
-/** A follower's host passes a proposal on to the leader it knows. @returns whether it is on its way */
+/**
+ * Proposes data. On a follower, the interpreter forwards the proposal to the known leader.
+ * @returns whether the proposal was accepted or forwarded
+ */
 function propose(scene: Scene, replica: Replica, data: Uint8Array): boolean {
   if (replica.node.role === 'leader') {
     const { result } = replica.node.propose([data]);

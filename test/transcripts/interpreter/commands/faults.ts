@@ -7,12 +7,12 @@ import type { Commands } from './command.js';
 import { filterOf } from './deliver.js';
 
 export const faults: Commands = {
-  /** The process dies: what its append thread had still reaches the disk; nobody is told. */
+  /** Kills the process. The writes queued on its append thread still reach the disk, but their completions are never delivered. */
   crash: (scene, directive) => {
     const replica = scene.live(new Arguments(directive).replica);
     kill(scene, replica, replica.appendWork.length);
   },
-  /** The power goes: of what its append thread had only the first `kept` appends are on the disk. */
+  /** Cuts the power. Of the writes queued on the append thread, only the first `kept` reach the disk. */
   'lose-unsynced': (scene, directive) => {
     const args = new Arguments(directive, ['kept']);
     kill(scene, scene.live(args.replica), args.number('kept', 0));
@@ -25,7 +25,7 @@ export const faults: Commands = {
     const { term, vote, commit, applied, lastIndex } = replica.node.status();
     scene.output.print(`Term:${term} Vote:${vote} Commit:${commit} applied=${applied} last=${lastIndex}`);
   },
-  /** Copies of messages on their way arrive after all others. */
+  /** Duplicates messages in flight. The duplicates arrive after all other messages. */
   duplicate: (scene, directive) => {
     const args = new Arguments(directive, ['type', 'from']);
     const copies = scene.inFlight.filter(
@@ -37,7 +37,7 @@ export const faults: Commands = {
       scene.post(copy);
     }
   },
-  /** Messages on their way to a replica arrive in the opposite order; what comes from itself keeps its place. */
+  /** Reverses the order of the messages in flight to a replica. Its messages to itself keep their positions. */
   reorder: (scene, directive) => {
     const args = new Arguments(directive, ['type', 'from']);
     const filter = filterOf(args, args.replica);

@@ -31,7 +31,7 @@ export const inspect: Commands = {
     const { progress } = scene.live(new Arguments(directive).replica).node.status();
     for (const each of progress) scene.output.print(`${each.id}: ${describeProgress(each)}`);
   },
-  /** How far a leader has committed, and how far it may answer. */
+  /** Prints the replica's indexes, including `answerable`, the index up to which a leader may acknowledge commands. */
   commit: (scene, directive) => {
     const { node } = scene.live(new Arguments(directive).replica);
     const { commit, applied, durable, lastIndex } = node.status();

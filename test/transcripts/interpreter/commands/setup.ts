@@ -71,7 +71,8 @@ function addReplica(
   index: number,
 ): void {
   const id = scene.nextId;
-  // etcd's later replicas know nothing at all; ours are created with the group's first state, and are no members of it.
+  // In etcd a replica that is added later starts empty. Here it starts with the group's initial state, in which it is not a
+  // member.
   const empty = !given && scene.dialect === 'etcd';
   const base = empty ? { index: 0, term: 0 } : { index, term: 1 };
   const veiled = scene.dialect === 'etcd' ? new VeiledStorage(configuration, base) : undefined;
