@@ -176,7 +176,7 @@ describe('nodes with certificates of one CA', () => {
     );
     await until(() => chunks === 1);
     a.tls.replace({ ...a.tls.current, ca: other.read('peer-ca.crt') });
-    expect(await ended).toContain('a CA was removed');
+    expect(await ended).toContain('a CA is no longer trusted');
     b.endSnapshot();
   });
 
