@@ -111,7 +111,8 @@ export class Disaster {
     const { cluster, random } = this;
     const others = cluster.live().filter((node) => !victims.includes(node));
     if (others.length === 0 || random.chance(0.3)) return;
-    if (random.chance(0.5)) cluster.network.weather = LATE;
+    // Only isolation makes one survivor miss acknowledged sales that another one has, so it is preferred if there are several.
+    if (random.chance(others.length > 1 ? 0.15 : 0.5)) cluster.network.weather = LATE;
     else
       cluster.network.isolate(
         random.pick(others).id,
