@@ -39,11 +39,10 @@ export function seatsFor(
   const [from, to, passengers] = [wanted.fromStop ?? 0, wanted.toStop ?? 0, wanted.passengers ?? []];
   if (!passengers[0]?.seat) {
     const party = passengers.map(preferenceOf);
+    if (quota.length === 0) return inventory.choose(from, to, party) ?? refuse('SOLD_OUT');
     const free = party.length > quota.length ? inventory.choose(from, to, party.slice(quota.length)) : [];
     if (free === undefined) return refuse('SOLD_OUT');
-    return quota.length === 0
-      ? free
-      : [...assignSeats(inventory.layout, quota, party.slice(0, quota.length)), ...free];
+    return [...assignSeats(inventory.layout, quota, party.slice(0, quota.length)), ...free];
   }
   // Check SOLD_OUT before the chosen seats, to match the leader's fast path, which returns SOLD_OUT from memory without checking
   // them.

@@ -312,9 +312,11 @@ export class Run {
 
   takeSeats(order: Order): void {
     const inventory = this.classOf(order);
-    for (const [at, state] of order.states.entries())
+    for (let at = 0; at < order.states.length; at += 1) {
+      const state = order.states[at]!;
       if (isLive(state))
         inventory.take(order.seats[at]!, order.fromStop, order.toStop, state === HELD ? 'held' : 'sold');
+    }
     if (order.states[0] === HELD) this.#noteHeldMs(order);
   }
 
