@@ -35,7 +35,7 @@ interface PlantedResult {
 }
 
 /** The most seeds that are tried for one bug. */
-export const BUDGET: Readonly<Record<Stage, number>> = { nodes: 60, core: 2_000 };
+export const BUDGET: Readonly<Record<Stage, number>> = { nodes: 120, core: 2_000 };
 export const FIRST_SEED_DEFAULT = 1;
 
 /** @returns whether every bug was found by its property, and the tree without bugs passed the same seeds */
