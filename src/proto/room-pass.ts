@@ -47,7 +47,7 @@ export interface Room extends RoomSettings {
   readonly ageMs: number;
 }
 
-/** Where a pass stands in the queue of its room. Durations are in milliseconds. */
+/** The state of a pass in the queue of its room, with its place and estimated wait. Durations are in milliseconds. */
 export type PassStanding =
   /** The pass is malformed or belongs to another room, so the buyer must join again. */
   | { readonly state: 'invalid' }

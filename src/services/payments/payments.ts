@@ -177,7 +177,7 @@ export class Payments {
 
   /**
    * Fetches a payment of an order from its provider.
-   * @param returnUrl The return address, for a provider that builds the payment link anew each time.
+   * @param returnUrl The return address, for a provider that builds a new payment link on every call.
    * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
    */
   async get(id: string, order: Order, buyer: string, returnUrl?: string): Promise<ProviderPayment> {

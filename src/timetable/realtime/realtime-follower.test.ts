@@ -258,7 +258,7 @@ it.each([
   expect(() => decodeFeed(bytes)).toThrow(message);
 });
 
-describe('a disruption of a train that is under way', () => {
+describe('a disruption of a train that has already departed', () => {
   it.each([
     ['a cancellation from its first report', cancelled(0), START_MS + 90 * MINUTE],
     [

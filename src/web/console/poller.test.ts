@@ -31,7 +31,7 @@ describe('the shared poll', () => {
     expect(await callsOf(20)).toEqual(one);
   });
 
-  it('reads the status every 30 s, and every 5 s while somebody watches', async () => {
+  it('reads the status every 30 s, and every 5 s while a console page is open', async () => {
     const fake = new FakeConsole();
     fake.poller.start();
     await fake.clock.advance(10_000);

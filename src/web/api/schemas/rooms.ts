@@ -29,7 +29,7 @@ export const standingQuery = z.strictObject({ pass: passText });
 
 export const standing = named(
   'Standing',
-  'A pass, and where it stands in the queue.',
+  'A pass, with its place in the queue and the estimated wait.',
   z.object({
     pass: passText,
     state: about(
