@@ -131,6 +131,38 @@ describe('a replica is moved', () => {
   });
 });
 
+describe('a leader that has outlived a majority of its voters', () => {
+  const AWAY: Copy = { heard: false };
+  const LEARNER: Copy = { learner: true };
+  const replace: GroupChange = { kind: 'moveReplica', from: 'n2', to: 'n9', ackQuorum: 0 };
+
+  it.each([
+    [1, 4],
+    [1, 5],
+    [2, 6],
+    [2, 7],
+  ])('replaces, adds and removes voters one at a time, with ack quorum %i of %i', (ackQuorum, voters) => {
+    const copies = Array.from({ length: voters }, (_, at) =>
+      at === 0 || at > voters - ackQuorum ? SOUND : AWAY,
+    );
+    const group = picture(ackQuorum, ...copies, LEARNER);
+    const node = `n${voters + 1}`;
+    const promoted = { type: 'addVoter', replica: voters + 1 };
+    const removed = { type: 'remove', replica: 2 };
+    expect(planChange(group, { ...replace, to: node })).toMatchObject({ changes: [promoted, removed] });
+    expect(planChange(group, { kind: 'addReplica', node, learner: false, ackQuorum: 0 })).toMatchObject({
+      changes: [promoted],
+    });
+    expect(planChange(group, remove('n2'))).toMatchObject({ changes: [removed] });
+  });
+
+  it('still refuses to remove a working voter, or to require more acknowledgements than can arrive', () => {
+    const group = picture(1, SOUND, AWAY, AWAY, AWAY, SOUND);
+    expect(planChange(group, remove('n5'))).toMatchObject({ reason: 'NODE_AWAY' });
+    expect(planChange(group, { ...replace, ackQuorum: 4 })).toMatchObject({ reason: 'NODE_AWAY' });
+  });
+});
+
 describe('a corrupt replica on a live node', () => {
   const DAMAGED: Copy = { damaged: true };
 

@@ -168,9 +168,13 @@ function decide(picture: LeaderView, decision: Decision): Step {
       'ACK_QUORUM_INVALID',
       `an ack quorum of ${ackQuorum} does not fit ${voters.size} voters: specify a value from 1 to ${voters.size} (--ack-quorum)`,
     );
-  const needed = Math.max(ackQuorum, Math.floor(voters.size / 2) + 1);
   const nodeOf = (replica: ReplicaId): string =>
     [...members, ...decision.added].find((member) => member.replica === replica)?.node ?? '';
+  // A leader whose ack quorum is below a majority can outlive more voters than one change replaces. A repair therefore needs only the
+  // ack quorum, because otherwise the group could never take the first step back to a majority.
+  const needed = isRepair(picture, decision, nodeOf)
+    ? ackQuorum
+    : Math.max(ackQuorum, Math.floor(voters.size / 2) + 1);
   const away = [...voters].map(nodeOf).filter((node) => !picture.heard.has(node));
   if (voters.size - away.length < needed)
     return refuse(
@@ -189,6 +193,21 @@ function decide(picture: LeaderView, decision: Decision): Step {
       `after the change, ${needed} of ${voters.size} voters would have to respond, and the replica on ${damaged.join(', ')} is damaged: move it to another node first (railkv group move-replica), or choose other nodes`,
     );
   return enoughCaughtUp(picture, decision, [...voters], ackQuorum) ?? { kind: 'propose', ...decision };
+}
+
+/** Whether a change of the voters adds only nodes that respond, and removes only replicas that do not work. */
+function isRepair(
+  { heard, damaged }: LeaderView,
+  { changes }: Decision,
+  nodeOf: (replica: ReplicaId) => string,
+): boolean {
+  return (
+    changes.length > 0 &&
+    changes.every(({ type, replica }) => {
+      const node = nodeOf(replica);
+      return type === 'addVoter' ? heard.has(node) : !heard.has(node) || damaged.has(node);
+    })
+  );
 }
 
 /**
