@@ -51,13 +51,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   },
   {
     seed: 100559,
-    found:
-      'of what judges: a person waited for a copy on a node whose disk was gone, and nobody took it back',
+    found: 'in a checker: a person waited for a copy on a node whose disk was gone, and nobody took it back',
   },
   {
     seed: 100848,
     found:
-      'of what judges: an old copy of a disk had to be refused, though its node had not run since it was made',
+      'in a checker: an old copy of a disk had to be refused, though its node had not run since it was made',
   },
   {
     seed: 1000023,
@@ -67,12 +66,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     seed: 2000061,
     found:
-      'of what judges: an operator went on asking machines that were lost for good, and knew of none that had joined since',
+      'in a checker: an operator went on asking machines that were lost for good, and knew of none that had joined since',
   },
   {
     seed: 2000217,
     found:
-      'of what judges: placement said that a node is missing, since a person keeps a learner on the last one, and nobody added any',
+      'in a checker: placement said that a node is missing, since a person keeps a learner on the last one, and nobody added any',
   },
   {
     seed: 2000849,
@@ -131,12 +130,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     seed: 3201064,
     found:
-      'of what judges: a machine alone, its clock an hour ahead, had to sell at once when it was set right: its log’s time does not go back',
+      'in a checker: a machine alone, its clock an hour ahead, had to sell at once when it was set right: its log’s time does not go back',
   },
   {
     seed: 3201139,
     found:
-      'of what judges: after a decommission no machine was left by way of which members could change, and changes were to strike',
+      'in a checker: after a decommission no machine was left by way of which members could change, and changes were to strike',
   },
   {
     seed: 5000850,
@@ -151,12 +150,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     seed: 6000597,
     found:
-      'of what judges: a disk was lost while what it had acknowledged was under way, and the leader who counted it was blamed',
+      'in a checker: a disk was lost while what it had acknowledged was under way, and the leader who counted it was blamed',
   },
   {
     seed: 10000264,
     found:
-      'of what judges: an id that was refused anew once it might be forgotten had to be answered as the first time; and two decommissions of three machines left one, of which no member could change',
+      'in a checker: an id that was refused anew once it might be forgotten had to be answered as the first time; and two decommissions of three machines left one, of which no member could change',
   },
   {
     seed: 10000561,
@@ -172,17 +171,17 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 508,
     kinds: ['clocksJump'],
     found:
-      'of what judges: after the time of a group was set back, the railway went on with ids of its own that the group could not know to be new',
+      'in a checker: after the time of a group was set back, the railway went on with ids of its own that the group could not know to be new',
   },
   {
     seed: 515,
     kinds: ['clocksJump'],
-    found: 'of what judges: orders that had ended were to be known for more than a day of their group',
+    found: 'in a checker: orders that had ended were to be known for more than a day of their group',
   },
   {
     seed: 91000037,
     found:
-      'of what judges: an id that may come no more is told to be expired, not abandoned, once nothing is known of it',
+      'in a checker: an id that may come no more is told to be expired, not abandoned, once nothing is known of it',
   },
   {
     seed: 91000113,
@@ -192,7 +191,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     seed: 95000037,
     found:
-      'of what judges: a copy of an id that was asked after, and told to be expired, hears the same as a repetition',
+      'in a checker: a copy of an id that was asked after, and told to be expired, hears the same as a repetition',
   },
   {
     seed: 95000116,
@@ -228,12 +227,24 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     seed: 240000646,
     found:
-      'of what judges: a client was to die with a hold, in weather in which nobody was elected to sell one',
+      'in a checker: a client was to die with a hold, in weather in which nobody was elected to sell one',
   },
   {
     seed: 1798260044,
     found:
-      'of what judges: a machine that was lost for good while it left was expected to start and be refused',
+      'in a checker: a machine that was lost for good while it left was expected to start and be refused',
   },
   { seed: 1798300378, found: 'a follower paused after each read of its backlog from disk' },
+  {
+    seed: 216,
+    kinds: ['lostQuorum'],
+    durationMs: 10_000,
+    found: 'a leader that had outlived three of its four voters refused every step of their replacement',
+  },
+  {
+    seed: 38,
+    kinds: ['clocksJump'],
+    durationMs: 10_000,
+    found: 'in a checker: the books did not restart a hold after the time was set back',
+  },
 ];

@@ -22,7 +22,8 @@ export interface BookedOrder {
   readonly class: string;
   readonly from: number;
   readonly to: number;
-  readonly deadlineMs: number;
+  readonly holdMs: number;
+  deadlineMs: number;
   readonly tickets: readonly BookedTicket[];
   /** The latest time at which one of the order's tickets ended. */
   endedMs: number;
@@ -76,6 +77,19 @@ export class BookedRun {
     for (const owners of this.classes.get(name)?.seats.values() ?? [])
       if (owners.slice(from, to).every((owner) => owner === '')) count += 1;
     return count;
+  }
+
+  /**
+   * After the group's time was set back, each hold and the ten minutes for closing its payment start again. The store does this in
+   * the next log entry, or as soon as a command creates or changes a hold of the run.
+   */
+  restartHolds(): void {
+    for (const order of this.orders.values()) {
+      if (order.tickets[0]?.state !== 'held') continue;
+      const { money, holdMs } = order;
+      order.deadlineMs = Math.min(order.deadlineMs, this.nowMs + holdMs);
+      if (money?.state === 'closing') money.closesMs = Math.min(money.closesMs, this.nowMs + CLOSING);
+    }
   }
 
   /** Seats of one segment in live tickets of this state. */
@@ -137,14 +151,14 @@ export class Books implements CanonListener {
   }
 
   #expire(name: string, run: BookedRun, nowMs: number): void {
+    const isSetBack = nowMs < run.nowMs;
     run.nowMs = nowMs;
+    if (!isSetBack) run.restartHolds();
     for (const [key, order] of run.orders) {
       const lives = order.tickets.some(({ state }) => state === 'held' || state === 'sold');
       if (!lives && nowMs > order.endedMs + ENDED_ORDER_KEPT && !isUnsettled(order))
         order.mayBeForgotten = true;
       const { money } = order;
-      // If the group's time was set back, the ten minutes for closing the payment start again.
-      if (money?.state === 'closing') money.closesMs = Math.min(money.closesMs, nowMs + CLOSING);
       const untilMs = money?.state === 'closing' ? money.closesMs : order.deadlineMs;
       if (order.tickets[0]?.state !== 'held' || untilMs > nowMs) continue;
       this.touched.add(name);
@@ -223,6 +237,7 @@ export class Books implements CanonListener {
     if (order.money !== undefined) settleMoney(order.money, told);
     const before = order.tickets[0]?.state;
     const after = told.tickets?.[0]?.state ?? '';
+    if (before === 'held') run.restartHolds();
     if (before !== 'held' || after === 'held') return;
     this.changes.push(changeOf(after === 'sold' ? 'CONFIRMED' : 'EXPIRED', name, key));
     if (after === 'sold') for (const ticket of order.tickets) ticket.state = 'sold';
@@ -349,8 +364,9 @@ export class Books implements CanonListener {
         state: ticket.state ?? '',
       }),
     );
-    const state = (wanted.holdMs ?? 0) > 0 ? 'held' : 'sold';
-    const deadlineMs = state === 'held' ? nowMs + (wanted.holdMs ?? 0) : 0;
+    const holdMs = wanted.holdMs ?? 0;
+    const state = holdMs > 0 ? 'held' : 'sold';
+    const deadlineMs = holdMs > 0 ? nowMs + holdMs : 0;
     const matches =
       given.fromStop === from &&
       given.toStop === to &&
@@ -367,8 +383,9 @@ export class Books implements CanonListener {
     for (const { seat } of tickets) this.#take(run, key, wanted.class ?? '', seat, from, to);
     const priced = (wanted.fares ?? []).length > 0;
     const money = priced ? { state: 'due', closesMs: 0, owes: false } : undefined;
-    const ends = { endedMs: 0, mayBeForgotten: false, money };
-    run.orders.set(key, { id: key, class: wanted.class ?? '', from, to, deadlineMs, tickets, ...ends });
+    const ends = { holdMs, deadlineMs, endedMs: 0, mayBeForgotten: false, money };
+    run.orders.set(key, { id: key, class: wanted.class ?? '', from, to, tickets, ...ends });
+    if (holdMs > 0) run.restartHolds();
   }
 
   #take(run: BookedRun, key: string, className: string, seat: string, from: number, to: number): void {
@@ -419,6 +436,7 @@ export class Books implements CanonListener {
       const property = late ? 'D6ExpiresByEntryTime' : 'D5EndsOnce';
       this.fail(property, `${key} was done to order ${orderKey}, which was ${order.tickets[0]?.state}`);
     }
+    run.restartHolds();
     if (command.confirm) for (const ticket of order.tickets) ticket.state = 'sold';
     else this.#end(run, orderKey, order, order.tickets, 'cancelled');
   }
