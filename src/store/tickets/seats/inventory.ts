@@ -61,13 +61,18 @@ export class Inventory {
 
   #findGaps(): void {
     const { taken, segments, gaps, layout } = this;
-    for (let seat = 0; seat < layout.count; seat += 1)
-      for (let start = 0; start < segments; ) {
-        const end = taken.clearUntil(seat, start, segments);
-        if (!layout.isRemoved(seat)) gaps.add(seat, start, end);
-        else if (end < segments) this.displaced[end]! += 1;
-        start = end + 1;
+    for (let seat = 0; seat < layout.count; seat += 1) {
+      if (layout.isRemoved(seat)) {
+        for (let segment = 0; segment < segments; segment += 1)
+          if (!taken.isClear(seat, segment, segment + 1)) this.displaced[segment]! += 1;
+        continue;
       }
+      for (let start = taken.setUntil(seat, 0, segments); start < segments; ) {
+        const end = taken.clearUntil(seat, start, segments);
+        gaps.add(seat, start, end);
+        start = taken.setUntil(seat, end, segments);
+      }
+    }
   }
 
   /** A copy for the layout that an amendment derived from this one. */

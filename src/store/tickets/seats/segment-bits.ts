@@ -57,16 +57,26 @@ export class SegmentBits {
 
   /** Greatest end R <= limit such that the segments at..R-1 are all clear. */
   clearUntil(seat: number, at: number, limit: number): number {
+    return this.#until(seat, at, limit, 0);
+  }
+
+  /** Greatest end R <= limit such that the segments at..R-1 are all set. */
+  setUntil(seat: number, at: number, limit: number): number {
+    return this.#until(seat, at, limit, -1);
+  }
+
+  /** Finds the first segment from `at` on whose bit differs from those of `same`. */
+  #until(seat: number, at: number, limit: number, same: 0 | -1): number {
     if (at >= limit) return limit;
     const { words, width } = this;
     const base = seat * width;
     let word = at >>> 5;
-    let taken = words[base + word]! & startingAt(at);
-    while (taken === 0 && word < width - 1) {
+    let other = (words[base + word]! ^ same) & startingAt(at);
+    while (other === 0 && word < width - 1) {
       word += 1;
-      taken = words[base + word]!;
+      other = words[base + word]! ^ same;
     }
-    return taken === 0 ? limit : Math.min(limit, (word << 5) + 31 - Math.clz32(taken & -taken));
+    return other === 0 ? limit : Math.min(limit, (word << 5) + 31 - Math.clz32(other & -other));
   }
 }
 
