@@ -93,6 +93,21 @@ describe('a key tree', () => {
     fc.assert(property, { seed: 1, numRuns: 25 });
   });
 
+  it('keeps its shape and row format, which replicas of different versions must share', () => {
+    const { tree } = new Tree();
+    for (let n = 0; n < 9_000; n += 1) {
+      const key = keyOf((n * 7_919) % 4_000);
+      if (n % 5 === 4) tree.delete(key);
+      else tree.set(key, `${n}`.padEnd((n * 31) % 900), n % 3 === 0 ? n : 0);
+    }
+    for (let n = 0; n < 300; n += 1) tree.delete(keyOf(n));
+    while (tree.sweep(7_000) > 0);
+    expect(tree.cut(keyOf(2_500))).toEqual({
+      stays: { digest: { high: 2559878719, low: 2707532022 }, rows: 904 },
+      moves: { digest: { high: 3380008132, low: 839714863 }, rows: 610 },
+    });
+  });
+
   it('reads one row on each level for a key, however many keys it has', () => {
     const { tree, store } = filled(3_000).reopened();
     expect(tree.get(keyOf(1_234))).toMatch(/^1234 /);
