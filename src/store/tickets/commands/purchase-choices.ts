@@ -36,7 +36,9 @@ export function seatsFor(
   quota: readonly number[],
   wanted: pb.Purchase.$Properties,
 ): number[] | Result {
-  const [from, to, passengers] = [wanted.fromStop ?? 0, wanted.toStop ?? 0, wanted.passengers ?? []];
+  const from = wanted.fromStop ?? 0;
+  const to = wanted.toStop ?? 0;
+  const passengers = wanted.passengers ?? [];
   if (!passengers[0]?.seat) {
     const party = passengers.map(preferenceOf);
     if (quota.length === 0) return inventory.choose(from, to, party) ?? refuse('SOLD_OUT');

@@ -169,33 +169,30 @@ export function readPurchases(decoded: pb.Purchases.$Properties, format: number)
   return columns.requestId.map((requestId, at) => {
     const { bucket, run, of } = valid(journeys[columns.journey[at] ?? -1]);
     const passengers: pb.Passenger.$Properties[] = [];
-    const price =
-      of.currency && format >= LEDGER_ENTRY_FORMAT
-        ? { fares: [] as number[], currency: of.currency, refundTerms: termsIn(format, of) }
-        : {};
+    const first = passenger;
     for (const last = passenger + partySize(party[at] ?? 1); passenger < last; passenger += 1) {
       passengers.push({
         passengerId: valid(passengerId[passenger]),
         preference: preference[passenger] ?? '',
       });
-      price.fares?.push(fare[passenger] ?? 0);
     }
-    const command = {
-      requestId,
-      notAfterMs: valid(columns.notAfterMs[at]),
-      purchase: {
-        run,
-        fromStop: of.fromStop ?? 0,
-        toStop: of.toStop ?? 0,
-        fromStation: of.fromStation ?? '',
-        toStation: of.toStation ?? '',
-        class: of.class ?? '',
-        passengers,
-        holdMs: columns.holdMs[at] ?? 0,
-        ...price,
-      },
+    const purchase: pb.Purchase.$Properties = {
+      run,
+      fromStop: of.fromStop ?? 0,
+      toStop: of.toStop ?? 0,
+      fromStation: of.fromStation ?? '',
+      toStation: of.toStation ?? '',
+      class: of.class ?? '',
+      passengers,
+      holdMs: columns.holdMs[at] ?? 0,
     };
-    valid(partyProblem(command.purchase) === undefined ? command : undefined);
+    if (of.currency && format >= LEDGER_ENTRY_FORMAT) {
+      purchase.fares = passengers.map((_, each) => fare[first + each] ?? 0);
+      purchase.currency = of.currency;
+      purchase.refundTerms = termsIn(format, of);
+    }
+    const command = { requestId, notAfterMs: valid(columns.notAfterMs[at]), purchase };
+    valid(partyProblem(purchase) === undefined ? command : undefined);
     return {
       caller: valid(buyers[columns.buyer[at] ?? -1]).caller ?? '',
       rangeVersion,

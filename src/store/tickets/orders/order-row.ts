@@ -130,7 +130,7 @@ function decodeChange({ kind, atMs, amount, tickets, planVersion }: pb.ChangeRow
 const ALONE = new Map<number, Uint8Array>();
 
 function bytesOf(states: readonly number[]): Uint8Array {
-  const [only] = states;
+  const only = states[0];
   if (only === undefined || states.length > 1) return Buffer.from(states);
   if (!ALONE.has(only)) ALONE.set(only, Uint8Array.of(only));
   return ALONE.get(only)!;
