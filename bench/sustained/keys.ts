@@ -12,9 +12,8 @@ const AUDITED_KEYS = 2_000;
 /** The version of a key whose last write has no known outcome. */
 const UNKNOWN = -1;
 
-/** Multiplying by an odd number permutes 32-bit integers, so keys are distinct and are not written in key order. */
-const nameOf = (key: number): string =>
-  `bench/${(Math.imul(key, 0x9e3779b1) >>> 0).toString(16).padStart(8, '0')}`;
+/** Keys are first written in key order, because that fills a large store several times faster. The measured requests are random. */
+const nameOf = (key: number): string => `bench/${key.toString(16).padStart(8, '0')}`;
 const valueAt = (key: number, version: number): string => `${key}/${version}/`.padEnd(VALUE_BYTES, 'x');
 
 class Keys {
