@@ -63,10 +63,19 @@ function formatterOf(timezone: string): Intl.DateTimeFormat {
   return formatter;
 }
 
+/** Results are cached, because formatting takes several microseconds and all passengers of a train share its times. */
+const PARTS_KEPT_MAX = 4_096;
+const recent = new Map<string, Parts>();
+
 function partsIn(timezone: string, ms: number): Parts {
+  const key = `${ms} ${timezone}`;
+  const known = recent.get(key);
+  if (known !== undefined) return known;
   const parts = { year: '', month: '', day: '', hour: '', minute: '', second: '' };
   for (const { type, value } of formatterOf(timezone).formatToParts(ms)) {
     if (type in parts) parts[type as keyof Parts] = value;
   }
+  if (recent.size >= PARTS_KEPT_MAX) recent.clear();
+  recent.set(key, parts);
   return parts;
 }

@@ -169,7 +169,7 @@ class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
     const { group, epoch } = this.route;
     const { maybeDone, needsRecord, buyer, declared } = this.command;
     const routed = { group, epoch, maybeDone: maybeDone || needsRecord, buyer };
-    return declared ? { ...routed, ...declared } : routed;
+    return declared ? Object.assign(routed, declared) : routed;
   }
 
   send({ timeoutMs }: Attempt): Promise<Answer> {

@@ -24,7 +24,7 @@ import type {
 const NO_BYTES = new Uint8Array(0);
 
 export function copyOf(bytes: Uint8Array | null | undefined): Uint8Array {
-  return bytes === null || bytes === undefined || bytes.length === 0 ? NO_BYTES : Uint8Array.from(bytes);
+  return bytes === null || bytes === undefined || bytes.length === 0 ? NO_BYTES : new Uint8Array(bytes);
 }
 
 /** The value of NODE_STATE_REMOVED. Removed nodes are omitted from results. */

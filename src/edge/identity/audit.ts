@@ -88,7 +88,7 @@ export function auditedCommand(
     const decoded = pb.Command.decode(command);
     const on = cut(subjectOf(decoded), ON_LENGTH_MAX);
     const why = reason ? { reason: cut(reason, ON_LENGTH_MAX) } : {};
-    return { ...who, on, ...why, requestId: cut(decoded.requestId, REQUEST_ID_LENGTH_MAX) };
+    return Object.assign(who, { on, ...why, requestId: cut(decoded.requestId, REQUEST_ID_LENGTH_MAX) });
   } catch {
     return { ...who, on: 'a command that cannot be read' };
   }

@@ -106,7 +106,7 @@ class CommandsOfStream {
   #audit(acts: ReadonlyMap<number, AuditedAct>, outcomes: readonly pb.Outcome.$Properties[]): void {
     for (const outcome of outcomes) {
       const act = acts.get(outcome.sequence ?? 0);
-      if (act) this.parts.audit({ ...act, result: resultOf(outcome) });
+      if (act) this.parts.audit(Object.assign(act, { result: resultOf(outcome) }));
     }
   }
 

@@ -49,11 +49,12 @@ export function exchange(
     );
     request.on('error', fail);
     request.on('response', (response: IncomingMessage) => {
-      const head = { status: response.statusCode ?? 0, headers: headersOf(response) };
-      withoutBody = { ...head, body: undefined };
+      const status = response.statusCode ?? 0;
+      const responseHeaders = headersOf(response);
+      withoutBody = { status, headers: responseHeaders, body: undefined };
       readBody(response, pool.responseBytesMax).then((received) => {
         clearTimeout(timer);
-        resolve({ ...head, body: received });
+        resolve({ status, headers: responseHeaders, body: received });
         if (received === undefined) request.destroy();
       }, fail);
     });

@@ -226,12 +226,11 @@ export function describeOrder(
     for (const { ticket, atMs, by } of order.checks) described.tickets![ticket]!.checked = { atMs, by };
   const delay = run.delays && journeyDelay(run.delays, order.fromStop, order.toStop);
   if (delay !== undefined) described.delay = delay;
-  return {
-    ...described,
-    ...(money !== undefined && { money: describeMoney(money) }),
-    ...(history !== undefined && describeHistory(history, passengers, plan)),
-    ...(plan.version > 1 && describeAmended(order, plan)),
-  };
+  // Fields are added in place, because V8 gives each spread copy with added fields a new hidden class, which slows down the encoder.
+  if (money !== undefined) described.money = describeMoney(money);
+  if (history !== undefined) Object.assign(described, describeHistory(history, passengers, plan));
+  if (plan.version > 1) Object.assign(described, describeAmended(order, plan));
+  return described;
 }
 
 function describeAmended(order: Order, plan: RunPlan): pb.Order.$Properties {
