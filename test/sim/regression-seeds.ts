@@ -18,12 +18,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 2,
     kinds: ['clockStep', 'isolate'],
     found:
-      'a leader whose clock had stepped an hour ahead wrote that time, and every later purchase was too late',
+      'a leader whose clock was an hour ahead wrote that time to the log, and every later purchase expired',
   },
   {
     seed: 5,
     kinds: ['clockStep', 'isolate'],
-    found: 'the same with five replicas: refunds and settlements never came to an end',
+    found: 'the same with five replicas: refunds and settlements never finished',
   },
   {
     seed: 49,
@@ -42,197 +42,195 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     ],
     durationMs: 10_000,
     found:
-      'the search for an order let a refused confirm change its hold, and found no order where there was one',
+      'in a checker: the linearizability search let a refused confirmation change its hold, and rejected a valid history',
   },
   {
     seed: 100186,
     found:
-      'a person removed a copy and placement brought it again, each time the other had been done: neither ever was',
+      'an administrator kept removing a replica that the placement driver kept adding, and neither change finished',
   },
   {
     seed: 100559,
-    found: 'in a checker: a person waited for a copy on a node whose disk was gone, and nobody took it back',
+    found: 'in a checker: an administrator waited forever for a replica on a node whose disk was lost',
   },
   {
     seed: 100848,
     found:
-      'in a checker: an old copy of a disk had to be refused, though its node had not run since it was made',
+      'in a checker: an old disk image was expected to be rejected, although its node had not run since the image was made',
   },
   {
     seed: 1000023,
     found:
-      'a replica that had been removed while it was away asked for ever: a learner came after, and no entry after that',
+      'a replica that was removed while it was down never learned of its removal, because only a learner was added afterwards',
   },
   {
     seed: 2000061,
     found:
-      'in a checker: an operator went on asking machines that were lost for good, and knew of none that had joined since',
+      'in a checker: an administrator kept calling permanently lost machines, and knew none of those that had joined since',
   },
   {
     seed: 2000217,
-    found:
-      'in a checker: placement said that a node is missing, since a person keeps a learner on the last one, and nobody added any',
+    found: "in a checker: no machine was added when an administrator's learner occupied the last free node",
   },
   {
     seed: 2000849,
     found:
-      'a split’s child whose election needs every voter was led by nobody: one node had got the parent in a snapshot from behind the split',
+      'a child of a split that needed every vote had no leader, because one node got the parent from a snapshot taken after the split',
   },
   {
     seed: 2000961,
     found:
-      'of two copies of group 0 none could be taken away: both had to hold its entries, and nobody may change that',
+      'group 0 could not shrink from two replicas, because its ack quorum of 2 cannot be changed by hand',
   },
   {
     seed: 2001035,
     found:
-      'rows that came into memory while a split added up what moves were not counted: the child was taken for damaged at its next start',
+      'rows that were loaded while a split summed its digests were not counted, so the child was reported corrupt at its next start',
   },
   {
     seed: 2001350,
-    found: 'a split’s child of two voters that was never at one of them: their learner waited for a leader',
+    found:
+      'a child of a split with two voters was never created on one of them, so its learner waited for a leader',
   },
   {
     seed: 2001530,
     found:
-      'a group was split while placement moved a copy of it: its child kept a copy that nobody had begun, on the only free node',
+      'a group was split during a replica move, and its child kept an unowned learner on the only free node',
   },
   {
     seed: 2001546,
-    found:
-      'the same with an ack quorum of 3: a decommission waited for one more node, for a copy that nobody wanted',
+    found: 'the same with an ack quorum of 3: a decommission waited for a spare node for that learner',
   },
   {
     seed: 2001562,
     found:
-      'of two copies on nodes that were to be emptied one led and the other should have: placement waited for ever to move the latter',
+      'the leader and the preferred leader were both on draining nodes, and the placement driver waited forever to move the latter',
   },
   {
     seed: 2001778,
     found:
-      'two people wanted different ack quorums of one group, and each undid what the other had changed: 2,900 changes, and none ended',
+      "two administrators set different ack quorums for one group and undid each other's change 2,900 times",
   },
   {
     seed: 2001976,
     found:
-      'three children of splits had no leader: with an ack quorum of 1 each needed every voter, and one of their nodes had no copy',
+      'three children of splits had no leader, because an ack quorum of 1 needs every vote and one node had no replica',
   },
   {
     seed: 3000140,
-    found:
-      'a leader whose clock was an hour ahead split its group: nothing of it could be sold for that hour',
+    found: 'a leader whose clock was an hour ahead split its group, and the child sold nothing for that hour',
   },
   {
     seed: 3000210,
     found:
-      'a hold that fell due by a clock that was ahead was to be looked at again by that clock: it was held a minute too long',
+      'the expiry of a hold was rescheduled by a clock that was ahead, so the seat was held a minute too long',
   },
   {
     seed: 3201064,
     found:
-      'in a checker: a machine alone, its clock an hour ahead, had to sell at once when it was set right: its log’s time does not go back',
+      'in a checker: a single node was expected to sell as soon as its fast clock was corrected, but its log time does not go back',
   },
   {
     seed: 3201139,
     found:
-      'in a checker: after a decommission no machine was left by way of which members could change, and changes were to strike',
+      'in a checker: membership faults were expected after a decommission had left too few machines for any change',
   },
   {
     seed: 5000850,
-    found:
-      'the simulator itself: a crash that was under way when all faults ended left its machine off, and nobody switched it on',
+    found: 'in the simulator: a crash that was in progress when the fault phase ended left its machine off',
   },
   {
     seed: 6000101,
-    found:
-      'rows were to leave memory while the end of a split had let go of them already: the node ended itself',
+    found: 'the cache evicted rows that a finished split had already released, and the node exited',
   },
   {
     seed: 6000597,
     found:
-      'in a checker: a disk was lost while what it had acknowledged was under way, and the leader who counted it was blamed',
+      'in a checker: a leader was blamed for counting an acknowledgement that was in flight when its disk was lost',
   },
   {
     seed: 10000264,
     found:
-      'in a checker: an id that was refused anew once it might be forgotten had to be answered as the first time; and two decommissions of three machines left one, of which no member could change',
+      'in a checker: a request id that had expired was expected to get its first response; also, two decommissions left one machine',
   },
   {
     seed: 10000561,
     found:
-      'the simulator itself: a disk that had room again no longer said how much, and was taken for as full as it last said',
+      'in the simulator: a disk that was no longer full stopped reporting its free space, and still counted as full',
   },
   {
     seed: 60001936,
     found:
-      'the simulator itself: a move was drawn for a group that two changes at once had left with one voter, where every disk has to be spared and no ack quorum does that',
+      'in the simulator: a move was drawn for a group with one voter, where no ack quorum can protect against a lost disk',
   },
   {
     seed: 508,
     kinds: ['clocksJump'],
     found:
-      'in a checker: after the time of a group was set back, the railway went on with ids of its own that the group could not know to be new',
+      'in a checker: after a time set-back, the workload reused a kind of request id that the group cannot know to be new',
   },
   {
     seed: 515,
     kinds: ['clocksJump'],
-    found: 'in a checker: orders that had ended were to be known for more than a day of their group',
+    found: "in a checker: ended orders were expected to be kept for more than a day of their group's time",
   },
   {
     seed: 91000037,
     found:
-      'in a checker: an id that may come no more is told to be expired, not abandoned, once nothing is known of it',
+      'in a checker: an expired request id without a record was expected to be ABANDONED instead of REQUEST_EXPIRED',
   },
   {
     seed: 91000113,
     found:
-      'the simulator itself: a node that was to find no file descriptor lost its disk before it started again, and no other took its place',
+      'in the simulator: a node that was to run out of file descriptors lost its disk first, and no other node was chosen',
   },
   {
     seed: 95000037,
     found:
-      'in a checker: a copy of an id that was asked after, and told to be expired, hears the same as a repetition',
+      'in a checker: a late duplicate of a request whose outcome was reported as expired may get that result as a repetition',
   },
   {
     seed: 95000116,
     found:
-      'a learner that joined after its operator had ended was taken for one that a person had brought, and stood in the way of a decommission for ever',
+      "a learner that joined after its operator had ended was treated as an administrator's, and blocked a decommission forever",
   },
   {
     seed: 152000388,
-    found: 'a group with one copy left waited a minute for its repair, because one operator of it had failed',
+    found:
+      'a group with one replica left waited a minute for its repair, because one of its operators had failed',
   },
   {
     seed: 160001523,
-    found: 'a replica called itself fresh while committed entries waited for their rows',
+    found: 'a replica reported itself as up to date while committed entries waited for their rows to load',
   },
   {
     seed: 210001098,
-    found: 'a second cut of a log wrote a lower commit index than the first, which ended the node',
+    found: 'a second truncation of a log wrote a lower commit index than the first, and the node exited',
   },
   {
     seed: 210001661,
     found:
-      'a split believed a read that had left out the digest of a run: both halves had wrong digests on that node',
+      'a split trusted a read that had missed the digest of a run, so both halves had wrong digests on that node',
   },
   {
     seed: 230000107,
     found:
-      'a read during a split named the position before it, and showed the seats of holds that it had ended',
+      'a read during a split reported the position before the split, but included holds that the split had expired',
   },
   {
     seed: 240000157,
-    found: 'a person added a copy on a node that had just been removed, and it stayed a learner for ever',
+    found:
+      'an administrator added a replica on a node that had just been removed, and it stayed a learner forever',
   },
   {
     seed: 240000646,
     found:
-      'in a checker: a client was to die with a hold, in weather in which nobody was elected to sell one',
+      'in a checker: a client was expected to die with a hold while network faults prevented every election',
   },
   {
     seed: 1798260044,
     found:
-      'in a checker: a machine that was lost for good while it left was expected to start and be refused',
+      'in a checker: a machine that was permanently lost during its decommission was expected to start and be rejected',
   },
   { seed: 1798300378, found: 'a follower paused after each read of its backlog from disk' },
   {

@@ -44,7 +44,7 @@ describe('a simulated cluster', () => {
   );
 
   it.each(REGRESSION_SEEDS)(
-    'no longer does what seed $seed found: $found',
+    'passes regression seed $seed: $found',
     async ({ seed, found: _found, ...given }) => {
       const options = { ...given, ...ALONE };
       expect(complaint(await simulate(seed, options), options)).toBeUndefined();
