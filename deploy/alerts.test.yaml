@@ -55,6 +55,17 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvMinorProblem", job="railkv-web", kind="certificate", severity="warning"}', value: 1 }
 
+  - name: a failing mail server is a warning, because sales continue
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_problems{instance="w1", kind="mail-failing"}', values: 1x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvMinorProblem", kind="mail-failing", severity="warning"}', value: 1 }
+
   - name: the timetable has been short for an hour
     interval: 30s
     input_series:

@@ -1,11 +1,12 @@
 # Prometheus alert rules for railkv. Add this file to rule_files, and give every scrape job a name that begins with "railkv".
+# Scrape at least every 30 s, because some rules compare samples within one minute.
 # docs/metrics.md has a scrape configuration. After a change, run: promtool test rules deploy/alerts.test.yaml
 groups:
   - name: railkv
     rules:
       - alert: RailkvProblem
         expr: >-
-          max without (instance) (railkv_problems{kind!~"cache-too-small|certificate|clock|messages-late|messages-given-up"}) > 0
+          max without (instance) (railkv_problems{kind!~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-.*"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -15,7 +16,7 @@ groups:
       # Sales continue with these kinds of problems.
       - alert: RailkvMinorProblem
         expr: >-
-          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|messages-late|messages-given-up"}) > 0
+          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-.*"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
