@@ -68,9 +68,16 @@ const searchLoad = (origin: string, paths: readonly string[]): Load => ({
   options: { origin, paths } satisfies SearchOptions,
 });
 
-function orderLoad(gateway?: string): Load {
+function orderLoad(gateway?: string, expected = 0): Load {
   const { seeds, runs } = cluster;
-  const options: PaidOrderOptions = { dist: ownDist, seeds, runs, work: 'paid', ...(gateway && { gateway }) };
+  const options: PaidOrderOptions = {
+    dist: ownDist,
+    seeds,
+    runs,
+    work: 'paid',
+    expected,
+    ...(gateway && { gateway }),
+  };
   return { module: paidOrders, options };
 }
 
@@ -137,7 +144,7 @@ async function compare(
 async function mix(): Promise<void> {
   const both = (seconds: number): Promise<[Driven, Driven]> =>
     Promise.all([
-      measure(orderLoad(cluster.gateway), seconds, flags.orderRate),
+      measure(orderLoad(cluster.gateway, seconds * flags.orderRate), seconds, flags.orderRate),
       measure(searchLoad(cluster.gateway, cluster.searchPaths), seconds, flags.searchRate),
     ]);
   process.stderr.write(`mix: warming up, and then ${flags.mixSeconds} s\n`);

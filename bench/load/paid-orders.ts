@@ -25,6 +25,8 @@ export interface PaidOrderOptions {
   readonly runs: readonly RunKey[];
   /** The origin of a web gateway. If it is given, paid orders are placed and paid through its HTTP API. */
   readonly gateway?: string;
+  /** How many orders the measurement will place, if that is known. */
+  readonly expected?: number;
 }
 
 export const paidOrders = join(import.meta.dirname, 'paid-orders.js');
@@ -55,9 +57,9 @@ class Buyers {
   #takenMax = 0;
 
   /** Called before each measurement. */
-  async prepare(client: RailkvClient): Promise<void> {
+  async prepare(client: RailkvClient, expected = 0): Promise<void> {
     if (!this.#receiver.listening) await once(this.#receiver.listen(0, '127.0.0.1'), 'listening');
-    this.#takenMax = Math.max(this.#takenMax, this.#taken);
+    this.#takenMax = Math.max(this.#takenMax, this.#taken, expected);
     this.#taken = 0;
     const length = Math.ceil(BUYERS_MARGIN * this.#takenMax) - this.#registered.length;
     await inParallel(Array.from({ length }), CONTACTS_CONCURRENCY, async () => {
@@ -136,7 +138,8 @@ async function httpCheckout(
   };
 }
 
-export const open: Open<PaidOrderOptions> = async ({ dist, seeds, work, runs, gateway }, caller) => {
+export const open: Open<PaidOrderOptions> = async (options, caller) => {
+  const { dist, seeds, work, runs, gateway, expected } = options;
   const client = await (await sdkOf(dist)).connect({ seeds, caller: 'shop' });
   const http = gateway === undefined ? undefined : new HttpClient(gateway);
   const close = (): Promise<void> => {
@@ -145,7 +148,7 @@ export const open: Open<PaidOrderOptions> = async ({ dist, seeds, work, runs, ga
   };
   const place = (n: number, buyer: string) => client.orders.place({ ...purchase(runs, n, buyer), buyer });
   if (work === 'sold-out') return { send: (n) => expectSoldOut(place(n, `${caller}-${n}`)), close };
-  await buyers.prepare(client);
+  await buyers.prepare(client, expected);
   const sdkCheckout = async (n: number, buyer: string) =>
     client.orders.pay((await place(n, buyer)).order.reference, { buyer });
   const checkout = http === undefined ? sdkCheckout : await httpCheckout(http, client, runs);

@@ -86,7 +86,9 @@ export async function startWebCluster(directory: string): Promise<WebCluster> {
       );
       const counts = pages
         .join('\n')
-        .matchAll(/^railkv_\w+_total\{.*(?:reason="SERVER_BUSY"|cause="busy").*\} (\d+)$/gm);
+        .matchAll(
+          /^railkv_\w+_(?:total|count)\{.*(?:(?:reason|outcome)="SERVER_BUSY"|cause="busy").*\} (\d+)$/gm,
+        );
       return [...counts].reduce((sum, [, count]) => sum + Number(count), 0);
     },
     async stop() {
