@@ -161,6 +161,13 @@ describe('a leader that has outlived a majority of its voters', () => {
     expect(planChange(group, remove('n5'))).toMatchObject({ reason: 'NODE_AWAY' });
     expect(planChange(group, { ...replace, ackQuorum: 4 })).toMatchObject({ reason: 'NODE_AWAY' });
   });
+
+  it('does not lower its ack quorum as part of a repair', () => {
+    const change: GroupChange = { kind: 'removeReplica', node: 'n3', ackQuorum: 1 };
+    expect(planChange(picture(2, SOUND, SOUND, AWAY, AWAY, AWAY), change)).toMatchObject({
+      reason: 'NODE_AWAY',
+    });
+  });
 });
 
 describe('a corrupt replica on a live node', () => {

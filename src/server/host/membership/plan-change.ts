@@ -172,9 +172,10 @@ function decide(picture: LeaderView, decision: Decision): Step {
     [...members, ...decision.added].find((member) => member.replica === replica)?.node ?? '';
   // A leader whose ack quorum is below a majority can outlive more voters than one change replaces. A repair therefore needs only the
   // ack quorum, because otherwise the group could never take the first step back to a majority.
-  const needed = isRepair(picture, decision, nodeOf)
-    ? ackQuorum
-    : Math.max(ackQuorum, Math.floor(voters.size / 2) + 1);
+  const needed =
+    ackQuorum >= configuration.ackQuorum && isRepair(picture, decision, nodeOf)
+      ? ackQuorum
+      : Math.max(ackQuorum, Math.floor(voters.size / 2) + 1);
   const away = [...voters].map(nodeOf).filter((node) => !picture.heard.has(node));
   if (voters.size - away.length < needed)
     return refuse(
