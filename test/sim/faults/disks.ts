@@ -399,6 +399,8 @@ export const oldCopy: Begin = (context) => {
       .live()
       .filter((other) => other !== node && !other.lost && heard(other, node.id, lives));
     if (heardBy.length === 0) {
+      // Another fault may have stopped the node, and the keeper does not restart a node whose disk counts as lost.
+      if (!node.up) keeper.startIn(node, 100);
       cluster.time.at(cluster.time.nowMs + HEARD_AGAIN_MS, putBack);
       return;
     }
