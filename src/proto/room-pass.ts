@@ -18,7 +18,7 @@ const ANNOUNCED_PER_SECOND = 500;
 /**
  * Each second the admission rate grows by this share, and at least by 1. The growth is slow for the sake of fairness. A person learns
  * of their turn a few seconds later than a script, and the scripts that are admitted in those seconds overtake that person. With a
- * growth of 2 %, three seconds of admissions are about 6 % of all admissions so far, however long the queue is.
+ * growth of 2 %, the share of the last three seconds in all admissions so far falls towards 6 % as the queue advances.
  */
 export const RATE_GROWTH = 0.02;
 
