@@ -6,7 +6,7 @@ groups:
     rules:
       - alert: RailkvProblem
         expr: >-
-          max without (instance) (railkv_problems{kind!~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-.*"}) > 0
+          max without (instance) (railkv_problems{kind!~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -16,7 +16,7 @@ groups:
       # Sales continue with these kinds of problems.
       - alert: RailkvMinorProblem
         expr: >-
-          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-.*"}) > 0
+          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runWith } from '../src/cli/testing/fakes.js';
 import { PROBLEM_KINDS } from '../src/health/problem.js';
+import { FAULT_KINDS } from '../src/services/services.js';
 import { splitCommands } from '../src/text/suggested-commands.js';
 import { projectRoot } from './cluster/project-root.js';
 import { ALERTS, lacksPromtool, namesIn, PANELS, promtool, readDeployed } from './web/prometheus.js';
@@ -45,7 +46,7 @@ describe('every alert', () => {
   it('names only kinds of problems that exist', () => {
     const kinds = ALERTS.flatMap(({ expr }) => /kind[=!~]+"([^"]*)"/.exec(expr)?.[1]?.split('|') ?? []);
     expect(kinds).toContain('certificate');
-    expect(PROBLEM_KINDS).toEqual(expect.arrayContaining(kinds));
+    expect([...PROBLEM_KINDS, ...FAULT_KINDS]).toEqual(expect.arrayContaining(kinds));
   });
 });
 

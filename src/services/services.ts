@@ -64,21 +64,24 @@ export interface HasMetrics {
   figures(): readonly MetricSample[];
 }
 
+export const FAULT_KINDS = [
+  'fares-rejected',
+  'fares-missing',
+  'fares-unmatched',
+  'rules-rejected',
+  'passenger-key-differs',
+  'provider-unreachable',
+  'provider-refuses',
+  'queue-unreachable',
+  'queue-refuses',
+  'room-stalled',
+  'mail-failing',
+] as const;
+
 /** A condition that keeps a service from doing its work until an operator or another system resolves it. */
 export interface Fault {
   /** `railkv status` and `railkv doctor` report this value as the kind of the problem, so it must not change. */
-  readonly kind:
-    | 'fares-rejected'
-    | 'fares-missing'
-    | 'fares-unmatched'
-    | 'rules-rejected'
-    | 'passenger-key-differs'
-    | 'provider-unreachable'
-    | 'provider-refuses'
-    | 'queue-unreachable'
-    | 'queue-refuses'
-    | 'room-stalled'
-    | 'mail-failing';
+  readonly kind: (typeof FAULT_KINDS)[number];
   /** The fault, its cause and its effect. Every monitoring role can read it, so it contains no secret and no buyer's data. */
   readonly cause: string;
   /** The step that the operator should take. */
