@@ -117,6 +117,14 @@ export class ChangeDrawer {
     return this.#quorums(voters).length > 0;
   }
 
+  /** False for a removal that would now leave too few voters, as when the placement driver has changed the group since the draw. */
+  sparesEnough(group: number, change: GroupChange): boolean {
+    const meta = newestMetas(this.cluster).get(group);
+    if (!this.sparesDisks || change.kind !== 'removeReplica' || meta === undefined) return true;
+    const { voters } = carriersOf(this.cluster, meta);
+    return !voters.includes(change.node) || this.#fits(voters.length - 1);
+  }
+
   /** Picks the voter to remove, preferring a voter whose disk is lost. */
   #leaver({ voters }: Carriers): string {
     const lost = voters.filter((id) => this.cluster.node(id).lost);

@@ -14,6 +14,8 @@ export interface OperatorWorld {
 }
 
 export interface ChangeWatcher {
+  /** Asked before each retry, because the group may have changed since the first attempt. If false, the change is given up. */
+  stillWanted?(change: GroupChange): boolean;
   /** Called when a leader has accepted the change, or the change turns out to be done already. */
   begun(what: string): void;
   ended(what: string, refused: RailkvError | undefined): void;
@@ -43,8 +45,12 @@ interface Open {
   waits: string;
 }
 
+const isRemoval = ({ kind }: GroupChange): boolean => kind === 'removeReplica';
+
 export class Operator {
   readonly #open = new Set<Open>();
+  /** The sequences of changes that remove a replica and have not ended yet. */
+  readonly #removals = new Set<{ readonly group: number }>();
   #client: Promise<RailkvClient> | undefined;
   /** The nodes to which this administrator added or moved a replica, or tried to. */
   readonly brought = new Set<string>();
@@ -58,10 +64,21 @@ export class Operator {
     return [...this.#open].map(({ what, waits }) => `${what}: ${waits}`);
   }
 
+  /** Whether these changes would remove a replica of a group in which another removal is unfinished. */
+  overlapsRemoval(group: number, changes: readonly GroupChange[]): boolean {
+    return changes.some(isRemoval) && [...this.#removals].some((each) => each.group === group);
+  }
+
   /** Makes the changes in order, and returns false at the first one that is rejected. The promise never rejects. */
   async carryOut(group: number, changes: readonly GroupChange[], watcher: ChangeWatcher): Promise<boolean> {
-    for (const change of changes) if (!(await this.#one(group, change, watcher))) return false;
-    return true;
+    const sequence = { group };
+    if (changes.some(isRemoval)) this.#removals.add(sequence);
+    try {
+      for (const change of changes) if (!(await this.#one(group, change, watcher))) return false;
+      return true;
+    } finally {
+      this.#removals.delete(sequence);
+    }
   }
 
   async #one(group: number, change: GroupChange, watcher: ChangeWatcher): Promise<boolean> {
@@ -94,7 +111,7 @@ export class Operator {
       } catch (error) {
         if (!(error instanceof RailkvError)) throw error;
         open.waits = `${error.reason}: ${error.message}`;
-        if (!PASSING.has(error.reason)) {
+        if (!PASSING.has(error.reason) || watcher.stillWanted?.(change) === false) {
           this.refused += 1;
           this.#open.delete(open);
           watcher.ended(what, error);

@@ -245,4 +245,9 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     durationMs: 10_000,
     found: 'in a checker: the books did not restart a hold after the time was set back',
   },
+  {
+    seed: 1798319966,
+    found:
+      'in the simulator: a concurrent or retried removal left two voters, and then the disk of one was lost',
+  },
 ];

@@ -39,8 +39,11 @@ export function attempt(
   const { operator, cluster, keeper } = context;
   if (now === undefined) return false;
   const { group, changes } = now;
+  // Each removal leaves enough voters to lose a disk, but two concurrent removals may not.
+  if (context.sparesDisks && operator.overlapsRemoval(group, changes)) return false;
   let struck = false;
   const watcher = {
+    stillWanted: (change: GroupChange) => drawerOf(context).sparesEnough(group, change),
     begun: (what: string) => {
       if (!struck) {
         context.tell(what);
