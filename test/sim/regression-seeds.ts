@@ -10,6 +10,8 @@ export interface RegressionSeed {
   readonly kinds?: readonly FaultKind[];
   /** The length of the fault phase. If absent, the seed chooses it. */
   readonly durationMs?: number;
+  /** Whether the services run beside the cluster. By default they do not. */
+  readonly services?: boolean;
   readonly found: string;
 }
 
@@ -249,5 +251,10 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 1798319966,
     found:
       'in the simulator: a concurrent or retried removal left two voters, and then the disk of one was lost',
+  },
+  {
+    seed: 1798320014,
+    services: true,
+    found: 'a restarted leader dispatched a notification before its change was on the ack quorum',
   },
 ];

@@ -33,7 +33,7 @@ describe('a simulated cluster', () => {
   );
 
   it.each(SEEDS_WITH_SERVICES)(
-    'tells whoever buys, and keeps the money where it belongs, under the faults of seed %i',
+    'notifies every buyer and accounts for every payment under the faults of seed %i',
     async (seed) => {
       const options = { services: true, durationMs: 5_000 };
       const outcome = await simulate(seed, options);
@@ -46,7 +46,7 @@ describe('a simulated cluster', () => {
   it.each(REGRESSION_SEEDS)(
     'passes regression seed $seed: $found',
     async ({ seed, found: _found, ...given }) => {
-      const options = { ...given, ...ALONE };
+      const options = { ...ALONE, ...given };
       expect(complaint(await simulate(seed, options), options)).toBeUndefined();
     },
     PATIENCE_MS,

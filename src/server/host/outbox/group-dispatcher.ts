@@ -150,6 +150,9 @@ export class GroupDispatcher {
 
   #reset(machine: TicketMachine): void {
     this.#machine = machine;
+    // A state machine that was opened after a restart, a snapshot or a split may not have applied a command yet. Its stored tasks
+    // can come from any entry up to the applied one, so they must wait until that entry is on the ack quorum.
+    machine.state.outbox.index = this.replica.applied.index;
     this.#cursor = 0;
     this.#cursorAtLastPass = 0;
     this.#pass = undefined;
