@@ -75,7 +75,15 @@ export async function walk(stage: Stage, say: (text: string) => void): Promise<b
     await service.untilReady();
   };
   if (!(await go(stage, 'bob', say, killOne))) return false;
-  const { waiting, givenUp } = await stage.railkv.ledger.owed();
-  say(`${waiting + givenUp} orders owe anything`);
-  return waiting + givenUp === 0;
+  // A notification is recorded after it has arrived. If its service is killed in between, it is recorded after a redelivery.
+  for (
+    const deadline = Date.now() + PATIENCE_MS;
+    ;
+    await new Promise((resolve) => setTimeout(resolve, 500))
+  ) {
+    const { waiting, givenUp } = await stage.railkv.ledger.owed();
+    if (waiting > 0 && Date.now() < deadline) continue;
+    say(`${waiting + givenUp} orders owe anything`);
+    return waiting + givenUp === 0;
+  }
 }
