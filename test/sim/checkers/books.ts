@@ -6,106 +6,21 @@
  */
 import type { pb } from '../../../src/proto/index.js';
 import { reportOf } from '../../../src/proto/order-reports.js';
+import {
+  type BookedMoney,
+  type BookedOrder,
+  BookedRun,
+  type BookedTicket,
+  CLOSING,
+  isUnsettled,
+} from './booked-run.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
+import { RequestIds } from './request-ids.js';
 import { startsAt } from './scopes.js';
 
 export type Fail = (property: string, message: string) => void;
 
-export interface BookedTicket {
-  readonly passenger: string;
-  readonly seat: string;
-  state: string;
-}
-
-export interface BookedOrder {
-  readonly id: string;
-  readonly class: string;
-  readonly from: number;
-  readonly to: number;
-  readonly holdMs: number;
-  deadlineMs: number;
-  readonly tickets: readonly BookedTicket[];
-  /** The latest time at which one of the order's tickets ended. */
-  endedMs: number;
-  /** Whether the store may have deleted the order, because the group's time has been more than a day past its end. */
-  mayBeForgotten: boolean;
-  /** Undefined if the order has no price. */
-  readonly money: BookedMoney | undefined;
-}
-
-/** The payment state of an order, which decides how long its seats stay held. */
-interface BookedMoney {
-  /** due, open, closing, paid, unpaid. */
-  state: string;
-  /** When the seats are released even if the payment has not been closed. */
-  closesMs: number;
-  /** Whether a refund is pending. */
-  owes: boolean;
-}
-
-export const isUnsettled = ({ money }: BookedOrder): boolean =>
-  money !== undefined && (money.owes || money.state === 'open' || money.state === 'closing');
-
-interface Recorded {
-  readonly body: string;
-  readonly answer: string;
-  /** The store must keep the request's result at least until this time. */
-  notAfterMs: number;
-}
-
-export interface BookedClass {
-  readonly published: number;
-  /** Per seat, the owner of each segment; '' for nobody. */
-  readonly seats: Map<string, string[]>;
-}
-
-export class BookedRun {
-  /** The group that owns the run. The run's time comes from that group's log. */
-  group = 0;
-  nowMs = 0;
-  open = true;
-  segments = 0;
-  readonly classes = new Map<string, BookedClass>();
-  /** By caller and order id. */
-  readonly orders = new Map<string, BookedOrder>();
-  readonly requests = new Map<string, Recorded>();
-  /** The request ids for which an outcome query returned REQUEST_EXPIRED. A late duplicate of the request may get that too. */
-  readonly toldExpired = new Set<string>();
-
-  free(name: string, from: number, to: number): number {
-    let count = 0;
-    for (const owners of this.classes.get(name)?.seats.values() ?? [])
-      if (owners.slice(from, to).every((owner) => owner === '')) count += 1;
-    return count;
-  }
-
-  /**
-   * After the group's time was set back, each hold and the ten minutes for closing its payment start again. The store does this in
-   * the next log entry, or as soon as a command creates or changes a hold of the run.
-   */
-  restartHolds(): void {
-    for (const order of this.orders.values()) {
-      if (order.tickets[0]?.state !== 'held') continue;
-      const { money, holdMs } = order;
-      order.deadlineMs = Math.min(order.deadlineMs, this.nowMs + holdMs);
-      if (money?.state === 'closing') money.closesMs = Math.min(money.closesMs, this.nowMs + CLOSING);
-    }
-  }
-
-  /** Seats of one segment in live tickets of this state. */
-  count(name: string, segment: number, state: string): number {
-    let count = 0;
-    for (const order of this.orders.values()) {
-      if (order.class !== name || segment < order.from || segment >= order.to) continue;
-      for (const ticket of order.tickets) if (ticket.state === state) count += 1;
-    }
-    return count;
-  }
-}
-
-const REPEATABLE = 15 * 60_000;
 const ENDED_ORDER_KEPT = 24 * 3_600_000;
-const CLOSING = 10 * 60_000;
 
 /** @param order caller and order id, as `caller/id` */
 export const changeOf = (kind: string, run: string, order = ''): string =>
@@ -124,7 +39,11 @@ export class Books implements CanonListener {
   /** Runs that a split has taken to another group, which has not applied anything yet. */
   readonly #moved = new Set<string>();
 
-  constructor(private readonly fail: Fail) {}
+  readonly #ids: RequestIds;
+
+  constructor(private readonly fail: Fail) {
+    this.#ids = new RequestIds(fail);
+  }
 
   entry(entry: CanonEntry): void {
     this.touched = new Set();
@@ -213,16 +132,16 @@ export class Books implements CanonListener {
     }
     const key = `${sent.caller}/${command.requestId}`;
     if (command.getOutcome) {
-      if (reason === '') this.#asked(name, sent, command.getOutcome, entry.nowMs);
+      if (reason === '') this.#ids.asked(this.#run(name), sent, command.getOutcome, entry.nowMs);
       return;
     }
     const run = this.runs.get(name);
-    if (!this.#isFirst(run, key, sent, entry.nowMs)) return;
+    if (!this.#ids.isFirst(run, key, sent, entry.nowMs)) return;
     if (reason === '' && command.amend) this.amended.add(name);
     const isBooked = !this.amended.has(name);
     if (isBooked && reason === '') this.#done(entry, name, key, command, answer);
     if (isBooked && reason === 'SOLD_OUT' && run !== undefined) this.#soldOut(run, key, command);
-    if (reason !== 'REQUEST_EXPIRED') this.#record(name, key, sent);
+    if (reason !== 'REQUEST_EXPIRED') this.#ids.record(this.#run(name), key, sent);
   }
 
   /** Applies a service's report on an order, which may sell its tickets or end its hold. `ModelAgrees` checks the amounts. */
@@ -242,76 +161,6 @@ export class Books implements CanonListener {
     this.changes.push(changeOf(after === 'sold' ? 'CONFIRMED' : 'EXPIRED', name, key));
     if (after === 'sold') for (const ticket of order.tickets) ticket.state = 'sold';
     else this.#end(run, key, order, order.tickets, after);
-  }
-
-  // --- D4 ---
-
-  #isFirst(
-    run: BookedRun | undefined,
-    key: string,
-    { body, answer, command }: CanonCommand,
-    nowMs: number,
-  ): boolean {
-    const known = run?.requests.get(key);
-    const reason = answer.refusal?.reason ?? '';
-    const notAfterMs = command?.notAfterMs ?? 0;
-    if (known === undefined) {
-      const heard = reason === 'REQUEST_EXPIRED' && run?.toldExpired.has(key) === true;
-      if (answer.repeated === true && !heard)
-        this.fail('D4Idempotency', `${key} is answered as a repetition, and was never asked before`);
-      if (reason === '' && nowMs > notAfterMs)
-        this.fail('D4Idempotency', `${key} is done ${nowMs - notAfterMs} ms after its notAfter`);
-      return true;
-    }
-    // A result is kept until its `notAfterMs`, and an order much longer. After that the store may delete it.
-    const mayBeForgotten = nowMs > known.notAfterMs;
-    const same = known.body === body || known.body === ABANDONED;
-    if (!same) {
-      if (reason !== 'REQUEST_ID_REUSED' && !mayBeForgotten)
-        this.fail(
-          'D4Idempotency',
-          `${key} was used for another command, and is answered ${reason || 'as done'}`,
-        );
-      return reason !== 'REQUEST_ID_REUSED';
-    }
-    if (reason === 'REQUEST_EXPIRED') return false;
-    if (mayBeForgotten && answer.repeated !== true) return reason !== 'REQUEST_ID_REUSED'; // the command ran again as a new one
-    if (known.body !== ABANDONED && signature(answer) !== known.answer)
-      this.fail('D4Idempotency', `${key} was answered ${known.answer}, then ${signature(answer)}`);
-    if (known.body === ABANDONED && reason !== 'ABANDONED')
-      this.fail('D4Idempotency', `${key} was declared abandoned, and is answered ${reason || 'as done'}`);
-    known.notAfterMs = Math.max(known.notAfterMs, notAfterMs);
-    return false;
-  }
-
-  #record(name: string, key: string, { body, answer, command }: CanonCommand): void {
-    const notAfterMs = command?.notAfterMs ?? 0;
-    this.#run(name).requests.set(key, { body, answer: signature(answer), notAfterMs });
-  }
-
-  #asked(
-    name: string,
-    { caller, answer, command }: CanonCommand,
-    asked: pb.GetOutcome.$Properties,
-    nowMs: number,
-  ): void {
-    const key = `${caller}/${asked.askedRequestId}`;
-    const run = this.#run(name);
-    const known = run.requests.get(key);
-    const found = answer.asked ?? {};
-    const reason = found.refusal?.reason ?? '';
-    if (reason === 'REQUEST_EXPIRED') {
-      run.toldExpired.add(key);
-      return;
-    }
-    if (known === undefined || (reason === 'ABANDONED' && nowMs > known.notAfterMs)) {
-      if (reason !== 'ABANDONED')
-        this.fail('D4Idempotency', `${key} was never done, and its outcome is ${reason || 'done'}`);
-      const notAfterMs = Math.max(command?.notAfterMs ?? 0, nowMs + REPEATABLE);
-      run.requests.set(key, { body: ABANDONED, answer: '', notAfterMs });
-    } else if (known.body === ABANDONED ? reason !== 'ABANDONED' : signature(found) !== known.answer) {
-      this.fail('D4Idempotency', `${key} was answered ${known.answer}, its outcome is ${signature(found)}`);
-    }
   }
 
   // --- effects ---
@@ -474,8 +323,6 @@ function settleMoney(booked: BookedMoney, { money }: pb.Order.$Properties): void
   booked.owes = (money?.debts ?? []).some(({ state }) => state === 'owed');
 }
 
-const ABANDONED = 'abandoned';
-
 function publish(run: BookedRun, plan: pb.Publish.$Properties): void {
   if (run.segments > 0) return;
   run.segments = (plan.stops?.length ?? 1) - 1;
@@ -497,18 +344,4 @@ export function runOf(command: pb.Command.$Properties): pb.RunKey.$Properties | 
   const { publish: plan, setSale, amend, purchase, confirm, cancel, refund, getOutcome } = command;
   const order = (confirm ?? cancel ?? refund ?? reportOf(command))?.order;
   return (plan ?? setSale ?? amend ?? purchase ?? order ?? getOutcome)?.run ?? undefined;
-}
-
-/** The parts of an answer that a retry must repeat exactly. A hold's deadline is left out, because setting the time back moves it. */
-export function signature(answer: pb.Answer.$Properties): string {
-  const { position, refusal, order, kv } = answer;
-  return JSON.stringify([
-    position?.group,
-    position?.index,
-    refusal?.reason,
-    order?.state,
-    order?.tickets?.map(({ passengerId, coach, seat, state }) => [passengerId, coach, seat, state]),
-    kv?.found,
-    Buffer.from(kv?.value ?? []).toString('latin1'), // on the wire, absent is empty
-  ]);
 }

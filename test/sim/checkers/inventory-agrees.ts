@@ -11,7 +11,8 @@ import type { OrderRecord } from '../../../src/store/tickets/requests/request-re
 import type { Run } from '../../../src/store/tickets/runs/run.js';
 import type { TicketMachine } from '../../../src/store/tickets/ticket-machine.js';
 import type { World } from '../world.js';
-import { type BookedRun, type Books, type Fail, isUnsettled } from './books.js';
+import { type BookedRun, isUnsettled } from './booked-run.js';
+import type { Books, Fail } from './books.js';
 import type { CanonEntry, CanonListener } from './canon.js';
 import { runNamed } from './scopes.js';
 

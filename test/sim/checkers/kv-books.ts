@@ -3,8 +3,9 @@
  * the commands in log order. It keeps each key's history for the checkers of reads.
  */
 import type { pb } from '../../../src/proto/index.js';
-import { type Fail, signature } from './books.js';
+import type { Fail } from './books.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
+import { signature } from './request-ids.js';
 
 interface Version {
   readonly index: number;
