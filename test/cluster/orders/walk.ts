@@ -76,14 +76,10 @@ export async function walk(stage: Stage, say: (text: string) => void): Promise<b
   };
   if (!(await go(stage, 'bob', say, killOne))) return false;
   // A notification is recorded after it has arrived. If its service is killed in between, it is recorded after a redelivery.
-  for (
-    const deadline = Date.now() + PATIENCE_MS;
-    ;
-    await new Promise((resolve) => setTimeout(resolve, 500))
-  ) {
-    const { waiting, givenUp } = await stage.railkv.ledger.owed();
-    if (waiting > 0 && Date.now() < deadline) continue;
-    say(`${waiting + givenUp} orders owe anything`);
-    return waiting + givenUp === 0;
-  }
+  const deadline = Date.now() + PATIENCE_MS;
+  while ((await stage.railkv.ledger.owed()).waiting > 0 && Date.now() < deadline)
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  const { waiting, givenUp } = await stage.railkv.ledger.owed();
+  say(`${waiting + givenUp} orders owe anything`);
+  return waiting + givenUp === 0;
 }
