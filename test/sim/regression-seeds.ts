@@ -157,8 +157,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   },
   {
     seed: 10000561,
-    found:
-      'in the simulator: a disk that was no longer full stopped reporting its free space, and still counted as full',
+    found: 'in the simulator: a disk with free space again did not report that space, and counted as full',
   },
   {
     seed: 60001936,
