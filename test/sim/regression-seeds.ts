@@ -256,4 +256,10 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     services: true,
     found: 'a restarted leader dispatched a notification before its change was on the ack quorum',
   },
+  {
+    seed: 82,
+    kinds: ['clocksJump'],
+    durationMs: 10_000,
+    found: "a group's time was set back to node clocks that were an hour behind, and a retry then ran twice",
+  },
 ];

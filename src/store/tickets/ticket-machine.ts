@@ -252,9 +252,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
  * Whether the group's time must be set back, because a leader with a fast clock pushed it into the future. Two conditions must
  * hold:
  * - The group's time is later than `latestMs`, the latest time that any correct clock can show.
- * - By the group's time a command has expired, although it is still valid by the clocks of both its sender and the leader.
+ * - By the group's time a command has expired, although it has not expired by the entry's time.
  *
- * The sender's clock must agree because the nodes' clocks could all be behind, as after a start without network time.
+ * The nodes' clocks could all be behind, as after a start without network time. A leader therefore sets `latestMs` only if the clock
+ * of a sender agrees with its own (`confirmsTime` in `proposals.ts`).
  */
 function isAhead(groupMs: number, { format, timeMs, latestMs, commands }: DecodedEntry): boolean {
   if (format < TIME_ENTRY_FORMAT || latestMs < timeMs || groupMs <= latestMs) return false;

@@ -19,6 +19,8 @@ export class CommandPart {
   readonly commands: (Uint8Array | undefined)[] = [];
   /** The decoded and validated command if it is a purchase, otherwise undefined. */
   readonly purchases: (pb.Command.$Properties | undefined)[] = [];
+  /** The expiry time of each command by its sender's clock, or 0 if it never expires. */
+  readonly notAfterMs: number[] = [];
   /** The caller's sequence numbers, which are echoed in the outcomes. */
   readonly sequences: number[] = [];
   /** For each command on a train run, its caller and request id. It is an empty string for a command of the key-value API. */
@@ -29,14 +31,15 @@ export class CommandPart {
   constructor(readonly requester: Requester) {}
 
   add(
-    command: Uint8Array,
-    purchase: pb.Command.$Properties | undefined,
+    bytes: Uint8Array,
+    command: pb.Command.$Properties,
     sequence: number,
     id: string,
     maybeDone: boolean,
   ): void {
-    this.commands.push(command);
-    this.purchases.push(purchase);
+    this.commands.push(bytes);
+    this.purchases.push(command.purchase ? command : undefined);
+    this.notAfterMs.push(command.notAfterMs ?? 0);
     this.sequences.push(sequence);
     this.ids.push(id);
     this.maybeDone.push(maybeDone);

@@ -4,6 +4,7 @@ import { pb } from '../../../proto/index.js';
 import { lineKey, prefixEnd } from '../../../proto/keys.js';
 import { TIME_ENTRY_FORMAT } from '../../../proto/versions.js';
 import { testEnv } from '../../../store/testing/world.js';
+import { NOT_AFTER_AHEAD_MS_MAX } from '../../../store/tickets/limits.js';
 import { HOST_LIMITS } from '../node-config.js';
 import { DigestTurn } from '../replica/digest-turn.js';
 import type { Gates } from './gates.js';
@@ -11,12 +12,12 @@ import { Proposals, type TicketReplica } from './proposals.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-01' };
 
-const buy = (sequence: number, maybeDone = false): pb.SequencedCommand.$Properties => ({
+const buy = (sequence: number, maybeDone = false, notAfterMs = 1_000): pb.SequencedCommand.$Properties => ({
   sequence,
   routed: { maybeDone },
   command: pb.Command.encode({
     requestId: `order-${sequence}`,
-    notAfterMs: 1_000,
+    notAfterMs,
     purchase: {
       run: RUN,
       fromStop: 0,
@@ -209,7 +210,7 @@ describe('a command that may already have run', () => {
 
 describe('an entry', () => {
   /** A leader with one purchase to propose, whose group is due to name a digest. */
-  const leading = (seller = '', format = 1) => {
+  const leading = (seller = '', format = 1, notAfterMs = 1_000) => {
     const entries: pb.CommandEntry[] = [];
     const digestTurn = new DigestTurn({ monotonicMs: () => 0 }, HOST_LIMITS);
     digestTurn.applied(HOST_LIMITS.digestLogBytes);
@@ -237,7 +238,7 @@ describe('an entry', () => {
       outcomeBlocker: () => undefined,
       paymentBlocker: () => undefined,
       commandFormat: () => format,
-      latestMs: () => 0,
+      latestMs: () => 10_000,
     } as unknown as Gates;
     const proposals = new Proposals(replica as unknown as TicketReplica, testEnv(), HOST_LIMITS, gates);
     const submit = (sequence: number, maybeDone = false): void =>
@@ -245,7 +246,7 @@ describe('an entry', () => {
         caller: 'alice',
         seller,
         role: 'seller',
-        commands: [buy(sequence, maybeDone)],
+        commands: [buy(sequence, maybeDone, sequence === 1 ? notAfterMs : undefined)],
         deadlineMs: Number.POSITIVE_INFINITY,
         reply: () => {},
       });
@@ -287,6 +288,18 @@ describe('an entry', () => {
       const told = entries.flatMap(({ commands }) => commands.map(({ maybeDone }) => maybeDone));
       expect(told).toEqual([false, format === TIME_ENTRY_FORMAT]);
     }
+  });
+
+  it("may set the group's time back only if a client's clock agrees with the leader's", () => {
+    const bound = (notAfterMs: number, hasTimelyCommand = false): number | undefined => {
+      const { proposals, submit, entries } = leading('', TIME_ENTRY_FORMAT, notAfterMs);
+      if (hasTimelyCommand) submit(2);
+      proposals.offer();
+      return entries[0]?.latestMs;
+    };
+    expect(bound(NOT_AFTER_AHEAD_MS_MAX)).toBe(10_000);
+    expect(bound(NOT_AFTER_AHEAD_MS_MAX + 1)).toBe(0);
+    expect(bound(NOT_AFTER_AHEAD_MS_MAX + 1, true)).toBe(10_000);
   });
 
   it('is marked as a digest point once, even if the first proposal was rejected', () => {
