@@ -44,7 +44,8 @@ export function parseOrderReference(text: string): OrderAddress | undefined {
   const parts = text.split('/');
   if (parts.length !== 4) return undefined;
   try {
-    const [line, train, date, orderId] = parts.map(decodeURIComponent) as [string, string, string, string];
+    const unescaped = text.includes('%') ? parts.map(decodeURIComponent) : parts;
+    const [line, train, date, orderId] = unescaped as [string, string, string, string];
     if (line === '' || train === '' || orderId === '' || !/^\d{4}-\d{2}-\d{2}$/.test(date)) return undefined;
     return { line, train, date, orderId };
   } catch {

@@ -1,4 +1,4 @@
-/** Tunes V8's garbage collector for a node. The settings were measured with `npm run bench -- --overload`. */
+/** Tunes V8's garbage collector for a server process. The settings were measured with `npm run bench -- --overload`. */
 import { setFlagsFromString } from 'node:v8';
 
 /** Affects the whole process. Call it before any worker thread is started. */

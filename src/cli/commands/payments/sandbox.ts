@@ -9,6 +9,7 @@ import { listenError } from '../../../edge/grpc/listener.js';
 import { exitCodeOfSignal, listenForStop } from '../../../env/stop-signals.js';
 import { onParentGone } from '../../../local-cluster/parent-pipe.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { type Account, balanceOf } from '../../../services/payments/sandbox/book.js';
 import { CARDS } from '../../../services/payments/sandbox/cards.js';
@@ -73,6 +74,7 @@ async function serveBank(values: SandboxValues, { terminal, json }: Invocation):
   const seed = parseCount(values.seed, '--seed', 0, SEED_MAX);
   const secretFile = values.secret ?? join(directory, 'secret');
   const secret = bankSecret(secretFile, values.secret === undefined);
+  tuneGarbageCollector();
   const signals = listenForStop();
   const bank = await runBank({ directory, ...address, secret, trouble, seed }, realEnv('info', 'bank')).catch(
     (error: NodeJS.ErrnoException) => {

@@ -12,6 +12,7 @@ import { onParentGone } from '../../../local-cluster/parent-pipe.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { DEFAULT_LIMITS } from '../../../server/config/limits.js';
+import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import {
   exitOnSignalDuring,
@@ -157,6 +158,7 @@ async function serveWith(
   const isSample = isSampleFares(set.tariff?.fares ?? '', host.main);
   const tariff = set.tariff && (await TariffFiles.open({ ...set.tariff, isSample }, env));
   const providers = await makeProviders(set.providers, env.clock);
+  tuneGarbageCollector();
   const signals = listenForStop();
   let serving: Serving | undefined;
   // Exit when the parent `railkv start` is gone. Its nodes exit too, so services that are still starting would wait for them
