@@ -251,7 +251,11 @@ export class RequestTable implements RequestLog {
   flushFilled(): void {
     for (const row of this.#filled) {
       this.#write(row);
-      if (row.indexed.summary === NO_SUMMARY) this.#decoded.delete(row.indexed);
+      if (row.indexed.summary !== NO_SUMMARY) continue;
+      this.#decoded.delete(row.indexed);
+      // Deleting is not enough. When V8 resizes a Map or Set, the discarded table keeps its entries and points to its successor.
+      // Once one table is in the old generation, all later ones therefore keep their rows alive until the next full collection.
+      row.records.length = 0;
     }
     this.#filled = [];
   }
