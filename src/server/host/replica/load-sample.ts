@@ -41,6 +41,8 @@ export class LoadSample {
   readonly #samples: (SampledRun | string)[] = [];
   #requests = 0;
   #next = 0;
+  /** Kept until the next sample, because the node asks every group that it leads for each of its reports. */
+  #advice: SplitAdvice | undefined;
   /** Linearizable reads of plain keys that this replica has served as the leader, since the start. */
   keyReads = 0;
 
@@ -50,6 +52,7 @@ export class LoadSample {
     if (Math.imul(this.#requests, GOLDEN_STEP) >>> 0 >= 2 ** 32 / REQUESTS_PER_SAMPLE) return;
     this.#samples[this.#next] = subject;
     this.#next = (this.#next + 1) % SAMPLES_MAX;
+    this.#advice = undefined;
   }
 
   /**
@@ -62,6 +65,11 @@ export class LoadSample {
   }
 
   advice(): SplitAdvice {
+    this.#advice ??= this.#evaluate();
+    return this.#advice;
+  }
+
+  #evaluate(): SplitAdvice {
     if (this.#samples.length < SAMPLES_MIN)
       return { kind: 'none', why: 'too few commands were sampled to show how its load is distributed' };
     const samples = [...this.#samples.slice(this.#next), ...this.#samples.slice(0, this.#next)];
