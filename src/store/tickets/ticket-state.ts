@@ -38,8 +38,9 @@ import { GroupOutbox, NO_TASKS } from './orders/outbox.js';
 import { RETIRED_MESSAGE } from './refusals.js';
 import { GroupLines } from './runs/group-lines.js';
 import { LineIndex } from './runs/line-index.js';
-import { OpenRuns, type RunDepth } from './runs/open-runs.js';
+import { OpenRuns } from './runs/open-runs.js';
 import type { Run } from './runs/run.js';
+import type { RunDepth } from './runs/run-loading.js';
 import { splitTrain, trainRowIn } from './runs/train-rows.js';
 
 export interface TicketStateParts {

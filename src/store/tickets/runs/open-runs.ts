@@ -7,10 +7,7 @@ import type { BucketId, Rows } from '../../state/bucket.js';
 import { sameBucketDigest } from '../../state/bucket-digest.js';
 import { damage } from '../damage.js';
 import type { Run } from './run.js';
-import { openRun, openTable, type RunParts, rebuildRun } from './run-loading.js';
-
-/** Queries need the seats of a run. Commands, and reads of orders, need its orders too. */
-export type RunDepth = 'seats' | 'orders';
+import { openRun, openTable, type RunDepth, type RunParts, rebuildRun } from './run-loading.js';
 
 export interface OpenRunsParts extends RunParts {
   /** Whether the bucket must stay in memory, because a log entry needs it and is still waiting for other buckets to load. */
@@ -59,10 +56,9 @@ export class OpenRuns {
       return known;
     }
     return parts.cache.miss(() => {
-      const run = known ?? this.#keep(openRun(parts, bucket));
-      if (run === undefined || depth === 'seats') return run;
-      run.table = openTable(parts, run);
-      return run.table && run;
+      if (known !== undefined) known.table = openTable(parts, known);
+      const run = known ?? this.#keep(openRun(parts, bucket, depth));
+      return depth === 'seats' || run?.table !== undefined ? run : undefined;
     });
   }
 

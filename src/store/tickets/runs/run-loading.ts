@@ -63,44 +63,57 @@ function readHead(store: PagedStore, rows: PagedBucket): pb.RunIndexHead | undef
     : undefined;
 }
 
-/** Opens the plan and the inventory. @returns undefined if the run has no valid index */
-export function openRun({ store, owes }: RunParts, bucket: BucketId): Run | undefined {
+/** Queries need the seats of a run. Commands, and reads of orders, need its orders too. */
+export type RunDepth = 'seats' | 'orders';
+
+/**
+ * Opens the plan and the inventory, and the request table if `depth` asks for it and its index pages are valid.
+ * @returns undefined if the run has no valid index
+ */
+export function openRun(parts: RunParts, bucket: BucketId, depth: RunDepth): Run | undefined {
   return unlessCorrupt(() => {
+    const { store, owes } = parts;
     const run = new Run(new PagedBucket(store, bucket), owes);
     const head = readHead(store, run.rows);
-    if (head === undefined) return undefined;
-    const read = (row: RowKey): Uint8Array | undefined => {
-      const value = store.read(bucket, row);
-      if (value !== undefined) run.seatRows.set(row, run.rows.hashOf(row, value));
-      return value;
-    };
-    const plan = decodePlan(run, read(ROW_RUN));
-    const taken = [...(plan?.layouts.keys() ?? [])].map((name) => read(inventoryRow(name)));
-    if (!same(run.seatsDigest, head.seatsDigest)) return undefined;
-    run.lastHeldMs = head.lastHeldMs;
-    if (plan === undefined) return run;
-    const { segments } = plan;
-    for (const [at, [name, layout]] of [...plan.layouts].entries()) {
-      const held = head.held.slice(at * segments, (at + 1) * segments);
-      run.classes.set(
-        name,
-        new Inventory(
-          layout,
-          segments,
-          decodeTaken(taken[at]!, layout.count, segments),
-          held,
-          run.blocks.countsOf(name, segments),
-        ),
-      );
-    }
+    if (head === undefined || !openSeats(store, run, head)) return undefined;
+    if (depth === 'orders') run.table = openTable(parts, run, head);
     return run;
   });
 }
 
-/** Opens the request table of a run that `openRun` returned. @returns undefined if the index is not valid */
-export function openTable({ store, cache }: RunParts, run: Run): RequestTable | undefined {
+/** @returns false if the rows of the plan and the inventory do not match the index */
+function openSeats(store: PagedStore, run: Run, head: pb.RunIndexHead): boolean {
+  const read = (row: RowKey): Uint8Array | undefined => {
+    const value = store.read(run.bucket, row);
+    if (value !== undefined) run.seatRows.set(row, run.rows.hashOf(row, value));
+    return value;
+  };
+  const plan = decodePlan(run, read(ROW_RUN));
+  const taken = [...(plan?.layouts.keys() ?? [])].map((name) => read(inventoryRow(name)));
+  if (!same(run.seatsDigest, head.seatsDigest)) return false;
+  run.lastHeldMs = head.lastHeldMs;
+  if (plan === undefined) return true;
+  const { segments } = plan;
+  for (const [at, [name, layout]] of [...plan.layouts].entries()) {
+    const bits = decodeTaken(taken[at]!, layout.count, segments);
+    const held = head.held.slice(at * segments, (at + 1) * segments);
+    run.classes.set(name, new Inventory(layout, segments, bits, held, run.blocks.countsOf(name, segments)));
+  }
+  return true;
+}
+
+/**
+ * Opens the request table of a run.
+ * @param known the header of the run's index, if it was just read
+ * @returns undefined if the index is not valid
+ */
+export function openTable(
+  { store, cache }: RunParts,
+  run: Run,
+  known?: pb.RunIndexHead,
+): RequestTable | undefined {
   return unlessCorrupt(() => {
-    const head = readHead(store, run.rows);
+    const head = known ?? readHead(store, run.rows);
     const index = head && RunIndex.read(store, run.bucket, head);
     return head && index && new RequestTable(run.rows, cache, index, head);
   });

@@ -5,13 +5,16 @@ import { damage } from '../damage.js';
 import { SegmentBits } from './segment-bits.js';
 
 export function encodeTaken(bits: SegmentBits, seats: number, segments: number): Uint8Array {
+  return pb.InventoryRow.encode({ seats, segments, taken: bytesOf(bits, seats, segments) }).finish();
+}
+
+function bytesOf({ words, width }: SegmentBits, seats: number, segments: number): Uint8Array {
   const bytes = (segments + 7) >> 3;
-  const { words, width } = bits;
   const taken = smallBytes(seats * bytes);
   for (let byte = 0; byte < bytes; byte += 1)
     for (let seat = 0; seat < seats; seat += 1)
       taken[seat * bytes + byte] = words[seat * width + (byte >> 2)]! >>> (8 * (byte & 3));
-  return pb.InventoryRow.encode({ seats, segments, taken }).finish();
+  return taken;
 }
 
 /** @throws StoreError DAMAGED if the row has another number of seats or segments */

@@ -14,21 +14,27 @@ import { SegmentBits } from './segment-bits.js';
 
 export type Holding = 'held' | 'sold' | 'blocked';
 
-/** The memory overhead of an inventory's objects, without the contents of their arrays. */
-const OBJECT_BYTES = 1_800;
+/** The memory overhead of an inventory's objects and of its derived parts, without the contents of their arrays. */
+const OBJECT_BYTES = 600;
+const DERIVED_BYTES = 1_200;
 
-export class Inventory {
-  readonly held: Int32Array;
+/** The parts of an inventory that follow from its taken seats. */
+interface Derived {
   readonly sold: Int32Array;
-  readonly blocked: Int32Array;
-  /** How many of the held and sold tickets are displaced, by segment. */
   readonly displaced: Int32Array;
   readonly gaps: GapSeats;
   /**
    * The number of seats that are free on all of [from, to), indexed by `from * (segments + 1) + to`, so that a query is one
    * lookup.
    */
-  readonly #free: Int32Array;
+  readonly free: Int32Array;
+}
+
+export class Inventory {
+  readonly held: Int32Array;
+  readonly blocked: Int32Array;
+  /** Computed at the first use, because a run that is loaded for one sale needs only one of its classes. */
+  #derived: Derived | undefined;
 
   /**
    * @param taken by default all seats are free
@@ -44,27 +50,33 @@ export class Inventory {
   ) {
     this.held = new Int32Array(segments);
     this.held.set(held);
-    this.sold = new Int32Array(segments);
     this.blocked = new Int32Array(segments);
     this.blocked.set(blocked);
-    this.displaced = new Int32Array(segments);
-    this.gaps = new GapSeats(segments, layout.count);
-    this.#free = new Int32Array((segments + 1) ** 2);
-    this.#findGaps();
-    this.#countGaps();
-    for (let segment = 0; segment < segments; segment += 1) {
-      const occupied = layout.published - this.remaining(segment, segment + 1) + this.displaced[segment]!;
-      this.sold[segment] = occupied - this.held[segment]! - this.blocked[segment]!;
-      this.#assertConserved(segment);
-    }
   }
 
-  #findGaps(): void {
-    const { taken, segments, gaps, layout } = this;
+  /** Must be called before `taken`, `held` or `blocked` changes. */
+  #derive(): Derived {
+    if (this.#derived !== undefined) return this.#derived;
+    const { layout, segments } = this;
+    const displaced = new Int32Array(segments);
+    const gaps = this.#findGaps(displaced);
+    const sold = new Int32Array(segments);
+    this.#derived = { sold, displaced, gaps, free: countFreeSeats(gaps) };
+    for (let segment = 0; segment < segments; segment += 1) {
+      const occupied = layout.published - this.remaining(segment, segment + 1) + displaced[segment]!;
+      sold[segment] = occupied - this.held[segment]! - this.blocked[segment]!;
+      this.#assertConserved(segment);
+    }
+    return this.#derived;
+  }
+
+  #findGaps(displaced: Int32Array): GapSeats {
+    const { taken, segments, layout } = this;
+    const gaps = new GapSeats(segments, layout.count);
     for (let seat = 0; seat < layout.count; seat += 1) {
       if (layout.isRemoved(seat)) {
         for (let segment = 0; segment < segments; segment += 1)
-          if (!taken.isClear(seat, segment, segment + 1)) this.displaced[segment]! += 1;
+          if (!taken.isClear(seat, segment, segment + 1)) displaced[segment]! += 1;
         continue;
       }
       for (let start = taken.setUntil(seat, 0, segments); start < segments; ) {
@@ -73,6 +85,20 @@ export class Inventory {
         start = taken.setUntil(seat, end, segments);
       }
     }
+    return gaps;
+  }
+
+  get sold(): Int32Array {
+    return this.#derive().sold;
+  }
+
+  /** How many of the held and sold tickets are displaced, by segment. */
+  get displaced(): Int32Array {
+    return this.#derive().displaced;
+  }
+
+  get gaps(): GapSeats {
+    return this.#derive().gaps;
   }
 
   /** A copy for the layout that an amendment derived from this one. */
@@ -82,22 +108,11 @@ export class Inventory {
     return new Inventory(layout, this.segments, taken, [...this.held], [...this.blocked]);
   }
 
-  /** A seat is free for a journey if one of its gaps starts no later and ends no earlier. */
-  #countGaps(): void {
-    const free = this.#free;
-    const width = this.segments + 1;
-    for (let from = 0; from < this.segments; from += 1) {
-      let startingHere = 0;
-      for (let to = this.segments; to > from; to -= 1) {
-        startingHere += this.gaps.count(from, to);
-        free[from * width + to] = startingHere + (from > 0 ? free[(from - 1) * width + to]! : 0);
-      }
-    }
-  }
-
   /** The approximate size in memory, without the layout, which runs share. */
   get bytes(): number {
-    return OBJECT_BYTES + this.taken.words.byteLength + this.#free.byteLength + this.gaps.bytes;
+    const derived = this.#derived;
+    const derivedBytes = derived ? DERIVED_BYTES + derived.free.byteLength + derived.gaps.bytes : 0;
+    return OBJECT_BYTES + this.taken.words.byteLength + derivedBytes;
   }
 
   get published(): number {
@@ -110,7 +125,7 @@ export class Inventory {
 
   /** Seats free on every segment from..to-1. */
   remaining(from: number, to: number): number {
-    return this.#free[from * (this.segments + 1) + to]!;
+    return this.#derive().free[from * (this.segments + 1) + to]!;
   }
 
   /** Chooses one seat for each passenger's preference, in order, without taking them. Returns undefined if too few are free. */
@@ -124,6 +139,7 @@ export class Inventory {
 
   take(seat: number, from: number, to: number, as: Holding): void {
     const { taken, segments } = this;
+    this.#derive();
     if (!(seat >= 0 && seat < this.layout.count)) fail('a seat outside the class was taken');
     if (!(from >= 0 && from < to && to <= segments))
       fail('a seat was taken for segments the run does not have');
@@ -144,6 +160,7 @@ export class Inventory {
 
   release(seat: number, from: number, to: number, was: Holding): void {
     const { taken, segments } = this;
+    this.#derive();
     if (!taken.isSet(seat, from, to)) fail('a free seat was released');
     taken.clear(seat, from, to);
     if (this.layout.isRemoved(seat)) {
@@ -165,13 +182,14 @@ export class Inventory {
 
   /** Counts one held seat as sold. */
   confirm(from: number, to: number): void {
+    this.#derive();
     this.#count('held', from, to, -1, false);
     this.#count('sold', from, to, 1);
   }
 
   /** Adjusts the free count of every journey that lies within the gap [start, end) and overlaps [from, to). */
   #countFree(start: number, end: number, from: number, to: number, by: 1 | -1): void {
-    const free = this.#free;
+    const { free } = this.#derive();
     for (let a = start; a < to; a += 1) {
       const row = a * (this.segments + 1);
       for (let b = Math.max(a, from) + 1; b <= end; b += 1) free[row + b]! += by;
@@ -194,4 +212,19 @@ export class Inventory {
     if (held < 0 || sold < 0 || blocked < 0 || seats !== this.published)
       fail('free, held, sold and blocked seats of a segment are not those published');
   }
+}
+
+/** Returns `Derived.free`. A seat is free for a journey if one of its gaps starts no later and ends no earlier. */
+function countFreeSeats(gaps: GapSeats): Int32Array {
+  const { segments } = gaps;
+  const width = segments + 1;
+  const free = new Int32Array(width * width);
+  for (let from = 0; from < segments; from += 1) {
+    let startingHere = 0;
+    for (let to = segments; to > from; to -= 1) {
+      startingHere += gaps.count(from, to);
+      free[from * width + to] = startingHere + (from > 0 ? free[(from - 1) * width + to]! : 0);
+    }
+  }
+  return free;
 }
