@@ -1,4 +1,4 @@
-/** Reads the body and headers of an HTTP request into plain values. */
+/** Reads the body and headers of an HTTP request or response into plain values. */
 import type { IncomingMessage } from 'node:http';
 
 /**
