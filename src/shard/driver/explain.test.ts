@@ -47,6 +47,17 @@ describe('the quorum impact of removing a node', () => {
     expect(worse.groups?.[0]?.text).toContain('no leader can be elected (that needs 4 voters)');
   });
 
+  it('needs only the ack quorum for sales to continue, unless a leader has to be elected', () => {
+    const sim = simOf(['n1', 'n2', 'n3']);
+    sim.putGroup(simGroup(1, ['n1', 'n2', 'n3'], { ackQuorum: 1 }));
+    sim.putNode(simNode('n3', { health: 'disconnected' }));
+    const without = (node: string) =>
+      quorumImpact(sim.picture, DEFAULT_SETTINGS, node, 'drained').groups?.[0];
+    expect(without('n2')).toMatchObject({ votersAlive: 1, needed: 1, goesOn: true });
+    expect(without('n1')).toMatchObject({ votersAlive: 1, needed: 1, goesOn: false });
+    expect(without('n1')?.text).toContain('because no leader can be elected');
+  });
+
   it('expects fewer replicas of group 0 if fewer nodes remain', () => {
     const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
     const sim = simOf(names);

@@ -5,11 +5,12 @@
 
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { quorumSizes } from '../../raft/quorum-sizes.js';
 import { placementReplicaCount, stays } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { whyLost } from './check-repair.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
-import { leads, successor } from './steps.js';
+import { couldElect, leads, ledElsewhere, successor } from './steps.js';
 import { chooseTarget } from './target.js';
 
 const GROUPS_MAX = 32;
@@ -88,9 +89,13 @@ function sum(
       whyLost(picture, member) === '' &&
       picture.node(member.node)?.node.health === 'up',
   ).length;
-  const needed = Math.max(group.ackQuorum, Math.floor(voters.length / 2) + 1);
-  const election = Math.max(needed, voters.length - group.ackQuorum + 1);
-  const goesOn = alive >= needed;
+  const needed = group.ackQuorum;
+  const election = quorumSizes(voters.length, Math.min(needed, voters.length)).elect;
+  // A leader needs only the ack quorum to keep selling. If `node` leads, it still votes for its successor before it stops.
+  const keepsLeader = ledElsewhere(group, node)
+    ? picture.node(group.leader)?.node.health === 'up'
+    : couldElect(picture, group);
+  const goesOn = alive >= needed && (keepsLeader || alive >= election);
   const wantedAfter = going === 'decommissioned' ? reducedReplicas(picture, group, node, voters.length) : 0;
   const targetNodeId =
     going === 'drained'
@@ -99,7 +104,7 @@ function sum(
         ? ''
         : replicaTarget(picture, settings, group, node);
   const fewer = wantedAfter > 0 ? `; it continues with ${wantedAfter} replicas on the remaining nodes` : '';
-  const text = `group ${group.group}: ${alive} of ${voters.length} voters are reachable without ${node}, and a sale needs ${needed}: selling ${goesOn ? 'continues' : 'stops'} while it is unavailable${goesOn && alive < election ? `, but no leader can be elected (that needs ${election} voters)` : ''}${fewer}`;
+  const text = `group ${group.group}: ${alive} of ${voters.length} voters are reachable without ${node}, and a sale needs ${needed}: selling ${goesOn ? 'continues' : 'stops'} while it is unavailable${alive >= needed && alive < election ? `, ${goesOn ? 'but' : 'because'} no leader can be elected (that needs ${election} voters)` : ''}${fewer}`;
   return {
     group: group.group,
     voters: voters.length,

@@ -11,7 +11,7 @@ import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 import { type GroupImpact, impactJson } from '../../output/node-format.js';
-import { describeVotes } from '../group/fault-tolerance.js';
+import { describeVotes, survivalOf } from '../group/fault-tolerance.js';
 import { follow, requireDone } from '../operator/follow.js';
 
 export type Verb = 'drain' | 'undrain' | 'decommission' | 'recommission';
@@ -171,10 +171,10 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
     const fewer = first?.wantedAfter ?? 0;
     const now = describeVotes({ voters: first?.voters ?? 0, ackQuorum: first?.ackQuorum ?? 0 });
     invocation.note(`now:   ${plural(groups.length, 'group')} of ${now}\n`);
-    const spare = Math.min(...groups.map(({ votersAlive, needed }) => (votersAlive ?? 0) - (needed ?? 0)));
+    const spare = Math.min(...groups.map(spareVoters));
     invocation.note(
       verb === 'drain'
-        ? `after: the same; while ${id} is stopped, ${spare < 0 ? 'at least one of them cannot sell' : `they tolerate ${plural(spare, 'more failure')}`}\n`
+        ? `after: the same; while ${id} is stopped, ${groups.some(({ goesOn }) => goesOn !== true) ? 'at least one of them cannot sell' : `they tolerate ${plural(spare, 'more failure')}`}\n`
         : fewer > 0
           ? `after: ${fewer} voters on the remaining nodes: this node's replica is removed and not replaced\n`
           : `after: the same ${votes}: each replica is first created on another node, then swapped in atomically\n`,
@@ -186,6 +186,14 @@ async function say(invocation: Invocation, verb: Verb, id: string, plan: Answer)
       `  ${sum.text ?? ''}${goesSomewhere(sum) ? '' : `; ${verb === 'drain' ? 'no other replica can lead it now' : 'no other node can host its replica'}`}\n`,
     );
   if (verb === 'decommission') await sayZones(invocation, id, sums);
+}
+
+/** How many more voters of any kind may fail, the leader included, without stopping the group's sales. */
+function spareVoters(impact: GroupImpact): number {
+  const voters = impact.voters ?? 0;
+  const { selling, electing } = survivalOf({ voters, ackQuorum: impact.ackQuorum ?? 0 });
+  const down = voters - (impact.votersAlive ?? 0);
+  return Math.max(0, Math.min(selling, electing) - down);
 }
 
 /** True if another node can take over this node's replica or leadership, or if the group shrinks and needs no replacement replica. */

@@ -58,6 +58,15 @@ function changing(verb: 'drain' | 'decommission', seen: (look: number) => object
 }
 
 describe('railkv node', () => {
+  it.each([
+    [{ votersAlive: 2, goesOn: true }, 'they tolerate 0 more failures'],
+    [{ votersAlive: 1, goesOn: false }, 'at least one of them cannot sell'],
+  ])('counts a failure of the leader when it drains with ack quorum 1 and %j', async (impact, expected) => {
+    const groups = [{ ...ARITHMETIC.groups[0], ackQuorum: 1, needed: 1, ...impact }];
+    const operations = { ...changing('drain').operations, drain: () => answer({ arithmetic: { groups } }) };
+    expect((await runWith(['node', 'drain', 'n2', '--dry-run'], { operations })).stderr).toContain(expected);
+  });
+
   it('drains: prints the effect, waits for completion, and reports the result', async () => {
     const { operations, asked } = changing('drain');
     const ran = await runWith(['node', 'drain', 'n2'], { operations });
