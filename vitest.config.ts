@@ -49,6 +49,7 @@ const shared = {
 
 export default defineConfig({
   test: {
+    globalSetup: ['test/temporary-folder.ts'],
     projects: [
       { test: { ...shared, name: 'fast', include: ALL, exclude: SLOW } },
       { test: { ...shared, name: 'slow', include: SLOW } },

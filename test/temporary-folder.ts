@@ -1,0 +1,12 @@
+/** Gives a test run its own temporary folder, and removes it afterwards. It stays if a test failed, because failures name logs in it. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+export function setup(): () => void {
+  const folder = mkdtempSync(join(tmpdir(), 'railkv-'));
+  process.env['TMPDIR'] = folder;
+  return () => {
+    if (!process.exitCode) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  };
+}
