@@ -253,8 +253,8 @@ export class RequestTable implements RequestLog {
       this.#write(row);
       if (row.indexed.summary !== NO_SUMMARY) continue;
       this.#decoded.delete(row.indexed);
-      // Deleting is not enough. When V8 resizes a Map or Set, the discarded table keeps its entries and points to its successor.
-      // Once one table is in the old generation, all later ones therefore keep their rows alive until the next full collection.
+      // Deleting is not enough. When V8 resizes a Map or Set, the old hash table keeps its entries and points to the new one. Once
+      // a hash table is in the old generation, all its successors therefore keep their rows alive until the next full collection.
       row.records.length = 0;
     }
     this.#filled = [];
