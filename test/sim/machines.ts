@@ -161,14 +161,15 @@ export class Machines {
     this.keeper.bury(node);
   }
 
-  /**
-   * Adds machines until there are enough for the group with the most replicas, as `railkv group why` advises. Machines that are
-   * lost or leaving do not count.
-   */
+  /** How many more machines the group with the most replicas needs. Machines that are lost or leaving do not count. */
+  get missing(): number {
+    const staying = this.cluster.nodes.filter(({ lost, leaving }) => !lost && !leaving).length;
+    return wantedCopies(this.cluster) - staying;
+  }
+
+  /** Adds the missing machines, as `railkv group why` advises. */
   async replaceDead(random: SeededRandom): Promise<void> {
-    const { nodes } = this.cluster;
-    const staying = nodes.filter(({ lost, leaving }) => !lost && !leaving).length;
-    for (let count = staying; count < wantedCopies(this.cluster); count += 1) await this.join(random);
+    for (let left = this.missing; left > 0; left -= 1) await this.join(random);
   }
 
   async #insist<Answer>(what: string, ask: (client: RailkvClient) => Promise<Answer>): Promise<Answer> {

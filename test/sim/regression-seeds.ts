@@ -262,4 +262,9 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     durationMs: 10_000,
     found: "a group's time was set back to node clocks that were an hour behind, and a retry then ran twice",
   },
+  {
+    seed: 1798337439,
+    found:
+      'in the simulator: no machine was added for a group that came to want five replicas after a node was lost',
+  },
 ];

@@ -317,8 +317,12 @@ class Simulation implements World {
       if (waits?.includes('add a node') === true) this.#addWhereMissing();
       return waits;
     });
-    if (this.#machines.dead.size > 0)
+    if (this.#machines.dead.size > 0) {
+      // A change that was still in progress when the lost machines were replaced may have raised a group's number of replicas.
+      if (!this.#failed() && this.#machines.missing > 0)
+        await this.cluster.finish(this.#machines.replaceDead(this.random()));
       await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(this.cluster));
+    }
     await this.#eventually('MigrationEnds', CHANGED_WITHIN_MS, () => unmigrated(this.cluster));
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(this.cluster));
     await this.#eventually('MachinesSettle', SETTLED_WITHIN_MS, () =>
