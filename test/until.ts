@@ -19,7 +19,7 @@ const PAUSE_MS_MAX = 50;
  */
 export async function until(
   condition: () => Promise<boolean> | boolean,
-  seen: () => unknown = () => 'nothing more is told',
+  seen: () => unknown = () => 'no details',
 ): Promise<void> {
   const startMs = Date.now();
   const test = TestRunner.getCurrentTest();
@@ -28,7 +28,7 @@ export async function until(
   for (let pauseMs = 2; !(await condition()); pauseMs = Math.min(pauseMs * 1.5, PAUSE_MS_MAX)) {
     if (Date.now() >= limitMs)
       throw new Error(
-        `waited ${Date.now() - startMs} ms in vain for ${condition.toString()}; last seen: ${JSON.stringify(seen())}`,
+        `timed out after ${Date.now() - startMs} ms waiting for ${condition.toString()}; last seen: ${JSON.stringify(seen())}`,
       );
     await sleep(pauseMs);
   }

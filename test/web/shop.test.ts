@@ -306,6 +306,8 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     await link(page, en.refundTickets).click();
     await expectText(en.back, passenger);
     await railway.tickets.cancelRun({ run, reason: hostile('C') });
+    // The run's orders are withdrawn after the call returns, and the order's page does not reload itself.
+    await until(async () => !(await railway.tickets.run(run)).adjusting);
     await link(page, en.keepTickets).click();
     await expectText(hostile('C'));
   });
