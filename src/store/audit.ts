@@ -86,16 +86,12 @@ export async function* audit(disk: Disk): AsyncGenerator<AuditFinding, void> {
   }
 }
 
-/**
- * Reports the corrupt files of both databases.
- * @throws StoreError LOCKED if a node is running, because files that it is still writing would be mistaken for corrupt ones
- */
+/** Reports the corrupt files of both databases. @throws StoreError LOCKED if a node is running */
 async function* brokenFiles(disk: Disk): AsyncGenerator<AuditFinding, boolean> {
   const findings: AuditFinding[] = [];
   for (const where of ['log', 'state'] as const)
     for (const what of (await disk.damagedFiles?.(where)) ?? [])
       findings.push({ kind: 'problem', where, what });
-  if (findings.length > 0) await (await disk.openEngine('log', { create: false })).close();
   yield* findings;
   return findings.length > 0;
 }

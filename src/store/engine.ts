@@ -83,6 +83,7 @@ export interface Disk {
   /**
    * Verifies a database's files without opening it, and returns one message for each corrupt file. It reads every byte, so only
    * audits use it. A disk without real files does not implement it.
+   * @throws StoreError LOCKED instead of reporting the files of an open database, because they may be incomplete
    */
   damagedFiles?(name: 'log' | 'state'): Promise<string[]>;
 }

@@ -118,6 +118,16 @@ describe('one flipped byte', () => {
     );
   });
 
+  it('in a table keeps the audit from opening the databases, because LevelDB might compact the corrupt table', async () => {
+    const dataFiles = (): string[] => flipsOf(scratch, 1).map(nameOf);
+    for (const kind of ['log ldb', 'state ldb']) {
+      flippedCopy(pristine, find(kind, /the block at/), scratch);
+      const before = dataFiles();
+      await problemsOf(scratch);
+      expect(dataFiles()).toEqual(before);
+    }
+  });
+
   it.each([
     ['log ldb', /its footer is corrupt/],
     ['log log', /^log: the log of this node is damaged/],

@@ -2,7 +2,7 @@
 import { mkdir, open, readdir, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { Disk, Engine, SyncedFile } from '../engine.js';
-import { type LevelEngine, openLevelEngine } from './level-engine.js';
+import { type LevelEngine, openLevelEngine, requireUnlocked } from './level-engine.js';
 import { type LocalFile, openLocalFile } from './local-file.js';
 import { damagedTables } from './table-check.js';
 
@@ -56,8 +56,11 @@ export class LevelDisk implements Disk {
     return undefined;
   }
 
-  damagedFiles(name: 'log' | 'state'): Promise<string[]> {
-    return damagedTables(join(this.directory, name));
+  async damagedFiles(name: 'log' | 'state'): Promise<string[]> {
+    const location = join(this.directory, name);
+    const problems = await damagedTables(location);
+    if (problems.length > 0) await requireUnlocked(location);
+    return problems;
   }
 
   async freeBytes(): Promise<number | undefined> {

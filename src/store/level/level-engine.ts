@@ -44,6 +44,17 @@ export async function openLevelEngine(
   return new LevelEngine(database, await openFolder(location));
 }
 
+/**
+ * Checks that no process has the database open, and reads none of its data. LevelDB takes the lock first, and these two options then
+ * make it refuse every database. Opening a corrupt database could start a compaction that aborts the process.
+ * @throws StoreError LOCKED
+ */
+export async function requireUnlocked(location: string): Promise<void> {
+  const database = new Level(location, { createIfMissing: false, errorIfExists: true });
+  const error = await database.open().catch((cause: unknown) => asStoreError(location, cause));
+  if (error instanceof StoreError && error.code === 'LOCKED') throw error;
+}
+
 const BACK =
   'restore them. If they are permanently lost, remove the node from the cluster and let it join as a new one with an empty directory';
 

@@ -1,7 +1,8 @@
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { LevelDisk } from './level-disk.js';
 import { openLevelEngine } from './level-engine.js';
 import { damagedTables, tableProblem } from './table-check.js';
 
@@ -43,4 +44,13 @@ describe.each([true, false])('tables, compressed: %s', (compress) => {
       expect(tableProblem(table.subarray(0, -1))).toBe('its footer is corrupt');
     }
   });
+});
+
+it('reports an incomplete table only once its database is closed', async () => {
+  const disk = new LevelDisk(directory);
+  const engine = await disk.openEngine('log', { create: true });
+  await writeFile(join(directory, 'log', '000099.ldb'), 'still being written');
+  await expect(disk.damagedFiles('log')).rejects.toMatchObject({ code: 'LOCKED' });
+  await engine.close();
+  expect(await disk.damagedFiles('log')).toEqual(['table 000099.ldb: its footer is corrupt']);
 });
