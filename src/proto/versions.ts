@@ -32,6 +32,8 @@ const PROTOCOL_MAX = 2;
  * - 11: an order stores its refund terms, a hold cannot be confirmed or begin a payment after departure, and refunded orders are
  *   kept for 180 days.
  * - 12: the life cycle of a run: sale times, amendments, and plan hashes in the index of a line.
+ * - 13: corrections: a run can be suspended and resumed, the time of an amendment can be corrected, amendments follow the expected
+ *   times and reseat sold tickets before holds, and an operator can correct the payment records of an order.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -45,8 +47,9 @@ export const LEDGER_ENTRY_FORMAT = 9;
 export const KEY_RANGES_ENTRY_FORMAT = 10;
 export const TERMS_ENTRY_FORMAT = 11;
 export const LIFE_CYCLE_ENTRY_FORMAT = 12;
+export const CORRECTIONS_ENTRY_FORMAT = 13;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 12;
+export const ENTRY_FORMAT_MAX = 13;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -77,6 +80,7 @@ export const STATE_FORMAT = 1;
  * - 5: plain keys in a key tree.
  * - 6: orders with refund terms.
  * - 7: runs with sale times or amendments.
+ * - 8: runs and orders with the fields of entry format 13.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -85,7 +89,8 @@ export const LEDGER_DIRECTORY_FORMAT = 4;
 export const KEY_TREE_DIRECTORY_FORMAT = 5;
 export const TERMS_DIRECTORY_FORMAT = 6;
 export const LIFE_CYCLE_DIRECTORY_FORMAT = 7;
-export const DIRECTORY_FORMAT = 7;
+export const CORRECTIONS_DIRECTORY_FORMAT = 8;
+export const DIRECTORY_FORMAT = 8;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -100,8 +105,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 5: plain keys may be stored in key trees, and in several groups.
  * - 6: orders may have refund terms, which older versions would lose.
  * - 7: runs may have sale times and amendments, which older versions would ignore.
+ * - 8: runs and orders may have the fields of entry format 13, such as a suspension, which older versions would lose.
  */
-export const MANIFEST_FORMAT = 7;
+export const MANIFEST_FORMAT = 8;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 /** The format of a file that `railkv archive` writes. There has been only one. */
@@ -137,6 +143,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 11, placement: 6 },
   { entry: 12, placement: 6 },
   { entry: 12, placement: 7 },
+  { entry: 13, placement: 7 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -159,6 +166,7 @@ export const LEVEL_OF = {
   lifeCycle: 16,
   fareRecord: 15,
   rooms: 17,
+  corrections: 18,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

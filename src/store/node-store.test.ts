@@ -22,7 +22,14 @@ import {
   testEnv,
   value,
 } from './testing/world.js';
-import { groupBucket, ordersRow, ROW_LEDGER, ROW_LIFE_CYCLE, ROW_TERMS } from './tickets/buckets.js';
+import {
+  groupBucket,
+  ordersRow,
+  ROW_CORRECTIONS,
+  ROW_LEDGER,
+  ROW_LIFE_CYCLE,
+  ROW_TERMS,
+} from './tickets/buckets.js';
 
 describe('the identity of a directory', () => {
   test('each start raises the incarnation, durably', async () => {
@@ -104,6 +111,7 @@ describe('the identity of a directory', () => {
     ['a price', ROW_LEDGER, 4],
     ['refund terms', ROW_TERMS, 6],
     ['an amended run', ROW_LIFE_CYCLE, 7],
+    ['a suspended run', ROW_CORRECTIONS, 8],
   ])(
     'the directory format is raised before an order has %s, which an older binary would lose',
     async (_, row, format) => {

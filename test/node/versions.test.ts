@@ -3,7 +3,13 @@
  * downgrades.
  */
 import { afterEach, describe, expect, it } from 'vitest';
-import { formatsOf, SHARED_ROWS_ENTRY_FORMAT, VERSIONS, type Versions } from '../../src/proto/versions.js';
+import {
+  formatsOf,
+  LEVEL_OF,
+  SHARED_ROWS_ENTRY_FORMAT,
+  VERSIONS,
+  type Versions,
+} from '../../src/proto/versions.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { changeGroup } from '../sim/change-group.js';
@@ -155,6 +161,28 @@ describe('orders of a run', () => {
     expect(crowd.failures).toEqual([]);
     expect(kinds()).toEqual(['iopr', 'iopr', 'iopr']);
     expect(await servedOtherwise(cluster)).toBeUndefined();
+    for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
+  });
+});
+
+describe('the entry format of corrections', () => {
+  it('is used by no replica before the last node is upgraded, and by all of them afterwards', async () => {
+    const made = await onSale({ versions: { ...VERSIONS, level: LEVEL_OF.corrections - 1 } });
+    cluster = made.cluster;
+    const crowd = new Crowd(cluster, [await connect(cluster, 'c0')]);
+    const uses = (): (boolean | undefined)[] =>
+      cluster
+        .live()
+        .map(
+          (node) => (node.replica(made.group)?.machine as TicketMachine | undefined)?.state.usesCorrections,
+        );
+    for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
+    await cluster.run(1_000);
+    expect(uses()).toEqual([false, false, false]);
+    await restart('n3', VERSIONS);
+    await cluster.until(() => uses().every((used) => used === true), 'every replica uses the format');
+    await crowd.end();
+    expect(crowd.failures).toEqual([]);
     for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
   });
 });

@@ -4,6 +4,7 @@
  * that hold several orders and mark their train run as damaged, or rewrite an order without its payment data.
  */
 import {
+  CORRECTIONS_DIRECTORY_FORMAT,
   KEY_TREE_DIRECTORY_FORMAT,
   LEDGER_DIRECTORY_FORMAT,
   LIFE_CYCLE_DIRECTORY_FORMAT,
@@ -11,11 +12,19 @@ import {
   TERMS_DIRECTORY_FORMAT,
 } from '../../proto/versions.js';
 import type { Engine } from '../engine.js';
-import { isKeysRow, isLedgerRow, isLifeCycleRow, isOrdersRow, isTermsRow } from '../state/physical-key.js';
+import {
+  isCorrectionsRow,
+  isKeysRow,
+  isLedgerRow,
+  isLifeCycleRow,
+  isOrdersRow,
+  isTermsRow,
+} from '../state/physical-key.js';
 import type { OpenIdentity } from './identity.js';
 
 /** Newest format first. Each format includes all older ones. */
 const NEEDS = [
+  { format: CORRECTIONS_DIRECTORY_FORMAT, isRow: isCorrectionsRow },
   { format: LIFE_CYCLE_DIRECTORY_FORMAT, isRow: isLifeCycleRow },
   { format: TERMS_DIRECTORY_FORMAT, isRow: isTermsRow },
   { format: KEY_TREE_DIRECTORY_FORMAT, isRow: isKeysRow },

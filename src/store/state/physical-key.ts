@@ -213,6 +213,9 @@ export const isTermsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x74);
 /** Whether the key is that of the row that marks a group whose runs may have sale times and amendments. */
 export const isLifeCycleRow = (key: Uint8Array): boolean => isGroupRow(key, 0x79);
 
+/** Whether the key is that of the row that marks a group whose rows may have the fields of CORRECTIONS_ENTRY_FORMAT. */
+export const isCorrectionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x7a);
+
 /** Whether the key is that of the row that marks a group as keeping its plain keys in a key tree. */
 export const isKeysRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6b);
 

@@ -106,6 +106,8 @@ export const ROW_TERMS: RowKey = 't';
  * (`TicketState.usesLifeCycle`).
  */
 export const ROW_LIFE_CYCLE: RowKey = 'y';
+/** The key of an empty marker row. It exists once the group applies corrections (`TicketState.usesCorrections`). */
+export const ROW_CORRECTIONS: RowKey = 'z';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;
 

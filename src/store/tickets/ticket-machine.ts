@@ -9,6 +9,7 @@ import { boundaryOf } from '../../proto/boundary.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, inRange, SPACE_PLAIN } from '../../proto/keys.js';
 import {
+  CORRECTIONS_ENTRY_FORMAT,
   ENTRY_FORMAT,
   ENTRY_FORMAT_MAX,
   KEY_RANGES_ENTRY_FORMAT,
@@ -22,7 +23,14 @@ import {
 import type { GroupId, LogIndex } from '../../raft/ids.js';
 import type { BucketId, Rows } from '../state/bucket.js';
 import type { ApplyContext, GroupRange, StateMachine } from '../state/state-machine.js';
-import { lineBucket, plainRouteKey, requestRow, runBucket } from './buckets.js';
+import {
+  lineBucket,
+  plainRouteKey,
+  ROW_CORRECTIONS,
+  ROW_LIFE_CYCLE,
+  requestRow,
+  runBucket,
+} from './buckets.js';
 import { applyCommand } from './commands/apply-command.js';
 import type { Applying } from './commands/applying.js';
 import { commandPlainKey, commandRun, type DecodedCommand } from './commands/command.js';
@@ -119,7 +127,8 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (entry.format >= LEDGER_ENTRY_FORMAT && !entry.migrateKeys && entry.split === undefined)
       state.setRecordsHistory(entry.notes);
     if (entry.format >= TERMS_ENTRY_FORMAT) state.useTerms();
-    if (entry.format >= LIFE_CYCLE_ENTRY_FORMAT) state.useLifeCycle();
+    if (entry.format >= LIFE_CYCLE_ENTRY_FORMAT) state.markers.add(ROW_LIFE_CYCLE);
+    if (entry.format >= CORRECTIONS_ENTRY_FORMAT) state.markers.add(ROW_CORRECTIONS);
     if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {

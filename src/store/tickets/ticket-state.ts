@@ -23,6 +23,7 @@ import {
   lineBucket,
   lineRouteSpan,
   ROW_CLOCK,
+  ROW_CORRECTIONS,
   ROW_KEYS,
   ROW_LEDGER,
   ROW_LIFE_CYCLE,
@@ -30,6 +31,7 @@ import {
 } from './buckets.js';
 import { decodeOrFail } from './damage.js';
 import { type EntryEvents, EventRows } from './entry-events.js';
+import { FormatMarkers } from './format-markers.js';
 import { PlainKeys } from './keys/plain-keys.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from './limits.js';
 import { DueRuns } from './orders/due-runs.js';
@@ -89,18 +91,7 @@ export class TicketState {
   forgottenMs = 0;
   /** Whether orders record their changes so that buyers can be notified. */
   notes = false;
-  /**
-   * Whether the group's orders may have refund terms, and refunded orders are kept longer. It is set once the group has used
-   * prices or notifications and has applied an entry of `TERMS_ENTRY_FORMAT`. The flag is stored rather than derived from the
-   * current entry, because entries that only expire holds always have format 1.
-   */
-  usesTerms = false;
-  /**
-   * Whether the group has applied an entry of `LIFE_CYCLE_ENTRY_FORMAT`, which introduced sale times and amendments. Behaviour of
-   * that format must depend on this flag and never on the format of the current entry, because entries that only process
-   * deadlines always have format 1.
-   */
-  usesLifeCycle = false;
+  readonly markers = new FormatMarkers();
   #rangeStart = '';
   #rangeEnd = '';
   range: GroupRange;
@@ -110,8 +101,6 @@ export class TicketState {
   /** Whether the group has ever used prices or notifications, which older versions cannot read. */
   #hasLedger = false;
   #ledgerDirty = false;
-  #termsDirty = false;
-  #lifeCycleDirty = false;
   readonly groupLines = new GroupLines();
   readonly #lines = new Map<BucketId, LineIndex>();
   readonly #touchedLines = new Set<LineIndex>();
@@ -175,8 +164,7 @@ export class TicketState {
     const end = toLatin1(child.end);
     const rows = new Map<RowKey, Uint8Array>([[ROW_CLOCK, this.#clockRow(0)]]);
     if (this.#hasLedger) rows.set(ROW_LEDGER, this.#ledgerRow());
-    if (this.usesTerms) rows.set(ROW_TERMS, new Uint8Array());
-    if (this.usesLifeCycle) rows.set(ROW_LIFE_CYCLE, new Uint8Array());
+    for (const row of this.markers.rows) rows.set(row, new Uint8Array());
     const keysRow = this.keys.encodeRow();
     if (keysRow !== undefined) rows.set(ROW_KEYS, keysRow);
     const keys = child.start[0] === SPACE_PLAIN ? this.keys.cut(cut) : undefined;
@@ -225,11 +213,7 @@ export class TicketState {
       } else if (key === ROW_LEDGER) {
         this.notes = pb.GroupLedgerRow.decode(value).notes;
         this.#hasLedger = true;
-      } else if (key === ROW_TERMS) {
-        this.usesTerms = true;
-      } else if (key === ROW_LIFE_CYCLE) {
-        this.usesLifeCycle = true;
-      } else {
+      } else if (!this.markers.adoptRow(key)) {
         this.groupLines.adoptRow(value);
       }
     }
@@ -380,14 +364,22 @@ export class TicketState {
    * order gets refund terms.
    */
   useTerms(): void {
-    if (this.usesTerms || !this.#hasLedger) return;
-    this.usesTerms = true;
-    this.#termsDirty = true;
+    if (this.#hasLedger) this.markers.add(ROW_TERMS);
   }
 
-  useLifeCycle(): void {
-    this.#lifeCycleDirty ||= !this.usesLifeCycle;
-    this.usesLifeCycle = true;
+  /** Whether the group's orders may have refund terms, and refunded orders are kept longer. */
+  get usesTerms(): boolean {
+    return this.markers.has(ROW_TERMS);
+  }
+
+  /** Whether the group has applied an entry of `LIFE_CYCLE_ENTRY_FORMAT`, which introduced sale times and amendments. */
+  get usesLifeCycle(): boolean {
+    return this.markers.has(ROW_LIFE_CYCLE);
+  }
+
+  /** Whether the group has applied an entry of `CORRECTIONS_ENTRY_FORMAT`. Until then, it must write the rows of older formats. */
+  get usesCorrections(): boolean {
+    return this.markers.has(ROW_CORRECTIONS);
   }
 
   /**
@@ -469,10 +461,7 @@ export class TicketState {
     this.groupLines.flush((row, value) => this.store.put(bucket, row, value));
     if (this.#ledgerDirty) this.store.put(bucket, ROW_LEDGER, this.#ledgerRow());
     this.#ledgerDirty = false;
-    if (this.#termsDirty) this.store.put(bucket, ROW_TERMS, new Uint8Array());
-    this.#termsDirty = false;
-    if (this.#lifeCycleDirty) this.store.put(bucket, ROW_LIFE_CYCLE, new Uint8Array());
-    this.#lifeCycleDirty = false;
+    for (const row of this.markers.takeAdded()) this.store.put(bucket, row, new Uint8Array());
     const keysRow = this.keys.takeChangedRow();
     if (keysRow !== undefined) this.store.put(bucket, ROW_KEYS, keysRow);
     if (!this.#clockDirty) return;

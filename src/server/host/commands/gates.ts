@@ -13,6 +13,7 @@ import { SHORT_RUN } from '../../../proto/run-limits.js';
 import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { routeToWire } from '../../../shard/descriptor.js';
+import { correctionIn } from '../../../store/tickets/commands/correction-rules.js';
 import { isOfLedger } from '../../../store/tickets/commands/ledger-rules.js';
 import { isOfLifeCycle } from '../../../store/tickets/commands/life-cycle-rules.js';
 import { hasStopRules, isOfLongRun } from '../../../store/tickets/commands/plan-rules.js';
@@ -100,8 +101,9 @@ export class Gates {
    */
   levelBlocker(command: pb.Command.$Properties): RailkvError | undefined {
     const { level, revision } = this.node.view;
-    if (level >= LEVEL_OF.lifeCycle) return undefined; // no check below needs a higher level
+    const correction = correctionIn(command);
     const needed = [
+      correction === undefined ? undefined : { level: LEVEL_OF.corrections, why: correction },
       isOfLifeCycle(command)
         ? {
             level: LEVEL_OF.lifeCycle,

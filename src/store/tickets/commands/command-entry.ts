@@ -6,6 +6,7 @@ import { pb } from '../../../proto/index.js';
 import { hasChoices } from '../../../proto/passenger-choices.js';
 import {
   COLUMNS_ENTRY_FORMAT,
+  CORRECTIONS_ENTRY_FORMAT,
   LEDGER_ENTRY_FORMAT,
   LIFE_CYCLE_ENTRY_FORMAT,
   LONG_RUNS_ENTRY_FORMAT,
@@ -17,6 +18,7 @@ import { runBucket } from '../buckets.js';
 import { CALLER_LENGTH_MAX } from '../limits.js';
 import { commandHash } from '../requests/command-hash.js';
 import { commandProblem, commandRun, type DecodedCommand } from './command.js';
+import { dropCorrections } from './correction-rules.js';
 import { dropLedger } from './ledger-rules.js';
 import { dropLifeCycle, isOfLifeCycle } from './life-cycle-rules.js';
 import { dropStopRules, isOfLongRun } from './plan-rules.js';
@@ -157,6 +159,7 @@ function decodeOne(enveloped: pb.EnvelopedCommand.$Properties, format: number): 
     if (format < LEDGER_ENTRY_FORMAT) dropLedger(command);
     if (command.purchase && format < TERMS_ENTRY_FORMAT) command.purchase.refundTerms = null;
     if (format < LIFE_CYCLE_ENTRY_FORMAT) dropLifeCycle(command);
+    if (format < CORRECTIONS_ENTRY_FORMAT) dropCorrections(command);
     if (format < LONG_RUNS_ENTRY_FORMAT && isOfLongRun(command)) command = undefined;
     else if (format < LIFE_CYCLE_ENTRY_FORMAT && isOfLifeCycle(command)) command = undefined;
     else if (!CALLER.test(caller) || commandProblem(command) !== undefined) command = undefined;

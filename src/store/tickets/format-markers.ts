@@ -1,0 +1,42 @@
+/**
+ * The empty marker rows that record which entry formats a ticket group has begun to use. Behaviour of such a format must depend on
+ * its marker and never on the format of the current entry, because entries that only process deadlines always have format 1.
+ * Writing a marker also raises the format of the data directory (see `format-upgrade.ts`).
+ */
+import type { RowKey } from '../state/bucket.js';
+import { ROW_CORRECTIONS, ROW_LIFE_CYCLE, ROW_TERMS } from './buckets.js';
+
+const MARKERS: readonly RowKey[] = [ROW_TERMS, ROW_LIFE_CYCLE, ROW_CORRECTIONS];
+
+export class FormatMarkers {
+  readonly #rows = new Set<RowKey>();
+  #added: RowKey[] = [];
+
+  get rows(): Iterable<RowKey> {
+    return this.#rows;
+  }
+
+  has(row: RowKey): boolean {
+    return this.#rows.has(row);
+  }
+
+  add(row: RowKey): void {
+    if (this.#rows.has(row)) return;
+    this.#rows.add(row);
+    this.#added.push(row);
+  }
+
+  /** Loads a stored row of the group. @returns false if the row is not a marker */
+  adoptRow(row: RowKey): boolean {
+    if (!MARKERS.includes(row)) return false;
+    this.#rows.add(row);
+    return true;
+  }
+
+  /** Returns the markers that were added since the last call, which the caller must write. */
+  takeAdded(): readonly RowKey[] {
+    const added = this.#added;
+    this.#added = [];
+    return added;
+  }
+}
