@@ -1,7 +1,7 @@
 /** Tests reading a realtime feed from files, and from a server that the test runs on the loopback interface. */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,30 +10,53 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readFeedBytes } from './feed-bytes.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'railkv-realtime-'));
-const server = createServer(({ url, headers }, response) => {
-  if (url === '/feed') response.end(headers.authorization ?? 'feed');
+const respond: RequestListener = ({ url = '', headers }, response) => {
+  if (url === '/feed') response.end(headers['x-key'] ?? headers.authorization ?? 'feed');
+  else if (url === '/loop') response.writeHead(302, { location: url }).end();
+  else if (url.startsWith('/to?')) response.writeHead(307, { location: url.slice('/to?'.length) }).end();
   else if (url === '/large')
     response.setHeader('content-encoding', 'gzip').end(gzipSync(Buffer.alloc(100_000)));
   else if (url === '/endless') response.write('f');
   else response.writeHead(403).end();
-});
-let host: string;
+};
+const servers = [createServer(respond), createServer(respond)];
+let host: string | undefined;
+let otherHost: string | undefined;
 
 beforeAll(async () => {
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await Promise.all(servers.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')));
+  [host, otherHost] = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`);
 });
 afterAll(() => {
-  server.close().closeAllConnections();
+  for (const server of servers) server.close().closeAllConnections();
   rmSync(folder, { recursive: true });
 });
 
-const read = (location: string, timeoutMs = 60_000): Promise<string> =>
-  readFeedBytes(location, { bytesMax: 1024, timeoutMs }).then(String, ({ message }: Error) => message);
+const read = (location: string, timeoutMs = 60_000, headers = {}): Promise<string> =>
+  readFeedBytes(location, headers, { bytesMax: 1024, timeoutMs }).then(
+    String,
+    ({ message }: Error) => message,
+  );
 
 it('reads a URL, with its credentials if it has any', async () => {
   expect(await read(`http://${host}/feed`)).toBe('feed');
   expect(await read(`http://ann:a%40b@${host}/feed`)).toBe(`Basic ${btoa('ann:a@b')}`);
+});
+
+it('sends headers and credentials through redirects only until one leaves the origin', async () => {
+  const withKey = (path: string): Promise<string> =>
+    read(`http://${host}${path}`, 60_000, { 'x-key': 'secret' });
+  expect(await withKey('/feed')).toBe('secret');
+  expect(await withKey('/to?/feed')).toBe('secret');
+  expect(await withKey(`/to?http://${otherHost}/feed`)).toBe('feed');
+  expect(await withKey(`/to?http://${otherHost}/to?http://${host}/feed`)).toBe('feed');
+  expect(await read(`http://ann:pw@${host}/to?http://${otherHost}/feed`)).toBe('feed');
+  expect(await withKey(`/to?http://${otherHost}/other`)).toContain('403 after a redirect to another origin');
+});
+
+it('refuses endless redirects, and a redirect to anything but HTTP', async () => {
+  expect(await read(`http://${host}/loop`)).toContain('redirected more than 20 times');
+  expect(await read(`http://${host}/to?data:,feed`)).toContain('redirected to an invalid URL');
 });
 
 it('reports an HTTP error without the key in the URL', async () => {

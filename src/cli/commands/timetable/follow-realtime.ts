@@ -9,7 +9,7 @@ import { CANCELLED_SHARE_MAX } from '../../../timetable/amend/cancellation-limit
 import { TimetableError } from '../../../timetable/finding.js';
 import type { FollowOptions } from '../../../timetable/follow/follower.js';
 import { readSource } from '../../../timetable/publish/source.js';
-import { readFeedBytes } from '../../../timetable/realtime/feed-bytes.js';
+import { type FeedHeaders, readFeedBytes } from '../../../timetable/realtime/feed-bytes.js';
 import { RealtimeFollower, type RealtimeRound } from '../../../timetable/realtime/realtime-follower.js';
 import { nameOf, TripIndex } from '../../../timetable/realtime/run-states.js';
 import { decodeFeed } from '../../../timetable/realtime/trip-updates.js';
@@ -24,6 +24,8 @@ const NAMED_MAX = 20;
 export interface RealtimeOptions extends Pick<FollowOptions, 'source' | 'amends'> {
   /** The URL or path of the realtime feed. */
   readonly location: string;
+  /** It is called for each poll, so that a key can be replaced without a restart. */
+  readonly headers?: () => FeedHeaders;
   /** How often the static feed is read again. */
   readonly everyMs: number;
   /** How often the realtime feed is read. */
@@ -50,7 +52,7 @@ export async function followRealtime(options: RealtimeOptions, invocation: Invoc
       );
       read = { index, atMs: clock.monotonicMs() };
     }
-    const snapshot = decodeFeed(await readFeedBytes(location));
+    const snapshot = decodeFeed(await readFeedBytes(location, options.headers?.()));
     return await follower.apply(snapshot, read.index, (await invocation.client()).tickets);
   };
   while (!signal.aborted) {

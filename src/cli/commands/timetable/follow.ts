@@ -26,12 +26,14 @@ import {
   publishValues,
   saleRules,
 } from './publish-options.js';
+import { realtimeHeaders } from './realtime-headers.js';
 import { describeRound, renderApplied, renderFindings, roundJson } from './round-report.js';
 
 interface FollowValues extends Omit<FeedValues, 'from' | 'as'>, PublishFlags {
   readonly every: string;
   readonly amend?: true;
   readonly realtime?: string;
+  readonly realtimeHeader?: readonly string[];
 }
 
 /**
@@ -64,6 +66,11 @@ export function addFollow(timetable: Command, cli: Cli): void {
       '--realtime <url>',
       'URL or file of a GTFS-Realtime feed, whose delays are applied every 30 seconds',
     )
+    .option(
+      '--realtime-header <name=source>',
+      'HTTP header for the realtime feed, with its value in a file or in env:VARIABLE (repeatable)',
+      (header: string, earlier: readonly string[] = []) => [...earlier, header],
+    )
     .option('--amend', 'also amend and cancel published runs that differ from the feed, without asking');
   for (const option of feedOptions()) if (option.long !== '--as') command.addOption(option);
   clusterOptions(publishOptions(command), '--caller <caller>')
@@ -74,6 +81,7 @@ export function addFollow(timetable: Command, cli: Cli): void {
           'railkv timetable follow gtfs.zip --days 15',
           'railkv timetable follow gtfs.zip --days 15 --opens-at 08:00 --closes-before 5m --amend',
           'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/trip-updates.pb',
+          'railkv timetable follow gtfs.zip --days 15 --realtime https://example.com/rt --realtime-header x-api-key=env:FEED_KEY',
         ],
         NOTES,
       ),
@@ -89,6 +97,8 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
     throw new UsageError(`--every ${values.every} is out of range`, 'give a duration from 1s to 12h');
   const options = followOptions(path, values);
   const { realtime: location } = values;
+  const headers = () => realtimeHeaders(values.realtimeHeader ?? [], location, invocation.terminal);
+  headers(); // An invalid header ends the command before the first poll.
   if (location !== undefined) loadBindings();
   const stop = new AbortController();
   const { signal } = stop;
@@ -101,7 +111,8 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
   void signals.asked.then(() => stop.abort());
   try {
     // It is not awaited, so that a slow download does not delay the exit.
-    if (location !== undefined) void followRealtime({ ...options, location, everyMs, signal }, invocation);
+    if (location !== undefined)
+      void followRealtime({ ...options, location, headers, everyMs, signal }, invocation);
     await follower.run({ everyMs, signal, ...reporter(invocation) });
   } finally {
     signals.release();
