@@ -1,9 +1,11 @@
 /** Tests the order service on three whole nodes: orders, prices, limits and refunds. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { RunKey } from '../../src/client/index.js';
+import { RailkvError, type RunKey } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
+import { pageKey } from '../../src/services/orders/list-page.js';
 import { DEFAULT_RULES } from '../../src/services/orders/rules.js';
 import { CrashInjector } from '../../src/services/payments/testing/crashing-service.js';
+import { termsOf } from '../../src/services/payments/testing/terms.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, flatFares, OrderServices } from '../sim/order-services.js';
 import { publish } from '../sim/sample-commands.js';
@@ -122,6 +124,37 @@ describe('an order', () => {
       expect(at).toBeGreaterThan(8);
       return;
     }
+  });
+
+  it('cannot be paid until it is in its buyer’s list, and is listed when its payment begins', async () => {
+    const cut = await OrderServices.start(cluster, shop, (railkv) => ({
+      ...railkv,
+      kv: Object.assign(new CrashInjector().of(railkv.kv), {
+        compareAndSet: () => Promise.reject(new RailkvError('UNKNOWN', 'the write timed out')),
+      }),
+    }));
+    const listed = async () => (await done(shop.orders.list(ALICE, {}, shop.byMs))).orders?.map(referenceOf);
+    const reference = referenceOf(await done(cut.place('k1')));
+    expect(await reasonOf(cut.pay(reference))).toBe('SERVER_BUSY');
+    expect([stateOf(await done(shop.get(reference))), await listed()]).toEqual(['held due', []]);
+    expect(stateOf(await done(shop.pay(reference)))).toBe('sold paid');
+    expect(await listed()).toEqual([reference]);
+  });
+
+  it('is listed when reconciliation finds a payment that the store did not know, but not after an erasure', async () => {
+    const operator = { id: 'olga', role: 'operator' } as const;
+    const reconcile = async (): Promise<unknown> => {
+      for await (const { done: isDone } of shop.payments.reconcile(operator, {})) if (isDone) break;
+      return (await shop.orders.list(ALICE, {}, shop.byMs)).orders?.map(referenceOf);
+    };
+    const reference = referenceOf(await done(shop.place('k1')));
+    await done(shop.railkv.kv.delete(pageKey('alice', 0)));
+    const terms = termsOf({ cluster: 'sim', reference, buyer: 'alice' }, 55_300);
+    await done(shop.bank.pay((await done(shop.bank.provider.create(terms, 'k1'))).id));
+    expect(await done(reconcile())).toEqual([reference]);
+    await done(shop.orders.eraseBuyer(operator, { buyer: 'alice', force: true }, shop.byMs));
+    await done(shop.payments.begin(ALICE, { reference }));
+    expect(await done(reconcile())).toEqual([]);
   });
 
   it('is refused for a key that another order has', async () => {

@@ -61,6 +61,12 @@ it('keeps the newest snapshots, and always the one that it has just saved', asyn
   expect(folders()).toEqual([clockSetBack.directory]);
 });
 
+it('saves the plain keys after the lines, so that the buyers’ lists contain every saved order', async () => {
+  const order: number[] = [];
+  await save('1', (group) => order.push(group));
+  expect(order).toEqual([0, [...chunks.keys()].at(-1), 1]);
+});
+
 it('deletes no snapshot if the disk fills up, the new one is corrupt or the count is invalid', async () => {
   const { directory } = await saved('1');
   const full = await save('1', (group) => {

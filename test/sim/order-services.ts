@@ -9,6 +9,7 @@ import type { BarcodeSigner } from '../../src/proto/barcode.js';
 import type { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { Contacts } from '../../src/services/contacts.js';
+import { BuyerOrders } from '../../src/services/orders/buyer-orders.js';
 import { Orders } from '../../src/services/orders/orders.js';
 import { PassengerIds } from '../../src/services/orders/passenger-ids.js';
 import { DEFAULT_RULES, type Rules } from '../../src/services/orders/rules.js';
@@ -52,6 +53,7 @@ export class OrderServices {
       store: railkv,
       provider: bank.provider,
       clusters: { own: 'sim', formerly: [] },
+      lists: new BuyerOrders(railkv.kv),
       env: { ...env, random: cluster.random.fork() },
     });
     this.rooms = new Rooms(railkv, { ...env, random: cluster.random });

@@ -172,11 +172,16 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
 /** Options of `orders.pay`. */
 export interface PayOptions extends CallOptions, BuyerOption {
   /**
-   * The http or https URL (at most 1,000 characters) to which the provider sends the buyer after paying or giving up. It defaults
+   * The http or https URL (at most 1,000 characters, or 256 with Alipay) to which the provider sends the buyer afterwards. It defaults
    * to `services.payments.returnUrl`, and the role `buyer` may not set it. Stripe and the sandbox bank store the URL with the
    * payment, and an order has only one payment. With these providers, later calls therefore cannot change the URL.
    */
   readonly returnUrl?: string;
+  /**
+   * Whether the buyer will open the link on a phone. Alipay then gives a link that opens its app, if
+   * `services.payments.alipay.mobileWebsite` is set. The pages of the other providers adapt by themselves.
+   */
+  readonly onPhone?: boolean;
 }
 
 /** An order with its price and payment deadline. */

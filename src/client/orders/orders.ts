@@ -131,8 +131,12 @@ export class Orders implements OrdersApi {
   }
 
   async pay(reference: string, options: PayOptions = {}): Promise<PaymentLink> {
-    const { returnUrl } = options;
-    const request = { ...orderRequest(reference, options), ...(returnUrl && { returnUrl }) };
+    const { returnUrl, onPhone } = options;
+    const request = {
+      ...orderRequest(reference, options),
+      ...(returnUrl && { returnUrl }),
+      ...(onPhone && { onPhone }),
+    };
     const link = await this.services.ask(PAYMENTS.begin, request, options);
     const { payment, url, amount, currency, state } = link;
     return { payment, url, amount, currency, state };

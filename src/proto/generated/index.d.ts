@@ -22348,6 +22348,9 @@ export namespace railkv {
             /** GetPlacedRequest skipProvider. */
             skipProvider: boolean;
 
+            /** GetPlacedRequest onPhone. */
+            onPhone: boolean;
+
             /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -22394,6 +22397,9 @@ export namespace railkv {
 
                 /** GetPlacedRequest skipProvider */
                 skipProvider?: (boolean|null);
+
+                /** GetPlacedRequest onPhone */
+                onPhone?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -56837,6 +56837,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [barcodes] GetPlacedRequest barcodes
              * @property {string|null} [returnUrl] GetPlacedRequest returnUrl
              * @property {boolean|null} [skipProvider] GetPlacedRequest skipProvider
+             * @property {boolean|null} [onPhone] GetPlacedRequest onPhone
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -56909,6 +56910,14 @@ export const railkv = $root.railkv = (() => {
             GetPlacedRequest.prototype.skipProvider = false;
 
             /**
+             * GetPlacedRequest onPhone.
+             * @member {boolean} onPhone
+             * @memberof railkv.v1.GetPlacedRequest
+             * @instance
+             */
+            GetPlacedRequest.prototype.onPhone = false;
+
+            /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetPlacedRequest
@@ -56950,6 +56959,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.returnUrl);
                 if (message.skipProvider != null && message.skipProvider !== false)
                     writer.uint32(/* id 12, wireType 0 =*/96).bool(message.skipProvider);
+                if (message.onPhone != null && message.onPhone !== false)
+                    writer.uint32(/* id 20, wireType 0 =*/160).bool(message.onPhone);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -57037,6 +57048,15 @@ export const railkv = $root.railkv = (() => {
                                 message.skipProvider = value;
                             else
                                 delete message.skipProvider;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.onPhone = value;
+                            else
+                                delete message.onPhone;
                             continue;
                         }
                     }

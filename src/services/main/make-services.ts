@@ -3,6 +3,7 @@ import { fail } from '../../env/invariant.js';
 import type { BarcodeSigner } from '../../proto/barcode.js';
 import { Contacts } from '../contacts.js';
 import { httpSend } from '../http/http-client.js';
+import { BuyerOrders } from '../orders/buyer-orders.js';
 import { FareRecorder } from '../orders/fare-recorder.js';
 import { Orders } from '../orders/orders.js';
 import { PassengerIds } from '../orders/passenger-ids.js';
@@ -65,6 +66,7 @@ export function factoriesOf({
           all.find(({ name }) => name === provider) ?? fail(`the provider ${provider} has no settings`),
         others: all.filter(({ name }) => name !== provider),
         clusters: { own: clusterId, formerly },
+        lists: new BuyerOrders(railkv.kv),
         env,
       });
     },

@@ -3,12 +3,14 @@
  *
  * New orders are appended to page 0. When it is full, its older half is archived as page 1, 2 and so on. Page 0 keeps a short note of
  * each archived order that still counts towards the buyer's limits. An order is added right after its seats are held, so every listed
- * order did exist. Only the order's row has its current state, and listings omit a reference whose row has been deleted.
+ * order did exist. If that write fails, it is repeated before the order's payment begins, so every paid order is listed.
+ *
+ * Only the order's row has its current state, and listings omit a reference whose row has been deleted.
  *
  * list-pruning.ts drops the references to retired runs. Adding an order also drops those that are older than `LISTED_MS`, which
  * bounds the lists of a cluster that retires no runs.
  */
-import type { CallOptions, RailkvClient } from '../../client/index.js';
+import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
@@ -104,6 +106,29 @@ export class BuyerOrders {
       again,
       call,
     );
+  }
+
+  /**
+   * Adds an order that may be missing from its buyer's list. It is nearly always there, which one read from any replica shows.
+   * @throws RailkvError SERVER_BUSY if the order may still be missing.
+   */
+  async ensure(
+    buyer: string,
+    { reference, createdMs }: Pick<Order, 'reference' | 'createdMs'>,
+  ): Promise<void> {
+    const newest = (): Promise<Page> => this.newest(buyer, {});
+    try {
+      const found = await this.kv.get(pageKey(buyer, 0), { read: 'stale' });
+      if (found && decodePage(found.value)?.orders.some((listed) => listed.reference === reference)) return;
+      await this.add(buyer, await newest(), { reference, placedMs: createdMs }, newest, {});
+    } catch (cause) {
+      if (!(cause instanceof RailkvError)) throw cause;
+      throw new RailkvError(
+        'SERVER_BUSY',
+        `order ${reference} cannot be added to its buyer's list at the moment (${cause.message}): try again`,
+        { cause },
+      );
+    }
   }
 
   /** Deletes the oldest archived pages if they have no current order. @returns the new value of `deleted` */

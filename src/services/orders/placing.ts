@@ -6,10 +6,8 @@
  * rejected.
  */
 
-import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, Order, Passenger, Price, RailkvClient } from '../../client/index.js';
 import type { Clock, Logger } from '../../env/env.js';
-import type { Fares } from '../../fares/fares.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
@@ -21,11 +19,11 @@ import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
+import { faresOf, holdMs, invalid, type OrderIntent } from './order-intent.js';
 import type { Pricing } from './pricing.js';
-import { fareOfKind } from './reduced-fares.js';
 import { sum } from './refund-quote.js';
-import { refundTermsOf, timeToPayMs } from './rules.js';
-import { allowsPurchase, type Plan, type PlannedStop, type RunPlans, stopOf } from './run-plans.js';
+import { refundTermsOf } from './rules.js';
+import { allowsPurchase, type RunPlans, stopOf } from './run-plans.js';
 import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
 
@@ -44,22 +42,6 @@ export interface PlacingParts {
   readonly rooms: Pick<Rooms, 'covers' | 'admit' | 'watchOrder' | 'refresh'>;
   readonly clock: Clock;
   readonly log: Logger;
-}
-
-/** A validated order request, with its stops resolved against the run's timetable. */
-interface OrderIntent {
-  readonly key: string;
-  readonly keyUse: pb.KeyUse;
-  readonly reference: string;
-  readonly plan: Plan;
-  readonly from: PlannedStop;
-  readonly to: PlannedStop;
-  readonly class: string;
-  readonly passengers: readonly pb.Passenger.$Properties[];
-  /** The total price that the buyer was shown, or 0 to accept any price. */
-  readonly price: number;
-  /** The longest hold that the buyer wants. The rules may shorten it. */
-  readonly holdMs: number;
 }
 
 export class Placing {
@@ -328,10 +310,10 @@ export class Placing {
   }
 
   /**
-   * Adds the order to the buyer's list. The order remains valid even if that fails. It is cancelled only if a concurrent order
-   * turns out to have used up the buyer's limits, or to have the same key.
+   * Adds the order to the buyer's list. If that fails, the start of its payment repeats it, or the caller's retry if it is free.
+   * The order is cancelled only if a concurrent order turns out to have used up the buyer's limits, or to have the same key.
    * @param page The list as it was read before the hold, or undefined to read it now.
-   * @throws RailkvError ORDER_LIMIT, REQUEST_ID_REUSED
+   * @throws RailkvError ORDER_LIMIT, REQUEST_ID_REUSED, UNKNOWN
    */
   async #list(
     buyer: string,
@@ -348,7 +330,8 @@ export class Placing {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason !== 'ORDER_LIMIT' && error.reason !== 'REQUEST_ID_REUSED') {
         log.warn({ reference, err: error }, "order could not be added to its buyer's list");
-        return;
+        if (order.money !== undefined) return;
+        throw unknown({ key: parseOrderReference(reference)?.orderId ?? '', reference }, error);
       }
       const [undo, done] =
         order.money === undefined
@@ -394,10 +377,10 @@ const soldOut = ({ key }: OrderIntent): RailkvError =>
     metadata: { requestId: key },
   });
 
-const unknown = ({ key, reference }: OrderIntent, cause: unknown): RailkvError =>
+const unknown = ({ key, reference }: Pick<OrderIntent, 'key' | 'reference'>, cause: unknown): RailkvError =>
   new RailkvError(
     'UNKNOWN',
-    `order ${reference} may have been placed, but cannot be read now: place it again with the same key`,
+    `order ${reference} may have been placed, but that cannot be confirmed now: place it again with the same key`,
     {
       metadata: { requestId: key, reference },
       cause,
@@ -439,61 +422,3 @@ const reused = (reference: string): RailkvError =>
   new RailkvError('REQUEST_ID_REUSED', `this key belongs to a different order, ${reference}: use a new key`, {
     metadata: { reference },
   });
-
-/** @throws RailkvError INVALID_REQUEST, NO_FARE, PRICE_CHANGED */
-function faresOf(
-  intent: OrderIntent,
-  fares: Fares,
-  { rules }: Tariff,
-): { readonly fares: readonly number[]; readonly currency: string } {
-  const { plan, from, to, passengers, price } = intent;
-  const count = passengers.length;
-  if (count === 0 || count > rules.passengersAnOrder)
-    throw invalid(
-      'passengers',
-      `an order has 1 to ${rules.passengersAnOrder} passengers, this one has ${count}`,
-    );
-  const { run, classes } = plan;
-  if (!classes.includes(intent.class))
-    throw new RailkvError(
-      'CLASS_NOT_FOUND',
-      `${run.train} has no class ${intent.class}: it has ${classes.join(', ')}`,
-    );
-  const quote = fares.quote({ ...run, from, to, classes }, intent.class);
-  if (quote.kind !== 'fare') {
-    const fault = quote.kind === 'conflict' ? 'conflicting fares' : 'no price';
-    throw new RailkvError(
-      'NO_FARE',
-      `${run.train} has ${fault} from ${from.name} to ${to.name} in ${intent.class}${quote.why && `: ${quote.why}`}`,
-      { metadata: { cause: quote.kind, lineHasFares: String(fares.lines.has(run.line)) } },
-    );
-  }
-  const { currency } = fares.table;
-  const amounts = passengers.map(({ kind }) =>
-    fareOfKind(rules.reducedFares, kind ?? '', quote.amount, currency),
-  );
-  const total = sum(amounts);
-  if (price !== 0 && price !== total)
-    throw new RailkvError(
-      'PRICE_CHANGED',
-      `the price is now ${formatAmount(total, currency)}, not ${formatAmount(price, currency)}: nothing was ordered`,
-      { metadata: { price: String(total), currency } },
-    );
-  return { fares: amounts, currency };
-}
-
-/** @throws RailkvError NOT_YET_ON_SALE, DEPARTED */
-function holdMs({ plan, from, holdMs: asked }: OrderIntent, { rules }: Tariff, nowMs: number): number {
-  if (nowMs < from.opensMs)
-    throw new RailkvError(
-      'NOT_YET_ON_SALE',
-      `the sale for this journey opens at ${new Date(from.opensMs).toISOString()}`,
-      { metadata: { opensMs: String(from.opensMs) } },
-    );
-  const leftMs = from.departureMs - nowMs;
-  if (leftMs > 0) return Math.min(timeToPayMs(rules, leftMs), asked);
-  throw new RailkvError('DEPARTED', `${plan.run.train} has left ${from.name}`);
-}
-
-const invalid = (field: string, message: string): RailkvError =>
-  new RailkvError('INVALID_REQUEST', message, { metadata: { field } });

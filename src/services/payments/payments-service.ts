@@ -21,7 +21,13 @@ import type {
   Webhook,
   Worker,
 } from '../services.js';
-import { noSuchPayment, type PaymentClusters, type PaymentStore, Payments } from './payments.js';
+import {
+  noSuchPayment,
+  type OrderLists,
+  type PaymentClusters,
+  type PaymentStore,
+  Payments,
+} from './payments.js';
 import { PeriodicReconciliation } from './periodic-reconciliation.js';
 import { PollLimiter } from './poll-limiter.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
@@ -40,6 +46,8 @@ export interface PaymentParts {
   /** Providers that only close and refund the payments that they took earlier. */
   readonly others?: readonly PaymentProvider[];
   readonly clusters: PaymentClusters;
+  /** Absent if the orders are held without the order service, so that their buyers have no lists. */
+  readonly lists?: OrderLists;
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
@@ -79,7 +87,7 @@ export class ProviderPayments
 
   constructor(private readonly parts: PaymentParts) {
     const { store, provider, others, clusters, env } = parts;
-    this.payments = new Payments(store, provider, clusters, others);
+    this.payments = new Payments(store, provider, clusters, others, parts.lists);
     this.monitor = new ProviderMonitor(this.payments.providers, env);
     this.#polls = new PollLimiter(env.clock);
     for (const each of this.payments.providers) {
@@ -96,14 +104,12 @@ export class ProviderPayments
 
   async begin(
     caller: Caller,
-    { reference, buyer, returnUrl }: pb.GetPlacedRequest.$Properties,
+    { reference, buyer, returnUrl, onPhone }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PaymentWay.$Properties> {
     const owner = actingFor(caller, buyer).caller;
-    return wayOf(
-      await this.payments
-        .begin(reference ?? '', owner, this.parts.env.clock.wallMs(), checkReturnUrl(caller, returnUrl))
-        .catch(this.#probeAndRethrow),
-    );
+    const page = { returnUrl: checkReturnUrl(caller, returnUrl), onPhone: onPhone === true };
+    const begun = this.payments.begin(reference ?? '', owner, this.parts.env.clock.wallMs(), page);
+    return wayOf(await this.monitor.watch(begun));
   }
 
   async look(
@@ -151,9 +157,8 @@ export class ProviderPayments
     const id = provider.verify({ headers, body });
     if (id !== undefined) {
       admit?.();
-      const payment = await provider.get(id);
-      if (payment === undefined) throw noSuchPayment(id);
-      if (this.payments.isOurs(payment)) await this.payments.changed(payment);
+      const payment = await (provider.getNotified?.(id, { headers, body }) ?? existing(provider, id));
+      if (payment !== undefined && this.payments.isOurs(payment)) await this.payments.changed(payment);
     }
     this.#counts.webhooks += 1;
     return provider.webhookReply;
@@ -188,16 +193,10 @@ export class ProviderPayments
     });
   }
 
-  /** Probes the providers after an error that may come from one of them, so that an outage is reported quickly. */
-  readonly #probeAndRethrow = (error: unknown): never => {
-    if (!(error instanceof RailkvError) || error.reason === 'SERVER_BUSY') this.monitor.probeSoon();
-    throw error;
-  };
-
   /** Processes one order from the outbox. It throws if the task is unfinished, and the nodes then redeliver the order. */
   async #settle(owed: OwedOrder): Promise<void> {
     try {
-      await this.payments.settle(owed);
+      await this.monitor.watch(this.payments.settle(owed));
       this.#counts.settled += 1;
     } catch (error) {
       this.#counts.failed += 1;
@@ -209,6 +208,12 @@ export class ProviderPayments
       throw error;
     }
   }
+}
+
+async function existing(provider: PaymentProvider, id: string): Promise<ProviderPayment> {
+  const payment = await provider.get(id);
+  if (payment === undefined) throw noSuchPayment(id);
+  return payment;
 }
 
 const wayOf = ({ id, url, amount, currency, state }: ProviderPayment): pb.PaymentWay.$Properties => ({

@@ -22,6 +22,7 @@ import {
   updatesFor,
 } from './differences.js';
 import {
+  type PageChoices,
   type PaymentProvider,
   type PaymentTerms,
   type ProviderPayment,
@@ -37,6 +38,12 @@ const PENDING_RETRY_MS = 2_000;
 export interface PaymentStore {
   readonly tickets: Pick<TicketsApi, 'order'>;
   readonly ledger: Pick<LedgerApi, 'openPayment' | 'paid' | 'unpaid' | 'moneyBack'>;
+}
+
+/** The buyers' order lists. */
+export interface OrderLists {
+  /** Adds the order to its buyer's list unless it is there, and throws if that is not certain. */
+  ensure(buyer: string, order: Order): Promise<void>;
 }
 
 /** The clusters whose payments this service may close or refund. */
@@ -62,29 +69,38 @@ export class Payments {
     private readonly provider: PaymentProvider,
     private readonly clusters: PaymentClusters,
     others: readonly PaymentProvider[] = [],
+    private readonly lists?: OrderLists,
   ) {
     this.providers = [provider, ...others];
   }
 
   /**
    * Creates the order's payment, or returns the existing one. The payment is recorded in the store before its link is returned,
-   * so nobody can pay a payment that the store does not know.
-   * @param returnUrl Replaces the configured return address. It never causes a second payment, so an existing one may keep its address.
+   * so nobody can pay a payment that the store does not know. The order is listed before that, so a paid order is always listed.
+   * @param page The choices never cause a second payment, so an existing payment may keep its page.
    * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE, NO_FARE, DEPARTED or
    *   WRONG_CLUSTER
    */
-  async begin(reference: string, buyer: string, nowMs: number, returnUrl?: string): Promise<ProviderPayment> {
+  async begin(
+    reference: string,
+    buyer: string,
+    nowMs: number,
+    page: PageChoices = {},
+  ): Promise<ProviderPayment> {
     const order = await this.order(reference, buyer);
-    const known = order.money?.payment && (await this.get(order.money.payment, order, buyer, returnUrl));
+    const known = order.money?.payment && (await this.get(order.money.payment, order, buyer, page));
     // A paid or pending payment is returned in any state of the order. An open payment link is returned only while paying it can
     // still buy the tickets.
     if (known && (known.state === 'paid' || known.state === 'pending')) return known;
     checkPayable(order, nowMs);
     if (known) return known;
-    const terms = { ...this.#termsOf(order, buyer), payByMs: order.holdUntilMs ?? 0, returnUrl };
+    const terms = { ...this.#termsOf(order, buyer), payByMs: order.holdUntilMs ?? 0, ...page };
     const problem = this.provider.priceProblem(terms.currency, terms.amount);
     if (problem !== undefined) throw new RailkvError('NO_FARE', `${reference} cannot be paid: ${problem}`);
-    const made = await this.provider.create(terms, keyOfOrder(terms.order));
+    const [made] = await Promise.all([
+      this.provider.create(terms, keyOfOrder(terms.order)),
+      this.lists?.ensure(buyer, order),
+    ]);
     this.#checkOurs(made);
     const { money } = await this.store.ledger.openPayment(reference, made.id, { buyer });
     // A concurrent call may have created and recorded a different payment first. That happens if the provider has forgotten the
@@ -92,7 +108,7 @@ export class Payments {
     // payment created here is never shown to the buyer.
     return money?.payment === undefined || money.payment === made.id
       ? made
-      : await this.get(money.payment, order, buyer, returnUrl);
+      : await this.get(money.payment, order, buyer, page);
   }
 
   /**
@@ -162,6 +178,9 @@ export class Payments {
 
   /** Sends the store every update that the order lacks for this payment, and returns the updated order. */
   async updateOrder(order: Order, buyer: string, payment: ProviderPayment): Promise<Order> {
+    // A restored order may be older than its payment, and then also older than its entry in the list.
+    if (payment.paid !== undefined && order.money?.payment === undefined)
+      await this.lists?.ensure(buyer, order);
     let updated = order;
     for (const news of updatesFor(order, payment)) updated = await this.#record(order.reference, buyer, news);
     return updated;
@@ -177,11 +196,11 @@ export class Payments {
 
   /**
    * Fetches a payment of an order from its provider.
-   * @param returnUrl The return address, for a provider that builds a new payment link on every call.
+   * @param page The caller's choices, for a provider that builds a new payment link on every call.
    * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
    */
-  async get(id: string, order: Order, buyer: string, returnUrl?: string): Promise<ProviderPayment> {
-    const payment = await this.providerOf(id).get(id, { ...this.#recorded(id, order, buyer), returnUrl });
+  async get(id: string, order: Order, buyer: string, page: PageChoices = {}): Promise<ProviderPayment> {
+    const payment = await this.providerOf(id).get(id, { ...this.#recorded(id, order, buyer), ...page });
     if (payment === undefined) throw noSuchPayment(id);
     this.#checkOurs(payment);
     return payment;

@@ -59,4 +59,43 @@ describe('the provider monitor', () => {
     await monitor.stop();
     expect(clock.timers).toBe(0);
   });
+
+  it.each([undefined, 20])(
+    'notices a provider that hangs, and its return (rate limit: %s)',
+    async (callsPerSecond) => {
+      const clock = new VirtualClock();
+      const never = new Promise<void>(() => {});
+      let response = Promise.resolve();
+      const provider = { name: 'bank', callsPerSecond, probe: () => response } as PaymentProvider;
+      const monitor = new ProviderMonitor([provider], { clock, log: silentLogger });
+      monitor.start();
+      await clock.advance(60_000);
+      response = never;
+      void monitor.watch(never);
+      await clock.advance(4_000);
+      expect(monitor.isUnreachable).toBe(false);
+      await clock.advance(4_000);
+      expect(monitor.isUnreachable).toBe(true);
+      response = Promise.resolve();
+      await clock.advance(4_000);
+      expect([monitor.isUnreachable, monitor.faults()]).toEqual([false, []]);
+    },
+  );
+
+  it('does not take a rate limit, or an outage of a former provider, for an outage of payments', async () => {
+    const clock = new VirtualClock();
+    const failing = (name: string, retryAfterMs: number) =>
+      ({
+        name,
+        probe: () => Promise.reject(new RailkvError('SERVER_BUSY', 'busy', { retryAfterMs })),
+      }) as unknown as PaymentProvider;
+    const monitor = new ProviderMonitor([failing('stripe', 1_000), failing('alipay', 0)], {
+      clock,
+      log: silentLogger,
+    });
+    monitor.start();
+    await clock.advance(20_000);
+    expect(monitor.isUnreachable).toBe(false);
+    expect(monitor.faults()).toMatchObject([{ cause: expect.stringContaining('alipay is unavailable') }]);
+  });
 });

@@ -54,7 +54,17 @@ export interface PaymentProvider {
   verify(webhook: ProviderWebhook): string | undefined;
 
   /**
-   * Makes one cheap call to check the connection and the credentials.
+   * Fetches the payment of a verified webhook, for a provider whose webhooks need more than `get`.
+   * @param named The result of `verify`, which may be any id that this method can resolve.
+   * @returns undefined if the payment turns out not to be one of railkv.
+   */
+  getNotified?(named: string, webhook: ProviderWebhook): Promise<ProviderPayment | undefined>;
+
+  /** Returns why the provider has recently refused a call because of the account's credentials, permissions or settings. */
+  refusal?(): string | undefined;
+
+  /**
+   * Makes cheap calls to check the connection, the credentials and the permissions.
    * @throws RailkvError SERVER_BUSY if the provider is unavailable. Any other error means that it rejects the call.
    */
   probe(): Promise<void>;
@@ -66,16 +76,22 @@ export interface PaymentProvider {
  */
 export const providerOf = (payment: string): string => /^([a-z]+):/.exec(payment)?.[1] ?? 'sandbox';
 
+/** The caller's choices for the payment page. They may differ between two calls for one payment. */
+export interface PageChoices {
+  /** The page to which the buyer returns, if the caller has replaced the configured one. */
+  readonly returnUrl?: string | undefined;
+  /** True if the buyer will open the page on a phone. */
+  readonly onPhone?: boolean | undefined;
+}
+
 /** The facts about an order that a provider needs to charge for it. */
-export interface PaymentTerms {
+export interface PaymentTerms extends PageChoices {
   readonly order: PaidOrder;
   /** In the currency's smallest unit according to ISO 4217, as are all amounts of this interface. */
   readonly amount: number;
   readonly currency: string;
   /** A description of the purchase for the payment page. */
   readonly title: string;
-  /** The page to which the buyer returns, if the caller has replaced the configured one. It may differ between two calls. */
-  readonly returnUrl?: string | undefined;
   /** The payment deadline, in milliseconds since the epoch. It is the same each time that a payment is created for the order. */
   readonly payByMs: number;
 }
@@ -116,6 +132,11 @@ export interface PaidOrder {
   readonly reference: string;
   readonly buyer: string;
 }
+
+/** The order of a payment that railkv created, but whose order the provider does not return. It may belong to any cluster. */
+export const UNKNOWN_ORDER: PaidOrder = { cluster: '', reference: '', buyer: '' };
+
+export const hasUnknownOrder = ({ order }: ProviderPayment): boolean => order.reference === '';
 
 export interface ProviderPayment {
   readonly id: string;

@@ -4,11 +4,15 @@
  *
  * The placement driver (group 0) is saved first, because it lists the groups. If a group splits in the meantime, its file no
  * longer matches that list, so the placement driver and the affected groups are saved again.
+ *
+ * The plain keys are saved last, because they contain the buyers' order lists. An order is listed before its payment begins, so the
+ * snapshot then lists every paid order that it contains.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster, RailkvClient } from '../../../client/index.js';
 import { RailkvError } from '../../../client/index.js';
+import { isPlainSpace } from '../../../proto/keys.js';
 import { groupsOfRows, takePlacementRows } from '../../../server/recovery/restore.js';
 import type { PlacedGroup } from '../../../shard/descriptor.js';
 import { syncDirectory } from '../../../store/level/level-disk.js';
@@ -122,7 +126,10 @@ async function saveGroups(
     const rows = new Map<string, Uint8Array>();
     saved.set(0, await saveGroup(client, directory, 0, (chunk) => takePlacementRows(rows, chunk)));
     const placed = groupsOfRows(rows).filter(({ group }) => group !== 0);
-    const open = placed.filter((group) => !fits(group, saved.get(group.group)));
+    const open = [
+      ...placed.filter((group) => !hasPlainKeys(group) && !fits(group, saved.get(group.group))),
+      ...placed.filter(hasPlainKeys),
+    ];
     const progress = startProgress(invocation.terminal, 'saving groups', open.length);
     try {
       for (const [done, { group }] of open.entries()) {
@@ -139,6 +146,8 @@ async function saveGroups(
     next: 'save again when fewer groups are being split',
   });
 }
+
+const hasPlainKeys = ({ range }: PlacedGroup): boolean => isPlainSpace(range.start);
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
