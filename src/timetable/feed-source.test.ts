@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -145,3 +145,12 @@ it('a single feed file passed instead of its folder is distinguished from a corr
   renameSync(join(folder, 'stops.txt'), join(folder, 'stops.dat'));
   await expect(readTimetable(join(folder, 'stops.dat'), DEFAULTS)).rejects.toThrow(/it is not a zip file/);
 });
+
+it.each(['\n', '\r\n<!DOCTYPE html><html></html>\r\n', '\0'.repeat(10_000)])(
+  'reads a zip file with bytes after its end (%#)',
+  async (tail) => {
+    const path = writeZip({});
+    appendFileSync(path, tail);
+    expect(await trainsAt(path)).toEqual(namesOf(await planOf({})));
+  },
+);

@@ -1,11 +1,12 @@
 /** Gives access to the files of a GTFS feed in a folder or a zip archive. The feed may be at the top level or in one subfolder. */
 
 import { createReadStream } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { promisify } from 'node:util';
 import { crc32 } from '@node-rs/crc32';
-import { type Entry, open as openZip, type ZipFile } from 'yauzl';
+import { type Entry, fromBuffer, type Options, open as openZip, type ZipFile } from 'yauzl';
 import { describe } from '../env/describe.js';
 import { type FeedFiles, feedFiles } from './feed-files.js';
 import { TimetableError } from './finding.js';
@@ -106,26 +107,38 @@ function openEntry(archive: ZipFile, entry: Entry): Promise<Readable> {
   });
 }
 
+/** The record that ends a zip archive. Its last two bytes give the length of a comment that follows it. */
+const END_RECORD = { signature: 'PK\x05\x06', bytes: 22 };
+
+/** Opens an archive. Bytes after its end are ignored, as unzip does, because some download servers append an HTML page. */
+async function openZipFile(path: string): Promise<ZipFile> {
+  const options = { lazyEntries: true, autoClose: false };
+  try {
+    return await promisify<string, Options, ZipFile>(openZip)(path, options);
+  } catch (error) {
+    if (!describe(error).startsWith('Invalid comment length')) throw error;
+    const bytes = await readFile(path);
+    const commentAt = bytes.lastIndexOf(END_RECORD.signature, -END_RECORD.bytes) + END_RECORD.bytes;
+    bytes.writeUInt16LE(0, commentAt - 2);
+    return await promisify<Buffer, Options, ZipFile>(fromBuffer)(bytes.subarray(0, commentAt), options);
+  }
+}
+
 /** Opens an archive and lists its files by path. */
-function listArchive(path: string): Promise<{ archive: ZipFile; entries: ReadonlyMap<string, Entry> }> {
-  return new Promise((resolve, reject) => {
-    openZip(path, { lazyEntries: true, autoClose: false }, (error, archive) => {
-      if (error) {
-        reject(error);
-        return;
-      }
-      const entries = new Map<string, Entry>();
-      archive.on('entry', (entry: Entry) => {
-        const { fileName, crc32: sum } = entry;
-        const twin = entries.get(fileName);
-        if (twin !== undefined && twin.crc32 !== sum)
-          reject(new Error(`it has two different files named ${fileName}: create the archive again`));
-        if (!fileName.endsWith('/')) entries.set(fileName, entry);
-        archive.readEntry();
-      });
-      archive.on('end', () => resolve({ archive, entries }));
-      archive.on('error', reject);
+async function listArchive(path: string): Promise<{ archive: ZipFile; entries: ReadonlyMap<string, Entry> }> {
+  const archive = await openZipFile(path);
+  return await new Promise((resolve, reject) => {
+    const entries = new Map<string, Entry>();
+    archive.on('entry', (entry: Entry) => {
+      const { fileName, crc32: sum } = entry;
+      const twin = entries.get(fileName);
+      if (twin !== undefined && twin.crc32 !== sum)
+        reject(new Error(`it has two different files named ${fileName}: create the archive again`));
+      if (!fileName.endsWith('/')) entries.set(fileName, entry);
       archive.readEntry();
     });
+    archive.on('end', () => resolve({ archive, entries }));
+    archive.on('error', reject);
+    archive.readEntry();
   });
 }
