@@ -1,7 +1,7 @@
-# Seat layouts of China's high-speed trains (G, D and C). railkv uses this file when no layout file is given.
+# Seat layouts of China's high-speed trains (G, D and C). railkv uses this file when no layout file is given or saved.
 #
 # `layouts` describes the train types. Each entry of `coaches` is one coach, or a range of identical coaches:
-#   coach    the coach number, or a range such as 3-8
+#   coach    the coach number from 1 to 999, or a range such as 3-8. A train has at most 32 coaches
 #   class    the seat class that a purchase names, as one word
 #   rows     the number of rows, which are numbered from 1
 #   letters  the seats of a row, from one side to the other
@@ -14,7 +14,7 @@
 #   lines    line ids
 #   routes   route_id values of the timetable
 #   layout   the name of the layout
-# A rule without trains, lines or routes matches every train.
+# A rule without trains, lines or routes matches every train. An import warns of any other rule that applies to no train.
 layouts:
   sixteen-coaches: # 24 business, 112 first, 1,045 second
     coaches:

@@ -1,5 +1,5 @@
 /** Parses hand-written YAML and validates it against a zod schema. Every error names its line and column. */
-import { type ErrorCode, isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import { type ErrorCode, isMap, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
 import { z } from 'zod';
 import { describe } from '../env/describe.js';
 import { FileError } from './file-error.js';
@@ -13,9 +13,15 @@ const SYNTAX_MESSAGES: Partial<Record<ErrorCode, string>> = {
 
 /**
  * @param path Used only in error messages.
+ * @param textKeys The keys whose values, or lists of values, are text even if they look like numbers.
  * @throws FileError with all syntax errors, or else all schema violations
  */
-export function parseYaml<S extends z.ZodType>(text: string, path: string, schema: S): z.output<S> {
+export function parseYaml<S extends z.ZodType>(
+  text: string,
+  path: string,
+  schema: S,
+  textKeys: readonly string[] = [],
+): z.output<S> {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines });
   const at = (offset: number): string => {
@@ -31,6 +37,7 @@ export function parseYaml<S extends z.ZodType>(text: string, path: string, schem
         (error) => `${at(error.pos[0])}: ${SYNTAX_MESSAGES[error.code] ?? firstLine(error.message)}`,
       ),
     );
+  keepAsText(document, textKeys);
   const parsed = schema.safeParse(plainValue(document, path), { error: defaultMessage });
   if (parsed.success) return parsed.data;
   throw new FileError(
@@ -40,6 +47,17 @@ export function parseYaml<S extends z.ZodType>(text: string, path: string, schem
       ),
     ),
   );
+}
+
+/** Restores the spelling of the values of these keys, because YAML reads 007 as 7, and 1E3 as 1000. */
+function keepAsText(document: ReturnType<typeof parseDocument>, keys: readonly string[]): void {
+  visit(document, {
+    Pair(_, { key, value }) {
+      if (!isScalar(key) || !keys.some((each) => each === key.value)) return;
+      for (const item of isSeq(value) ? value.items : [value])
+        if (isScalar(item) && ['number', 'boolean'].includes(typeof item.value)) item.value = item.source;
+    },
+  });
 }
 
 /** @throws FileError if an alias is undefined, or if there are so many aliases that expanding them could exhaust memory */

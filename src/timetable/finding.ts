@@ -19,6 +19,7 @@ export type FindingCode =
   | 'TIMEZONES_DIFFER'
   | 'NO_TRAIN_NUMBER'
   | 'NO_SERVICE'
+  | 'UNUSED_LAYOUT_RULE'
   | 'OUTSIDE_PERIOD'
   | 'NOTHING_TO_PUBLISH';
 

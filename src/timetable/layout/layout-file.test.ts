@@ -1,5 +1,8 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { FileError } from '../../text/file-error.js';
+import { readSource } from '../publish/source.js';
+import { writeFeed } from '../testing/feeds.js';
 import { defaultLayouts, parseLayouts } from './layout-file.js';
 import { trainPattern } from './train-pattern.js';
 
@@ -132,6 +135,13 @@ describe('a layout file that is wrong', () => {
       file(COACH, '[{ layout: two }]'),
       'l.yaml:5:19: rules.0.layout: there is no layout "two"',
     ],
+    [
+      'names a coach by a letter',
+      file(COACH.replace('1', 'A')),
+      'l.yaml:4:18: layouts.one.coaches.0.coach: a coach is',
+    ],
+    ['has a coach number of four digits', file(COACH.replace('1', '1000')), 'coach numbers go from 1 to 999'],
+    ['has too many coaches', file(COACH.replace('1', '101-133')), '33 coaches, at most 32'],
     ['has no rules', `layouts:\n  one: { coaches: [${COACH}] }\n`, 'rules'],
     ['is no YAML', 'layouts: [', 'l.yaml:1:'],
     ['names an alias that is not there', 'layouts: *a\n', 'l.yaml:1:1: Unresolved alias'],
@@ -144,5 +154,33 @@ describe('a layout file that is wrong', () => {
 
   it('reports all its errors together', () => {
     expect(complaints(file('{ coach: 0, class: a b, rows: 2, letters: AB }'))).toHaveLength(2);
+  });
+});
+
+describe('a layout file as railways write it', () => {
+  it.each([
+    ['254', [254]],
+    ['31-33', [31, 32, 33]],
+    ['31 – 32', [31, 32]],
+  ])('numbers its coaches %s', (text, numbers) => {
+    const layout = parseLayouts(file(COACH.replace('1', text)), 'l.yaml').layoutOf(asked('G1'));
+    expect(layout?.coaches.map(({ number }) => number)).toEqual(numbers);
+  });
+
+  it('keeps the spelling of names that look like numbers', () => {
+    const rules = '[{ trains: [101, 007, 1E3], routes: [1.10], layout: one }]';
+    const layouts = parseLayouts(file(COACH.replace('second', '2'), rules), 'l.yaml');
+    const classOf = (train: string) => layouts.layoutOf(asked(train, '1.10'))?.coaches[0]?.class;
+    expect(['101', '007', '1E3', '7', '1000'].map(classOf)).toEqual(['2', '2', '2', undefined, undefined]);
+  });
+
+  it('causes a warning for a rule that applies to no train', async () => {
+    const rules = '[{ lines: [Northern], layout: one }, { trains: [ICE*], layout: one }, { layout: one }]';
+    const path = writeFeed({ 'seats.yaml': file(COACH, rules) });
+    const layout = join(path, 'seats.yaml');
+    const { findings } = await readSource({ path, layout, from: '2026-12-01', days: 1, nowMs: 0 });
+    expect(findings).toMatchObject([
+      { file: layout, message: expect.stringContaining('rule 1 (lines: Northern)') },
+    ]);
   });
 });

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { FileError } from '../../text/file-error.js';
 import { readTextFile, TextFileError } from '../../text/text-file.js';
 import { parseYaml } from '../../text/yaml-file.js';
-import { layoutFile, type SeatLayouts, seatLayouts } from './seat-layouts.js';
+import { layoutFile, type SeatLayouts, seatLayouts, TEXT_KEYS } from './seat-layouts.js';
 
 /**
  * @param encoding The encoding to use if the file is not Unicode.
@@ -26,7 +26,7 @@ export function readLayouts(path: string, encoding?: string): SeatLayouts {
  * @throws FileError if the text is invalid
  */
 export const parseLayouts = (text: string, path: string): SeatLayouts =>
-  seatLayouts(parseYaml(text, path, layoutFile));
+  seatLayouts(parseYaml(text, path, layoutFile, TEXT_KEYS));
 
 /** Returns the layouts that apply without --layout, which are those of China's high-speed trains. */
 export function defaultLayouts(): SeatLayouts {

@@ -18,7 +18,21 @@ export interface SeatLayouts {
   readonly layouts: ReadonlyMap<string, SeatLayout>;
   /** Returns the layout of the first matching rule, or undefined if no rule matches. */
   layoutOf(train: LayoutQuery): SeatLayout | undefined;
+  /** Describes each rule with a condition that `layoutOf` has not applied to any train so far. */
+  unusedRules(): string[];
 }
+
+const NO_SEATS: SeatLayout = { name: '', coaches: [], seatsByClass: new Map() };
+
+/** Fits every train, and has no seats. It is for reading a feed whose trains are only matched, and not published. */
+export const ANY_LAYOUT: SeatLayouts = {
+  layouts: new Map(),
+  layoutOf: () => NO_SEATS,
+  unusedRules: () => [],
+};
+
+/** The keys whose values are read as they are written, although YAML would take 101 or 007 for a number. */
+export const TEXT_KEYS = ['coach', 'class', 'trains', 'lines', 'routes', 'layout'];
 
 export interface SeatLayout {
   readonly name: string;
@@ -29,7 +43,8 @@ export interface SeatLayout {
 
 const ROWS_MAX = 99;
 const COACHES_MAX = 32;
-/** These two limits match those that the state machine enforces for a run. */
+/** These three limits match those that the state machine enforces for a run. */
+const COACH_NUMBER_MAX = 999;
 const SEATS_MAX = 10_000;
 const CLASSES_MAX = 16;
 
@@ -42,19 +57,21 @@ const complaints =
 const LETTERS = /^[A-Z]{1,10}$/;
 const letters = z.string().regex(LETTERS, 'seat letters are 1 to 10 capitals, such as ABCDF');
 
-const coachNumbers = z
-  .union([z.int(), z.string().regex(/^\d+(-\d+)?$/, 'a coach is a number such as 3, or a range such as 3-8')])
-  .transform((value, context): number[] => {
-    const [first = 0, last = first] = String(value).split('-').map(Number);
-    if (first < 1 || last < first || last > COACHES_MAX) {
-      context.addIssue({
-        code: 'custom',
-        message: `coach numbers go from 1 to ${COACHES_MAX}, and a range must be ascending`,
-      });
-      return z.NEVER;
-    }
-    return Array.from({ length: last - first + 1 }, (_, at) => first + at);
-  });
+const NOT_A_COACH = 'a coach is a number such as 3, or a range such as 3-8';
+
+const coachNumbers = z.string(NOT_A_COACH).transform((value, context): number[] => {
+  const refuse = (message: string): never => {
+    context.addIssue({ code: 'custom', message });
+    return z.NEVER;
+  };
+  // Word processors replace a hyphen with a dash.
+  const [, from, to = from] = /^(\d+)(?: ?\p{Pd} ?(\d+))?$/u.exec(value) ?? [];
+  if (from === undefined) return refuse(NOT_A_COACH);
+  const [first, last] = [Number(from), Number(to)];
+  if (first < 1 || last < first || last > COACH_NUMBER_MAX)
+    return refuse(`coach numbers go from 1 to ${COACH_NUMBER_MAX}, and a range must be ascending`);
+  return Array.from({ length: last - first + 1 }, (_, at) => first + at);
+});
 
 const coach = z
   .strictObject({
@@ -97,6 +114,7 @@ const layout = z
       for (const number of numbers) seen.add(number);
       seats += numbers.length * rows * row.length;
     }
+    if (seen.size > COACHES_MAX) complain(['coaches'], `${seen.size} coaches, at most ${COACHES_MAX}`);
     if (seats > SEATS_MAX) complain(['coaches'], `${seats} seats, at most ${SEATS_MAX}`);
     const classes = new Set(value.coaches.map((kind) => kind.class)).size;
     if (classes > CLASSES_MAX) complain(['coaches'], `${classes} classes, at most ${CLASSES_MAX}`);
@@ -127,6 +145,7 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
     Object.entries(file.layouts).map(([name, value]) => [name, seatLayout(name, value)]),
   );
   const rules = file.rules.map((value) => ({ ...value, patterns: value.trains?.map(trainPattern) }));
+  const unused = new Set(rules.filter((value) => conditionsOf(value) !== ''));
   const layoutOf = ({ line, route, train }: LayoutQuery): SeatLayout | undefined => {
     const fits = rules.find(
       (value) =>
@@ -134,10 +153,22 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
         (value.routes?.includes(route) ?? true) &&
         (value.patterns?.some((matches) => matches(train)) ?? true),
     );
-    return fits === undefined ? undefined : layouts.get(fits.layout);
+    if (fits === undefined) return undefined;
+    unused.delete(fits);
+    return layouts.get(fits.layout);
   };
-  return { layouts, layoutOf };
+  const unusedRules = (): string[] =>
+    [...unused].map(
+      (value) =>
+        `rule ${rules.indexOf(value) + 1} (${conditionsOf(value)}) applies to no train of these dates: use ids for lines and routes, and put the rule before more general ones`,
+    );
+  return { layouts, layoutOf, unusedRules };
 }
+
+const conditionsOf = (value: z.output<typeof rule>): string =>
+  (['trains', 'lines', 'routes'] as const)
+    .flatMap((key) => (value[key] ? `${key}: ${value[key].join(', ')}` : []))
+    .join('; ');
 
 function seatLayout(name: string, value: z.output<typeof layout>): SeatLayout {
   const coaches = value.coaches

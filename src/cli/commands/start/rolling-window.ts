@@ -19,9 +19,9 @@ import { errorReportOf } from '../../output/errors.js';
 import type { Terminal } from '../../terminal.js';
 import { SETTLE_MS } from '../timetable/follow.js';
 import { describeRound, renderFindings } from '../timetable/round-report.js';
+import { WINDOW_FILE } from '../timetable/saved-layout.js';
 import { sampleSource } from './sample.js';
 
-const FILE = '.window.json';
 const EVERY_MS = 3_600_000;
 
 const feedSchema = z.object({
@@ -59,7 +59,7 @@ export class RollingWindow {
 
   /** Makes this and later starts keep the feed on sale. */
   adopt(clusterId: string, feed: FeedWindow | 'sample'): void {
-    const file = join(this.options.data, FILE);
+    const file = join(this.options.data, WINDOW_FILE);
     writeFileSync(`${file}.new`, `${JSON.stringify({ clusterId, feed }, undefined, 2)}\n`, { flush: true });
     renameSync(`${file}.new`, file);
   }
@@ -117,7 +117,7 @@ export class RollingWindow {
     settleMs: number,
   ): TimetableFollower | undefined {
     const { data, sample, terminal } = this.options;
-    const file = join(data, FILE);
+    const file = join(data, WINDOW_FILE);
     const stored = existsSync(file) ? parseYaml(readTextFile(file), file, schema) : undefined;
     if (stored?.clusterId !== clusterId) return undefined;
     const { feed } = stored;

@@ -16,8 +16,6 @@ async function poll(feedMs: number, afterFirst?: (path: string) => void) {
   const header = { gtfsRealtimeVersion: '2.0', timestamp: feedMs / 1000 };
   const entity = [{ id: '1', tripUpdate: { trip: { tripId: 't2', startDate: '20261201' }, delay: 1200 } }];
   const path = writeFeed({
-    'layout.yaml':
-      'layouts: { one: { coaches: [{ coach: 1, class: second, rows: 3, letters: AB, windows: A, aisles: B }] } }\nrules: [{ layout: one }]\n',
     'updates.pb': bindings.transit_realtime.FeedMessage.encode({ header, entity }).finish(),
   });
   const runs = [...(await planOf({})).runs()];
@@ -44,7 +42,8 @@ async function poll(feedMs: number, afterFirst?: (path: string) => void) {
     path,
     from: 'today',
     days: 15,
-    layout: join(path, 'layout.yaml'),
+    // The default layout fits no train of this feed, and delays must apply all the same.
+    layout: undefined,
     nowMs,
   });
   const options = { location: join(path, 'updates.pb'), source, everyMs: 0, pollMs: 0, signal: stop.signal };

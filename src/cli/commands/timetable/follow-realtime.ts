@@ -8,6 +8,7 @@ import { dateIn } from '../../../text/time-zones.js';
 import { CANCELLED_SHARE_MAX } from '../../../timetable/amend/cancellation-limit.js';
 import { TimetableError } from '../../../timetable/finding.js';
 import type { FollowOptions } from '../../../timetable/follow/follower.js';
+import { ANY_LAYOUT } from '../../../timetable/layout/seat-layouts.js';
 import { readSource } from '../../../timetable/publish/source.js';
 import { type FeedHeaders, readFeedBytes } from '../../../timetable/realtime/feed-bytes.js';
 import { RealtimeFollower, type RealtimeRound } from '../../../timetable/realtime/realtime-follower.js';
@@ -44,7 +45,12 @@ export async function followRealtime(options: RealtimeOptions, invocation: Invoc
     if (read === undefined || clock.monotonicMs() - read.atMs >= everyMs) {
       const from = addDays(dateIn('UTC', clock.wallMs()), -DAYS_AROUND);
       const earlier = read?.index;
-      const index = await readSource({ ...source(clock.wallMs()), from, days: 2 * DAYS_AROUND + 1 }).then(
+      const index = await readSource({
+        ...source(clock.wallMs()),
+        layout: ANY_LAYOUT,
+        from,
+        days: 2 * DAYS_AROUND + 1,
+      }).then(
         (timetable) => new TripIndex(timetable),
         // If the static feed has become invalid, keep applying delays with its last valid version. The periodic import reports
         // the error.

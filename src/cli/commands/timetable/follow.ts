@@ -28,6 +28,7 @@ import {
 } from './publish-options.js';
 import { realtimeHeaders } from './realtime-headers.js';
 import { describeRound, renderApplied, renderFindings, roundJson } from './round-report.js';
+import { layoutFor } from './saved-layout.js';
 
 interface FollowValues extends Omit<FeedValues, 'from' | 'as'>, PublishFlags {
   readonly every: string;
@@ -95,7 +96,7 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
   const everyMs = parseDurationFlag(values.every);
   if (everyMs < EVERY_MS_MIN || everyMs > EVERY_MS_MAX)
     throw new UsageError(`--every ${values.every} is out of range`, 'give a duration from 1s to 12h');
-  const options = followOptions(path, values);
+  const options = followOptions(path, { ...values, layout: layoutFor(values, invocation) });
   const { realtime: location } = values;
   const headers = () => realtimeHeaders(values.realtimeHeader ?? [], location, invocation.terminal);
   headers(); // An invalid header ends the command before the first poll.

@@ -33,6 +33,7 @@ import { renderCounts, renderTally, tallyJson, unpublishedAdvice } from './impor
 import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
 import { type PublishFlags, publishOptions, publishValues, saleRules } from './publish-options.js';
 import { publishWithProgress } from './publish-with-progress.js';
+import { layoutFor } from './saved-layout.js';
 
 interface ImportValues extends FeedValues, PublishFlags {
   readonly opensDays?: string;
@@ -53,8 +54,8 @@ interface Feed {
 
 const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Runs are matched by line, train and
 date. Published runs that differ from the feed or are missing from it are listed, and are changed only with --amend.
-GTFS has no seat data, so seats come from a layout file. The default,
-examples/layouts/china-high-speed.yaml, also documents the format.
+GTFS has no seat data, so seats come from a layout file. The default is the one that railkv start --feed saved for this
+cluster, or else examples/layouts/china-high-speed.yaml, which also documents the format.
 Each line is a Raft group. If the feed has a route for each train, group the trains with --line-by train:N.
 The import does not store fares. To charge the feed's own fares, pass the feed to railkv services --fares.`;
 
@@ -112,7 +113,7 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   const flags = publishValues(values);
   const rules = saleRules(values, values.opensDays);
   const consent = consentOf(values);
-  const source = sourceOptions(path, values, terminal.now());
+  const source = sourceOptions(path, { ...values, layout: layoutFor(values, invocation) }, terminal.now());
   const plan = await readSource({ ...source, lines: values.line, railway: flags.railway });
   const feed = { path, plan, fares: await checkFeedFares(path, plan) };
   const { saleOf, warnings } = await saleSchedule(rules, plan, source.encoding);
