@@ -44,6 +44,8 @@ const shared = {
   isolate: false,
   restoreMocks: true,
   maxWorkers: 2,
+  // Keeps the compiled modules between runs, because compiling the product takes longer than a short run's tests.
+  experimental: { fsModuleCache: true },
   pool: { name: POOL, createPoolWorker: (options: PoolOptions) => new TestProcess(options) },
 };
 
