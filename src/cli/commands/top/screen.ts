@@ -9,8 +9,11 @@ const BARS = '▁▂▃▄▅▆▇█';
 const HISTORY = 40;
 const HOT_SHOWN = 5;
 
+/** The rates, and the number of groups in the cluster if it is known. */
+type Shown = Rates & { readonly groups: number | undefined };
+
 export function renderTop(
-  rates: Rates,
+  rates: Shown,
   history: readonly Rates[],
   clusterId: string,
   when: string,
@@ -36,15 +39,15 @@ export function renderTop(
   ].join('');
 }
 
-function renderNodes({ nodes, all }: Rates, colours: Colours, width: number | undefined): string {
+function renderNodes({ nodes, all, groups }: Shown, colours: Colours, width: number | undefined): string {
   const right = (title: string, spare?: number) => ({
     title,
     align: 'right' as const,
     ...(spare !== undefined && { spare }),
   });
-  const row = (name: string, each: Omit<NodeRates, 'nodeId'>): string[] => [
+  const row = (name: string, each: Omit<NodeRates, 'nodeId'>, of: number | undefined): string[] => [
     name,
-    `${each.groupsLed} of ${each.groupsHosted}`,
+    `${each.groupsLed} of ${of ?? '?'}`,
     formatRate(each.ordersPerSecond),
     formatRate(each.refusedPerSecond),
     formatRate(each.queriesPerSecond),
@@ -69,7 +72,7 @@ function renderNodes({ nodes, all }: Rates, colours: Colours, width: number | un
       right('CPU'),
       right('MEMORY', 3),
     ],
-    [...nodes.map((node) => row(node.nodeId, node)), row(colours.dim('all'), all)],
+    [...nodes.map((node) => row(node.nodeId, node, node.groupsHosted)), row(colours.dim('all'), all, groups)],
     colours,
     width,
   );

@@ -80,6 +80,7 @@ const apis = (silent?: string) => ({
   cluster: {
     describe: () => Promise.resolve(sampleCluster),
     nodes: () => Promise.resolve(sampleCluster.nodes),
+    routes: () => Promise.resolve(Array.from({ length: 6 }) as never),
     nodeTraffic: (node: string) =>
       node === silent
         ? Promise.reject(new RailkvError('UNREACHABLE', 'away'))
@@ -93,7 +94,7 @@ describe('railkv top', () => {
     expect(ran.code).toBe(EXIT.ok);
     expect(ran.stdout.match(/railkv top {2}cluster test-1/g)).toHaveLength(2);
     expect(ran.stdout).toMatch(/n2 +2 of 4/);
-    expect(ran.stdout).toMatch(/all +6 of 12/);
+    expect(ran.stdout).toMatch(/all +6 of 6 /);
     expect(ran.stdout).toMatch(/jinghu +15\.0/);
   });
 

@@ -1,6 +1,8 @@
 /** `railkv top`: samples the cluster's traffic at a fixed interval and displays it until it is stopped. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { type RailkvClient, RailkvError } from '../../../client/index.js';
+import { NODE_TIMEOUT_MS } from '../../../health/cluster-view.js';
 import { type Rates, ratesBetween, sampleNodes } from '../../../health/rates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -57,7 +59,7 @@ async function watch(invocation: Invocation, values: TopValues) {
   let before = await sampleNodes(client);
   for (let sample = 0; sample < samples; sample += 1) {
     await sleep(everyMs);
-    const now = await sampleNodes(client);
+    const [now, groups] = await Promise.all([sampleNodes(client), json ? undefined : countGroups(client)]);
     const rates = ratesBetween(before, now);
     before = now;
     history.push(rates);
@@ -66,10 +68,20 @@ async function watch(invocation: Invocation, values: TopValues) {
     if (json) terminal.out(`${JSON.stringify(toJson(rates, clusterId, when))}\n`);
     else
       terminal.out(
-        `${live ? REDRAW : ''}${renderTop(rates, history, clusterId, when, colours, terminal.columns)}\n`,
+        `${live ? REDRAW : ''}${renderTop({ ...rates, groups }, history, clusterId, when, colours, terminal.columns)}\n`,
       );
   }
   return { human: '', json: undefined, exitCode: before.silent.length === 0 ? EXIT.ok : EXIT.attention };
+}
+
+/** Returns the number of groups in the routing table, or undefined if no node serves it. */
+async function countGroups(client: RailkvClient): Promise<number | undefined> {
+  try {
+    return (await client.cluster.routes(undefined, { timeoutMs: NODE_TIMEOUT_MS })).length;
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return undefined;
+  }
 }
 
 const toJson = (rates: Rates, clusterId: string, at: string): Json => ({
