@@ -66,6 +66,29 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvMinorProblem", kind="mail-failing", severity="warning"}', value: 1 }
 
+  - name: a node is isolated
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_problems{instance="w1", kind="node-isolated"}', values: 0x19 1 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvNetworkFault", kind="node-isolated", severity="critical"}', value: 1 }
+
+  - name: the certificate of a service process has a week left
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_certificate_expiry_timestamp_seconds{instance="s1", use="service"}', values: 604800x20 }
+      - { series: 'railkv_certificate_expiry_timestamp_seconds{instance="w1", use="shop"}', values: 2592000x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvCertificateExpires", instance="s1", severity="warning", use="service"}', value: 1 }
+
   - name: the timetable has been short for an hour
     interval: 30s
     input_series:

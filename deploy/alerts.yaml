@@ -4,9 +4,18 @@
 groups:
   - name: railkv
     rules:
+      # These kinds are reported only after some seconds without contact, so the alert does not wait any longer.
+      - alert: RailkvNetworkFault
+        expr: >-
+          max without (instance) (railkv_problems{kind=~"node-isolated|network-partition|provider-unreachable"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'The cluster has {{ $value }} network faults of the kind {{ $labels.kind }}.'
+          remedy: 'Do not stop any node. List the broken links, and see whether passengers can buy: railkv status'
+
       - alert: RailkvProblem
         expr: >-
-          max without (instance) (railkv_problems{kind!~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
+          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|provider-unreachable|cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -31,7 +40,7 @@ groups:
           summary: Trains are on sale only for the next few days.
           remedy: 'Publish further dates, or read the output of the process that should: railkv timetable follow FEED --days N'
 
-      # The three alerts above depend on the poll of a gateway that serves the console.
+      # The alerts above depend on the poll of a gateway that serves the console.
       - alert: RailkvStatusUnknown
         expr: min without (instance) (railkv_status_age_seconds) > 120 or absent(railkv_status_age_seconds)
         for: 1m
@@ -39,6 +48,13 @@ groups:
         annotations:
           summary: No console has read the cluster for two minutes, so its problems are unknown.
           remedy: 'Check that the nodes respond: railkv status; if they do, start or check the console: railkv web --only console'
+
+      - alert: RailkvCertificateExpires
+        expr: (railkv_certificate_expiry_timestamp_seconds - time()) / 86400 < 14
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanize }} days.'
+          remedy: 'Renew it and replace the file, which needs no restart; to see what a file contains: railkv cert show FILE'
 
       - alert: RailkvTargetDown
         expr: up{job=~"railkv.*"} == 0

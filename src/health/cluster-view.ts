@@ -44,6 +44,9 @@ export interface ClusterView {
 
 export const NODE_TIMEOUT_MS = 2_000;
 
+/** A certificate's expiry is reported this many days ahead, because the person who renews certificates may be on holiday. */
+export const CERTIFICATE_DAYS = 14;
+
 /**
  * @param detail With `groups: false` the view omits the Raft groups, which makes the call cheap in a large cluster.
  * @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller.
@@ -117,6 +120,10 @@ export function clusterLevel(nodes: readonly NodeView[]): number | undefined {
 export function certificateDaysLeft({ certificateUntilMs, wallClockMs }: NodeStatus): number | undefined {
   return certificateUntilMs === 0 ? undefined : Math.floor((certificateUntilMs - wallClockMs) / DAY_MS);
 }
+
+/** Returns the latest wall clock among the nodes that responded, in milliseconds since the epoch. */
+export const clusterTimeMs = ({ nodes }: ClusterView): number =>
+  Math.max(0, ...nodes.map(({ status }) => status?.wallClockMs ?? 0));
 
 /** Picks the leader with the highest term. A leader with a lower term has been deposed and does not know it yet. */
 function leaderOf(replicas: readonly ReplicaView[]): ReplicaView | undefined {

@@ -186,3 +186,9 @@ function messagesGivenUp({ untold }: OwedFigures, { givenUp }: OutboxView): Foun
     next: 'list them with their causes: railkv messages; after removing the cause: railkv messages resend --all',
   };
 }
+
+/** Removes the cause of a failed notification from a view, because it can quote a buyer's e-mail or webhook address. */
+export const withoutBuyers = <View extends OutboxView>(view: View): View => ({
+  ...view,
+  givenUp: view.givenUp && { example: undefined },
+});

@@ -247,14 +247,16 @@ describe('railkv status', () => {
   it('exits 0 when all is well', async () => {
     const ran = await runWith(['status', '--groups'], apisOf(all));
     expect(ran.code).toBe(EXIT.ok);
-    expect(ran.stdout).toContain('nothing needs attention');
+    expect(ran.stdout).toMatch(/^ok passengers can buy; no single failure would stop that/);
     expect(ran.stdout).toMatch(/2 +jinghu +n3 +2 +40 +2 +n1 {2}n2 {2}n3/);
   });
 
   it('says problems first and exits 5', async () => {
     const ran = await runWith(['status'], apisOf({ ...all, n3: undefined }));
     expect(ran.code).toBe(EXIT.attention);
-    expect(ran.stdout.startsWith('problem: group 2 (jinghu) has no leader')).toBe(true);
+    expect(ran.stdout).toMatch(
+      /^attention: passengers cannot buy, .*\nproblem: group 2 \(jinghu\) has no leader/,
+    );
     expect(ran.stdout).toContain('railkv serve --node n3');
   });
 

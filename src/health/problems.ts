@@ -2,8 +2,10 @@
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { formatBytes, plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
+import { leaderNodeOf } from './availability.js';
 import { isCallerRefused } from './caller-refused.js';
 import {
+  CERTIFICATE_DAYS,
   type ClusterView,
   certificateDaysLeft,
   clusterLevel,
@@ -12,6 +14,7 @@ import {
 } from './cluster-view.js';
 import { nextForDiverged } from './diverged.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
+import { Network, networkProblems } from './network.js';
 import { outboxProblems } from './outbox.js';
 import type { Problem } from './problem.js';
 import { isTimetableNote, type SalesView, salesProblems } from './sales.js';
@@ -22,20 +25,23 @@ import { isTimetableNote, type SalesView, salesProblems } from './sales.js';
  */
 const CLOCK_OFFSET_MS = 1_000;
 
-/** A certificate's expiry is reported this many days ahead, because the person who renews certificates may be on holiday. */
-const CERTIFICATE_DAYS = 14;
-
 /** A cache is reported as too small once the node spends this fraction of its time reloading rows. Eviction alone is normal. */
 const RELOAD_SHARE_MAX = 0.2;
 
-const NOTES: readonly string[] = ['versions-differ', 'nothing-on-sale', 'window-short', 'fares-missing'];
+const NOTES: readonly string[] = [
+  'versions-differ',
+  'nothing-on-sale',
+  'window-short',
+  'fares-missing',
+  'service-certificate',
+];
 
 /**
  * Whether a problem makes `railkv status` exit with code 5.
  *
  * Mixed software versions do not, because they are normal during a rolling upgrade, which waits for exit code 0 after each node.
  * `railkv doctor` still reports an unfinished upgrade. A cluster also counts as healthy if it has nothing on sale, has fares for
- * only some journeys, or has trains on sale only for the next few days.
+ * only some journeys, or has trains on sale only for the next few days, or if a service's certificate expires soon.
  */
 export const needsAttention = ({ kind }: { readonly kind: string }): boolean => !NOTES.includes(kind);
 
@@ -47,13 +53,13 @@ export const problemsOf = (view: SalesView): Problem[] => [
 
 /**
  * Returns the problems for the screen of `railkv start`. A backlog in the outbox is left out if services are connected, because they
- * have only just subscribed to it.
+ * have only just subscribed to it. Network faults are left out, because the nodes may still be connecting to each other.
  * @param notStarted Why the services did not start. It replaces the general report that no order service is connected.
  */
 export function problemsAtStart(view: SalesView, notStarted: Problem | undefined): Problem[] {
   return [
     ...(notStarted === undefined ? [] : [notStarted]),
-    ...nodeProblems(view),
+    ...nodeProblems(view).filter(({ kind }) => kind !== 'node-isolated' && kind !== 'network-partition'),
     ...salesProblems(view).filter(({ kind }) => kind !== notStarted?.kind),
     ...(view.services.length === 0 ? outboxProblems(view) : []),
   ].filter((problem) => !isTimetableNote(problem));
@@ -65,14 +71,16 @@ export function nodeProblems(view: ClusterView): Problem[] {
     view.nodes.filter((each) => each.status === undefined).map((each) => each.node.nodeId),
   );
   const lost = declaredLost(view);
+  const network = new Network(view);
   return [
     ...view.groups
-      .filter((group) => group.leader === undefined)
+      .filter((group) => leaderNodeOf(group, network) === undefined)
       .map((group) => leaderless(group, unreachable, lost)),
     ...view.groups.flatMap(damaged),
     ...view.groups.flatMap((group) => diverged(group, unreachable)),
     ...view.groups.flatMap((group) => withoutAckQuorum(group, unreachable, lost)),
-    ...view.nodes.flatMap((node) => unreachableNode(node, lost)),
+    ...view.nodes.flatMap((node) => unreachableNode(node, lost, network)),
+    ...networkProblems(view),
     ...view.nodes.flatMap(lowDisk),
     ...view.nodes.flatMap(smallCache),
     ...view.nodes.flatMap(clocks),
@@ -152,7 +160,7 @@ function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lo
   ];
 }
 
-function unreachableNode({ node, status, silence }: NodeView, lost: Lost): Problem[] {
+function unreachableNode({ node, status, silence }: NodeView, lost: Lost, network: Network): Problem[] {
   if (status !== undefined) return [];
   const epoch = lost.get(node.nodeId);
   if (epoch !== undefined)
@@ -164,11 +172,22 @@ function unreachableNode({ node, status, silence }: NodeView, lost: Lost): Probl
         next: `remove it: railkv node decommission ${shellWord(node.nodeId)} --lost; wipe its directory, and let the machine join under a new name: railkv serve --join`,
       },
     ];
+  const cause = silence?.message ?? 'the cause is unknown';
+  const receivers = network.receivers(node.nodeId);
+  if (receivers.length > 0 && !isCallerRefused(silence))
+    return [
+      {
+        kind: 'node-silent',
+        subject: node.nodeId,
+        message: `${node.nodeId} (${node.clientAddress}) does not respond, although ${receivers.join(', ')} receive${receivers.length === 1 ? 's' : ''} its heartbeats: ${cause}`,
+        next: `if it stopped a moment ago, check again; otherwise check the route and the firewall from this machine to ${node.clientAddress}, and that its certificate is valid for that address`,
+      },
+    ];
   return [
     {
       kind: 'node-silent',
       subject: node.nodeId,
-      message: `${node.nodeId} (${node.clientAddress}) does not respond: ${silence?.message ?? 'the cause is unknown'}`,
+      message: `${node.nodeId} (${node.clientAddress}) does not respond: ${cause}`,
       next: isCallerRefused(silence)
         ? 'give it the same CAs and token key as the other nodes: docs/security.md'
         : `start it: railkv serve --node ${shellWord(node.nodeId)}; if it is running, read the end of its log; if its disk is permanently lost: railkv node decommission ${shellWord(node.nodeId)} --lost`,

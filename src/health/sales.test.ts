@@ -99,7 +99,7 @@ describe('railkv status', () => {
     ['tickets have no price and no service runs', { sales: 'told', processes: {} }],
   ])('needs no attention when %s', async (_, shop) => {
     const { stdout, code } = await statusOf(shop);
-    expect(stdout).toMatch(/^ok nothing needs attention/);
+    expect(stdout).toMatch(/^ok passengers can buy; /);
     expect(code).toBe(EXIT.ok);
   });
 
@@ -145,7 +145,7 @@ describe('railkv status', () => {
     const { stdout, code, kinds } = await statusOf(shop);
     expect(kinds).toEqual([kind]);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(text);
-    expect(stdout).not.toContain('nothing needs attention');
+    expect(stdout).toMatch(/^attention: /);
     expect(code).toBe(EXIT.attention);
     const doctor = await runWith(['doctor', '--recheck', '0', '-o', 'json'], apisOf(shop));
     expect(JSON.parse(doctor.stdout).findings).toContainEqual(expect.objectContaining({ kind }));
@@ -157,7 +157,7 @@ describe('railkv status', () => {
     const { stdout, code, kinds } = await statusOf({ tickets });
     expect([code, kinds]).toEqual([EXIT.ok, ['window-short']]);
     expect(stdout).toContain('railkv timetable follow');
-    expect(stdout).not.toContain('nothing needs attention');
+    expect(stdout).toMatch(/^ok passengers can buy, but only for the next few days/);
   });
 
   it.each<[string, Partial<TicketsApi>]>([
@@ -172,7 +172,7 @@ describe('railkv status', () => {
     ],
   ])('exits with 0, but says that nothing is on sale: %s', async (text, tickets) => {
     const { stdout, code } = await statusOf({ tickets });
-    expect(stdout).toMatch(/^ok the cluster is healthy, but nothing is on sale/);
+    expect(stdout).toMatch(/^ok passengers cannot buy, because nothing is on sale/);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(text);
     expect(code).toBe(EXIT.ok);
   });
@@ -200,7 +200,7 @@ describe('railkv status', () => {
   it('shows an ignored kind as a note, and still counts the other kinds', async () => {
     const owed = { untold: 1 };
     const ignoring = await statusOf({ owed }, '--ignore', 'messages-late, messages-given-up');
-    expect(ignoring.stdout).toMatch(/^ok apart from the ignored problems\n +note: notifications of 1 order/);
+    expect(ignoring.stdout).toMatch(/^ok passengers can buy; .*\n +note: notifications of 1 order/);
     expect(ignoring.code).toBe(EXIT.ok);
     expect((await statusOf({ owed, fare: null }, '--ignore', 'messages-given-up')).code).toBe(EXIT.attention);
   });

@@ -2,14 +2,24 @@
 import { type Line, type RailkvClient, RailkvError } from '../client/index.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
-import { type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
+import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view.js';
 import { type Blocker, findBlocker } from './on-sale.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
 import type { Problem } from './problem.js';
 import { type EmptyDates, findEmptyDates, windowShort } from './sale-window.js';
-import { askServices, isMissing, isServed, serviceProblems } from './services.js';
+import {
+  askDisconnected,
+  askServices,
+  expiringCertificates,
+  isMissing,
+  isServed,
+  type ServiceView,
+  serviceProblems,
+} from './services.js';
 
 export interface SalesView extends OutboxView {
+  /** The service processes that are running, but that no node lists any more. */
+  readonly disconnected?: readonly ServiceView[];
   /** Undefined if the lines could not be read. */
   readonly lines: readonly Line[] | undefined;
   /** Why no run can be bought, or the error that ended the search. Undefined if a run can be bought. */
@@ -25,18 +35,19 @@ export async function viewSales(
   { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
 ): Promise<SalesView> {
   const call = { timeoutMs };
-  const [services, givenUp] = await Promise.all([
+  const [services, disconnected, givenUp] = await Promise.all([
     askServices(client, view.cluster.services, call),
+    askDisconnected(client, view, call),
     askGivenUp(client, view, call),
   ]);
-  const known = { ...view, services, givenUp };
+  const known = { ...view, services, disconnected, givenUp };
   let lines: readonly Line[] | undefined;
   try {
     lines = await client.tickets.lines(call);
     // A group without a leader is reported anyway, and reading from it would only wait for the timeout.
     if (view.groups.some(({ leader }) => leader === undefined))
       return { ...known, lines, blocker: undefined };
-    const nowMs = Math.max(0, ...view.nodes.map(({ status }) => status?.wallClockMs ?? 0));
+    const nowMs = clusterTimeMs(view);
     const blocker = await findBlocker(client, {
       lines,
       needsFare: (line) => isServed(services, 'orders') && (view.cluster.sales === 'paid' || hasFares(line)),
@@ -59,13 +70,20 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
 
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
-  ...serviceProblems(view.services),
+  ...serviceProblems([...view.services, ...(view.disconnected ?? [])]),
+  ...expiringCertificates(view.services, clusterTimeMs(view)),
   ...timetableProblems(view),
 ];
 
-function missingServices({ cluster: { sales, clusterId }, services, lines = [] }: SalesView): Problem[] {
+/** Whether passengers can buy only through the order and payment services. */
+export const needsServices = ({ cluster, lines = [] }: SalesView): boolean =>
+  cluster.sales === 'paid' || lines.some(hasFares);
+
+function missingServices(view: SalesView): Problem[] {
+  const { cluster, services, lines = [] } = view;
+  const { sales, clusterId } = cluster;
   const priced = lines.filter(hasFares).length;
-  if (isMissing(services, 'orders') && (sales === 'paid' || priced > 0)) {
+  if (isMissing(services, 'orders') && needsServices(view)) {
     const need =
       sales === 'paid'
         ? 'the sales mode is paid'

@@ -1,11 +1,12 @@
 /** Collects the status of a cluster and finds its problems, for `railkv status` and the console. */
 import type { RailkvClient } from '../client/index.js';
 import { shellWord } from '../text/shell-word.js';
+import { type Availability, availabilityOf } from './availability.js';
 import { viewCluster } from './cluster-view.js';
 import { stateOf } from './node-state.js';
 import { askPlacement, ifAvailable, type PlacementStatus, type PlacementUnavailable } from './placement.js';
 import type { Problem } from './problem.js';
-import { needsAttention, problemsOf } from './problems.js';
+import { problemsOf } from './problems.js';
 import { type SalesView, viewSales } from './sales.js';
 import { askUnseen } from './unseen-groups.js';
 
@@ -14,6 +15,7 @@ export interface ClusterStatus {
   readonly placement: PlacementStatus | PlacementUnavailable;
   /** The problems, worst first. They include notes, which do not need attention. */
   readonly problems: readonly Problem[];
+  readonly availability: Availability;
 }
 
 /** @throws RailkvError if the list of nodes cannot be read, or if every node rejects the caller. */
@@ -35,7 +37,7 @@ export function statusOf(view: SalesView, placement: PlacementStatus | Placement
     ...problem,
     next: nextOfLeaving(problem, ifAvailable(placement)) ?? problem.next,
   }));
-  return { view, placement, problems };
+  return { view, placement, problems, availability: availabilityOf(view, problems) };
 }
 
 /**
@@ -49,17 +51,4 @@ function nextOfLeaving(
   const state = stateOf(placement?.nodes.get(subject)?.node);
   if (kind !== 'node-silent' || state !== 'decommissioning') return undefined;
   return `it is being decommissioned, and each of its replicas needs a node that does not host that group yet; to check the progress: railkv node show ${shellWord(subject)}; to add a node: railkv serve --join`;
-}
-
-/**
- * Returns the summary line for a cluster whose problems, if any, are all informational or ignored by the user. The text "nothing
- * needs attention" is used only if passengers can buy tickets.
- */
-export function verdictOf(problems: readonly Problem[]): string {
-  if (problems.some(needsAttention)) return 'apart from the ignored problems';
-  const kinds = new Set<string>(problems.map(({ kind }) => kind));
-  if (kinds.has('nothing-on-sale')) return 'the cluster is healthy, but nothing is on sale';
-  if (kinds.has('window-short')) return 'passengers can buy, but only for the next few days';
-  if (kinds.has('fares-missing')) return 'passengers can buy, but some journeys have no fare';
-  return 'nothing needs attention';
 }

@@ -13,10 +13,14 @@ import { parseDurationFlag } from '../dates.js';
 import type { Invocation } from '../invocation.js';
 import { aliasOption, clusterOptions } from '../options.js';
 import { hanging } from '../output/table.js';
+import { writeBundle } from './support-bundle.js';
 
 const NOTES = `Reports every problem that status reports. It also finds gaps and overlaps between key ranges, epochs on which placement and a
 group disagree, replicas that differ at the same checkpoint, replicas that are missing, orphaned or far behind,
-and holds that are past their deadline. Exit code 5 means that it found a problem.`;
+and holds that are past their deadline. Exit code 5 means that it found a problem.
+
+--bundle writes one JSON file for a support request instead: the status, the findings, the versions, the cluster file, and the
+metrics of the processes that the cluster file lists. It contains no secret and no buyer's data, and also works while the cluster is down.`;
 
 export function addDoctor(parent: Command, cli: Cli): void {
   const command = parent
@@ -27,11 +31,16 @@ export function addDoctor(parent: Command, cli: Cli): void {
       '--recheck <duration>',
       'repeat the checks after this delay, and report only problems found both times (0: check once)',
       '2s',
-    );
+    )
+    .option('--bundle <file>', 'write the status, configuration, versions and metrics to a new file');
   clusterOptions(aliasOption(command, '--again', '--recheck'))
-    .addHelpText('after', examples(['railkv doctor', 'railkv doctor -o json'], NOTES))
-    .action((values: { readonly recheck: string }) =>
+    .addHelpText(
+      'after',
+      examples(['railkv doctor', 'railkv doctor -o json', 'railkv doctor --bundle support.json'], NOTES),
+    )
+    .action((values: { readonly recheck: string; readonly bundle?: string; readonly config?: string }) =>
       cli.run(command, 'reads', async (invocation) => {
+        if (values.bundle !== undefined) return writeBundle(values.bundle, values.config, invocation);
         const client = await invocation.client();
         const againMs = parseDurationFlag(values.recheck);
         const recheck = (): Promise<void> => {
@@ -66,9 +75,10 @@ export function addDoctor(parent: Command, cli: Cli): void {
 
 function render({ check, findings }: Diagnosis, { colours, terminal }: Invocation): string {
   if (findings.length === 0) return `${colours.green('ok')}  ${check.title}\n`;
-  const lines = findings.map(
-    ({ message, next }) =>
-      `    ${hanging(colours.red(message), 4, terminal.columns)}\n    ${colours.cyan('next:')} ${hanging(next, 10, terminal.columns)}\n`,
-  );
-  return `${colours.red('failed:')} ${check.title}\n${lines.join('')}`;
+  return findings
+    .map(
+      ({ message, next }) =>
+        `${colours.red('failed:')} ${hanging(message, 8, terminal.columns)}\n  ${colours.cyan('next:')} ${hanging(next, 8, terminal.columns)}\n`,
+    )
+    .join('');
 }

@@ -13,7 +13,7 @@ import { ifAvailable, type PlacementStatus, type PlacementUnavailable } from '..
 import type { Problem } from '../../health/problem.js';
 import { needsAttention } from '../../health/problems.js';
 import type { SalesView } from '../../health/sales.js';
-import { askStatus, type ClusterStatus, verdictOf } from '../../health/status.js';
+import { askStatus, type ClusterStatus } from '../../health/status.js';
 import { type WeakerGroup, weakerGroups } from '../../health/weaker-groups.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { salesModeName } from '../../proto/placement-names.js';
@@ -22,11 +22,12 @@ import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import type { Colours } from '../output/colour.js';
+import type { Json } from '../output/json.js';
 import { nodeJson, renderNodes } from '../output/node-table.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { describeRunningOperators } from './operator/format.js';
 
-const NOTES = `"nothing needs attention" means that a passenger can buy: the nodes and the services work, and a train is on sale.
+const NOTES = `The first line says whether passengers can buy, and whether one more failure would stop that.
 -o json shows the kind of each problem.`;
 
 interface StatusValues {
@@ -66,63 +67,73 @@ export function addStatus(parent: Command, cli: Cli): void {
 }
 
 function present(
-  { view, placement, problems: found }: ClusterStatus,
+  status: ClusterStatus,
   { groups: withGroups, ignore = '' }: StatusValues,
   { colours, terminal, pasteable }: Invocation,
 ): Result {
+  const { view, placement, problems: found, availability } = status;
   const { cluster, nodes, groups } = view;
   const said = ifAvailable(placement);
   const problems = found.map((problem) => ({ ...problem, next: pasteable(problem.next) }));
   const ignored = ignore.split(',').map((kind) => kind.trim());
   const counts = (problem: Problem): boolean => needsAttention(problem) && !ignored.includes(problem.kind);
-  const weaker = weakerGroups(view);
-  const ahead = aheadGroups(view);
-  const owed = outboxStatsOf(view);
-  const migrating = groups
-    .filter(({ replicas }) => replicas.some(({ status }) => status.migratingKeys))
-    .map(({ group }) => group);
   return {
     human: [
-      problems.some(counts) ? '' : `${colours.green('ok')} ${verdictOf(problems)}\n`,
+      `${problems.some(counts) ? colours.red('attention:') : colours.green('ok')} ${hanging(availability.summary, 3, terminal.columns)}\n`,
       renderProblems(problems, counts, colours, terminal.columns),
       `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(view)}\n`,
       renderNodes(nodes, said, colours, terminal.columns),
       `\n${summary(groups)}\n`,
-      hanging(pasteable(describeOutbox(owed)), 0, terminal.columns),
-      renderWeaker(weaker, colours, pasteable, terminal.columns),
-      renderAhead(ahead, colours, terminal.columns),
-      renderMigrating(migrating, colours, terminal.columns),
+      hanging(pasteable(describeOutbox(outboxStatsOf(view))), 0, terminal.columns),
+      renderWeaker(weakerGroups(view), colours, pasteable, terminal.columns),
+      renderAhead(aheadGroups(view), colours, terminal.columns),
+      renderMigrating(migratingGroups(groups), colours, terminal.columns),
       renderPlacement(placement, colours, pasteable, terminal.columns),
       withGroups ? `\n${renderGroups(groups, colours, terminal.columns)}` : '',
     ].join(''),
-    json: {
-      clusterId: cluster.clusterId,
-      revision: cluster.revision,
-      replicas: cluster.defaultReplicas,
-      ackQuorum: cluster.defaultAckQuorum,
-      level: clusterLevel(nodes) ?? null,
-      sales: cluster.sales,
-      services: [...cluster.services],
-      serviceProcesses: view.services.map(({ address, status }) => ({
-        address,
-        services: status === undefined ? null : [...status.services],
-      })),
-      owed: { ...owed },
-      problems: problems.filter(isListedAsProblem).map((problem) => ({ ...problem })),
-      notes: problems.filter((problem) => !isListedAsProblem(problem)).map((note) => ({ ...note })),
-      maintenance: said === undefined ? null : { ...said.maintenance },
-      operators: said?.operators ?? null,
-      nodes: nodes.map((node) => nodeJson(node, said)),
-      groupCount: groups.length,
-      groupsLed: groups.filter((group) => group.leader !== undefined).length,
-      weakerGroups: weaker.map((group) => ({ ...group })),
-      aheadGroups: ahead.map((group) => ({ ...group })),
-      migratingGroups: migrating,
-      ...(withGroups ? { groups: groups.map(groupJson) } : {}),
-    },
+    json: statusJson({ ...status, problems }, withGroups === true),
     exitCode: problems.some(counts) ? EXIT.attention : EXIT.ok,
   };
 }
+
+export function statusJson(
+  { view, placement, problems, availability }: ClusterStatus,
+  withGroups: boolean,
+): Json {
+  const { cluster, nodes, groups } = view;
+  const said = ifAvailable(placement);
+  return {
+    clusterId: cluster.clusterId,
+    availability: { ...availability, singlePointsOfFailure: [...availability.singlePointsOfFailure] },
+    revision: cluster.revision,
+    replicas: cluster.defaultReplicas,
+    ackQuorum: cluster.defaultAckQuorum,
+    level: clusterLevel(nodes) ?? null,
+    sales: cluster.sales,
+    services: [...cluster.services],
+    serviceProcesses: view.services.map(({ address, status }) => ({
+      address,
+      services: status === undefined ? null : [...status.services],
+    })),
+    owed: { ...outboxStatsOf(view) },
+    problems: problems.filter(isListedAsProblem).map((problem) => ({ ...problem })),
+    notes: problems.filter((problem) => !isListedAsProblem(problem)).map((note) => ({ ...note })),
+    maintenance: said === undefined ? null : { ...said.maintenance },
+    operators: said?.operators ?? null,
+    nodes: nodes.map((node) => nodeJson(node, said)),
+    groupCount: groups.length,
+    groupsLed: groups.filter((group) => group.leader !== undefined).length,
+    weakerGroups: weakerGroups(view).map((group) => ({ ...group })),
+    aheadGroups: aheadGroups(view).map((group) => ({ ...group })),
+    migratingGroups: migratingGroups(groups),
+    ...(withGroups ? { groups: groups.map(groupJson) } : {}),
+  };
+}
+
+const migratingGroups = (groups: readonly GroupView[]): number[] =>
+  groups
+    .filter(({ replicas }) => replicas.some(({ status }) => status.migratingKeys))
+    .map(({ group }) => group);
 
 /** Describes the sales mode and the service processes, unless the mode is `open` and there is no such process. */
 function salesOf({ cluster: { sales }, services }: SalesView): string {

@@ -16,7 +16,7 @@ export async function serviceStatus(
   deadline: Deadline,
 ): Promise<ServiceStatus> {
   try {
-    const { services, faults } = await transport.unary(
+    const { services, faults, certificateUntilMs } = await transport.unary(
       address,
       MONITORING.serviceStatus,
       {},
@@ -24,6 +24,7 @@ export async function serviceStatus(
     );
     return {
       services,
+      ...(certificateUntilMs > 0 && { certificateUntilMs }),
       faults: faults.map(({ kind, cause, next }) => ({
         kind: kind ?? '',
         cause: cause ?? '',

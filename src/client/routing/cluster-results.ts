@@ -107,6 +107,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     diskFreeBytes: status.diskFreeBytes,
     wallClockMs: status.wallClockMs,
     certificateUntilMs: status.certificateUntilMs,
+    disconnectedServices: status.disconnectedServices,
     owed: {
       money: status.owed?.money ?? 0,
       messages: status.owed?.messages ?? 0,

@@ -48,6 +48,8 @@ export interface ServiceStatus {
   readonly services: readonly string[];
   /** The faults that exist at this moment. Undefined if the process has an older version, which does not report faults. */
   readonly faults: readonly ServiceFault[] | undefined;
+  /** When the process's certificate expires, in milliseconds since the epoch. Absent if it has none, or has an older version. */
+  readonly certificateUntilMs?: number;
 }
 
 /** A condition that keeps a service from doing its work. */
@@ -238,6 +240,8 @@ export interface NodeStatus {
   readonly recoveries: readonly { readonly epoch: number; readonly lostNodes: readonly string[] }[];
   /** Outbox statistics for the groups that the node leads. */
   readonly owed: OutboxStats;
+  /** The addresses of service processes whose stream to the node broke within the last day and has not been opened again. */
+  readonly disconnectedServices?: readonly string[];
   /** The state of the row cache. Absent if the node runs an older version. */
   readonly cache?: CacheStatus;
 }

@@ -19,7 +19,8 @@ export interface Check {
 const CHECKS: readonly Check[] = [
   {
     claim: 'nodes answer, have leaders, room, clocks and versions that fit',
-    title: 'nodes respond, groups have leaders, and disk space, clocks and versions are fine',
+    title:
+      'nodes respond and reach each other, groups have leaders, and disk space, clocks and versions are fine',
     run: ({ view }) => nodeProblems(view),
   },
   {

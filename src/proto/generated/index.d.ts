@@ -1430,6 +1430,9 @@ export namespace railkv {
             /** NodeStatusResponse cache. */
             cache?: (railkv.v1.CacheStatus.$Properties|null);
 
+            /** NodeStatusResponse disconnectedServices. */
+            disconnectedServices: string[];
+
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1545,6 +1548,9 @@ export namespace railkv {
 
                 /** NodeStatusResponse cache */
                 cache?: (railkv.v1.CacheStatus.$Properties|null);
+
+                /** NodeStatusResponse disconnectedServices */
+                disconnectedServices?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21349,6 +21355,9 @@ export namespace railkv {
             /** ServiceStatusResponse faults. */
             faults: railkv.v1.ServiceFault.$Properties[];
 
+            /** ServiceStatusResponse certificateUntilMs. */
+            certificateUntilMs: number;
+
             /**
              * Creates a new ServiceStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -21386,6 +21395,9 @@ export namespace railkv {
 
                 /** ServiceStatusResponse faults */
                 faults?: (railkv.v1.ServiceFault.$Properties[]|null);
+
+                /** ServiceStatusResponse certificateUntilMs */
+                certificateUntilMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -3416,6 +3416,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.RecoveryRecord.$Properties>|null} [recoveries] NodeStatusResponse recoveries
              * @property {railkv.v1.OwedFigures.$Properties|null} [owed] NodeStatusResponse owed
              * @property {railkv.v1.CacheStatus.$Properties|null} [cache] NodeStatusResponse cache
+             * @property {Array.<string>|null} [disconnectedServices] NodeStatusResponse disconnectedServices
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -3445,6 +3446,7 @@ export const railkv = $root.railkv = (() => {
                 this.peers = [];
                 this.lostNodes = [];
                 this.recoveries = [];
+                this.disconnectedServices = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -3676,6 +3678,14 @@ export const railkv = $root.railkv = (() => {
             NodeStatusResponse.prototype.cache = null;
 
             /**
+             * NodeStatusResponse disconnectedServices.
+             * @member {Array.<string>} disconnectedServices
+             * @memberof railkv.v1.NodeStatusResponse
+             * @instance
+             */
+            NodeStatusResponse.prototype.disconnectedServices = $util.emptyArray;
+
+            /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.NodeStatusResponse
@@ -3767,6 +3777,9 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.OwedFigures.encode(message.owed, writer.uint32(/* id 61, wireType 2 =*/490).fork(), _depth + 1).ldelim();
                 if (message.cache != null)
                     $root.railkv.v1.CacheStatus.encode(message.cache, writer.uint32(/* id 62, wireType 2 =*/498).fork(), _depth + 1).ldelim();
+                if (message.disconnectedServices != null && message.disconnectedServices.length)
+                    for (let i = 0; i < message.disconnectedServices.length; ++i)
+                        writer.uint32(/* id 70, wireType 2 =*/562).string(message.disconnectedServices[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4048,6 +4061,14 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.cache = $root.railkv.v1.CacheStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.cache);
+                            continue;
+                        }
+                    case 70: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.disconnectedServices && message.disconnectedServices.length))
+                                message.disconnectedServices = [];
+                            message.disconnectedServices.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -54408,6 +54429,7 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.ServiceStatusResponse.$Properties
              * @property {Array.<string>|null} [services] ServiceStatusResponse services
              * @property {Array.<railkv.v1.ServiceFault.$Properties>|null} [faults] ServiceStatusResponse faults
+             * @property {number|null} [certificateUntilMs] ServiceStatusResponse certificateUntilMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -54458,6 +54480,14 @@ export const railkv = $root.railkv = (() => {
             ServiceStatusResponse.prototype.faults = $util.emptyArray;
 
             /**
+             * ServiceStatusResponse certificateUntilMs.
+             * @member {number} certificateUntilMs
+             * @memberof railkv.v1.ServiceStatusResponse
+             * @instance
+             */
+            ServiceStatusResponse.prototype.certificateUntilMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new ServiceStatusResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ServiceStatusResponse
@@ -54495,6 +54525,8 @@ export const railkv = $root.railkv = (() => {
                 if (message.faults != null && message.faults.length)
                     for (let i = 0; i < message.faults.length; ++i)
                         $root.railkv.v1.ServiceFault.encode(message.faults[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.certificateUntilMs != null && (typeof message.certificateUntilMs === "object" ? message.certificateUntilMs.low || message.certificateUntilMs.high : message.certificateUntilMs !== 0))
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.certificateUntilMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -54519,7 +54551,7 @@ export const railkv = $root.railkv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -54553,6 +54585,15 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.faults && message.faults.length))
                                 message.faults = [];
                             message.faults.push($root.railkv.v1.ServiceFault.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.certificateUntilMs = value;
+                            else
+                                delete message.certificateUntilMs;
                             continue;
                         }
                     }

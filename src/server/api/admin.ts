@@ -88,6 +88,7 @@ export class NodeAdminService implements AdminService {
       recoveries: recoveriesToWire(mergeRecoveries(core.view.recoveries, recoveriesOf(recoveries))),
       certificateUntilMs,
       owed: owedStatus(core),
+      disconnectedServices: core.outbox.followers.disconnected(core.env.clock.wallMs()),
       cache: {
         bytes: Math.round(core.cache.bytes),
         limitBytes: core.cache.bytesMax,

@@ -41,6 +41,8 @@ export interface ServicesServerParts extends CallListenerParts {
   readonly limits: CallListenerLimits & StreamLimits;
   /** Returns the current faults of the process. */
   readonly faults: () => readonly Fault[];
+  /** Returns when the process's certificate expires, in milliseconds since the epoch. */
+  readonly certificateUntilMs?: (() => number) | undefined;
 }
 
 /** A handler for each method of a service. */
@@ -80,6 +82,7 @@ export class ServicesServer {
       serviceStatus: this.#serve(MONITORING.serviceStatus, 'settle', async () => ({
         services,
         faults: [...parts.faults()],
+        certificateUntilMs: parts.certificateUntilMs?.() ?? 0,
       })),
     });
     const { handlers } = listener;

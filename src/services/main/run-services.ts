@@ -69,6 +69,8 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
   readonly limits: ServicesServerParts['limits'] & AdmissionLimits;
   /** If absent, the process uses plain text and trusts the name that each caller claims. */
   readonly security?: ClientSecurity | undefined;
+  /** Returns when the process's certificate expires, in milliseconds since the epoch. Absent without TLS. */
+  readonly certificateUntilMs?: (() => number) | undefined;
   /** The railkv version, for the log. */
   readonly version: string;
 }
@@ -198,6 +200,7 @@ class ServicesRun {
         audit: (line) => auditLog.info({ ...line }, 'administrative action'),
         security: options.security,
         faults: () => this.#faults(),
+        certificateUntilMs: options.certificateUntilMs,
       },
       this.#made,
     );
@@ -261,7 +264,18 @@ class ServicesRun {
   #figures(): MetricSample[] {
     const { orders, rooms, payments, notifications } = this.#made;
     const { connections, turnedAway } = this.#listener?.figures() ?? { connections: 0, turnedAway: 0 };
+    const untilMs = this.options.certificateUntilMs?.();
     return [
+      ...(untilMs === undefined
+        ? []
+        : [
+            {
+              name: 'railkv_certificate_expiry_timestamp_seconds',
+              help: 'When a certificate of this process expires, in seconds since the epoch',
+              labels: { use: 'service' },
+              value: untilMs / 1_000,
+            },
+          ]),
       { name: 'railkv_services_connections', help: 'Open client connections', value: connections },
       {
         name: 'railkv_services_connections_refused_total',

@@ -14,8 +14,9 @@ import {
 import { inParallel } from '../../env/in-parallel.js';
 import { type DoctorReport, runChecks } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
+import { withoutBuyers } from '../../health/outbox.js';
 import type { Gateway } from '../gateway.js';
-import { CALL, withoutBuyers } from './poller.js';
+import { CALL } from './poller.js';
 import { type Reading, SharedRead } from './shared-read.js';
 
 const SHARED_MS = 3_000;

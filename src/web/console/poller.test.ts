@@ -31,13 +31,13 @@ describe('the shared poll', () => {
     expect(await callsOf(20)).toEqual(one);
   });
 
-  it('reads the status every 30 s, and every 5 s while a console page is open', async () => {
+  it('reads the status every 7.5 s, and every 5 s while a console page is open', async () => {
     const fake = new FakeConsole();
     fake.poller.start();
     await fake.clock.advance(10_000);
     fake.calls.length = 0;
     await fake.clock.advance(60_000);
-    expect([times(fake.calls, 'describe'), times(fake.calls, 'nodeTraffic')]).toEqual([2, 90]);
+    expect([times(fake.calls, 'describe'), times(fake.calls, 'nodeTraffic')]).toEqual([8, 90]);
     fake.calls.length = 0;
     for (let round = 0; round < 30; round += 1) {
       await fake.page('/');

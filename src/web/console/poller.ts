@@ -4,7 +4,7 @@
  */
 import type { RailkvClient } from '../../client/index.js';
 import type { Timer } from '../../env/env.js';
-import type { OutboxView } from '../../health/outbox.js';
+import { withoutBuyers } from '../../health/outbox.js';
 import { ifAvailable } from '../../health/placement.js';
 import { type Rates, ratesBetween, type Sample, sampleNodes } from '../../health/rates.js';
 import { askStatus, type ClusterStatus, statusOf } from '../../health/status.js';
@@ -18,7 +18,7 @@ const TRAFFIC_MS = 2_000;
  * The pause between two polls of the status: while the cluster is changing, while a viewer has a page open, and otherwise. The
  * cost of a poll grows with the number of groups.
  */
-const STATUS_MS = { changing: 1_000, watched: 5_000, unwatched: 30_000 } as const;
+const STATUS_MS = { changing: 1_000, watched: 5_000, unwatched: 7_500 } as const;
 /** The console counts as watched for this long after a request. */
 const WATCHED_MS = 15_000;
 const TICK_MS = 500;
@@ -158,12 +158,6 @@ const shapeOf = (sample: Sample | undefined): string =>
   [...(sample?.nodes.values() ?? [])]
     .map((node) => `${node.nodeId} ${node.incarnation} ${node.groupsLed} ${node.groupsHosted}`)
     .join();
-
-/** Removes the cause of a failed notification from a view, because it can quote a buyer's e-mail or webhook address. */
-export const withoutBuyers = <View extends OutboxView>(view: View): View => ({
-  ...view,
-  givenUp: view.givenUp && { example: undefined },
-});
 
 async function askStatusWithoutBuyers(railkv: RailkvClient): Promise<ClusterStatus> {
   const { view, placement } = await askStatus(railkv, CALL);

@@ -2,7 +2,7 @@
  * Runs a gateway process: the shop and the API on one listener, the console on a second, and metrics and health checks on a third.
  * It stores nothing, so any number of gateways can serve one cluster, and a crash loses nothing.
  */
-import { randomBytes } from 'node:crypto';
+import { randomBytes, X509Certificate } from 'node:crypto';
 import type { RailkvClient } from '../../client/index.js';
 import { HttpServer, type ServerCertificate } from '../../edge/http/http-server.js';
 import { describe } from '../../env/describe.js';
@@ -29,6 +29,8 @@ export interface SiteOptions {
   readonly publicUrl: string | undefined;
   /** Resolves once the cluster has responded. The shop and the console connect with different roles. */
   connect(): Promise<RailkvClient>;
+  /** Returns when the certificate for those connections expires, in milliseconds since the epoch. Absent without TLS. */
+  readonly certificateUntilMs?: (() => number) | undefined;
 }
 
 export interface GatewayOptions extends IdentitySettings {
@@ -77,6 +79,7 @@ class GatewayRun {
   readonly #clients: RailkvClient[] = [];
   #poller: ClusterPoller | undefined;
   #reload: Timer | undefined;
+  #httpsUntilMs: number | undefined;
   #notReady: string | undefined = 'the cluster has not answered yet';
 
   constructor(
@@ -84,6 +87,11 @@ class GatewayRun {
     private readonly env: Env,
   ) {
     const { registry } = this.#metrics;
+    this.#metrics.watchCertificates(() => ({
+      shop: options.shop?.certificateUntilMs?.(),
+      console: options.console?.certificateUntilMs?.(),
+      https: this.#httpsUntilMs,
+    }));
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: registry.contentType, text: await registry.metrics() }),
       notReady: () => this.#notReady,
@@ -108,11 +116,11 @@ class GatewayRun {
   }
 
   async #serve(site: SiteOptions, mountsOf: (gateway: Gateway) => readonly Mount[]): Promise<WebListener> {
-    const { trustedProxies, limits, certificate } = this.options;
+    const { trustedProxies, limits } = this.options;
     const { clock, log } = this.env;
     const railkv = await site.connect();
     this.#clients.push(railkv);
-    const settings = { ...site, trustedProxies, limits, certificate: certificate?.() };
+    const settings = { ...site, trustedProxies, limits, certificate: this.#readCertificate() };
     const listener = await WebListener.open(settings, clock, this.#metrics);
     this.#listeners.push(listener);
     const { publicUrl, basePath } = listener;
@@ -157,13 +165,18 @@ class GatewayRun {
     ];
   }
 
+  #readCertificate(): ServerCertificate | undefined {
+    const current = this.options.certificate?.();
+    if (current !== undefined) this.#httpsUntilMs = Date.parse(new X509Certificate(current.cert).validTo);
+    return current;
+  }
+
   #reloadCertificateLater(): void {
-    const { certificate } = this.options;
-    if (certificate === undefined) return;
+    if (this.options.certificate === undefined) return;
     this.#reload = this.env.clock.after(CERTIFICATE_RELOAD_MS, () => {
       try {
-        const current = certificate();
-        for (const listener of this.#listeners) listener.setCertificate(current);
+        const current = this.#readCertificate();
+        if (current) for (const listener of this.#listeners) listener.setCertificate(current);
       } catch (error) {
         this.env.log.warn({ error: describe(error) }, 'certificate reload failed, keeping the previous one');
       }

@@ -20,6 +20,8 @@ export interface ServicesCredentials {
   readonly connect: SecurityOptions;
   /** The TLS settings of the listener for buyers. Undefined if the cluster does not use TLS. */
   readonly listen: ClientSecurity | undefined;
+  /** Returns when the certificate expires, in milliseconds since the epoch. Absent if the cluster does not use TLS. */
+  readonly certificateUntilMs?: () => number;
   /** Starts watching the credential files for changes. */
   start(): void;
   stop(): void;
@@ -62,10 +64,15 @@ export function credentialsOfServices(
   return {
     connect: { tls: presentTls(files, !hasToken), ...(hasToken && { token: tokenIn(tokenFile) }) },
     listen: clientSecurity(files, cluster, env),
+    certificateUntilMs: () => certificateEndOf(files),
     start: () => files.start(),
     stop: () => files.stop(),
   };
 }
+
+/** Returns when the first of the current certificates expires, in milliseconds since the epoch. */
+export const certificateEndOf = (files: CredentialFiles): number =>
+  Math.min(...files.expiries().map(({ notAfterMs }) => notAfterMs));
 
 /**
  * Returns a getter for the current TLS options, which follows reloads of the files. If the services authenticate with a token,

@@ -172,6 +172,7 @@ async function serveWith(
       connect: () => connect({ seeds, caller: 'services', ...credentials.connect }),
       limits: file?.config.limits ?? DEFAULT_LIMITS,
       security: credentials.listen,
+      certificateUntilMs: credentials.certificateUntilMs,
       version: host.version,
     },
     factoriesOf({

@@ -14,7 +14,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { runGateway, type SiteOptions } from '../../../web/main/run-gateway.js';
 import type { Invocation } from '../../invocation.js';
 import { findSeeds } from '../../seeds.js';
-import { presentTls } from '../services/credentials.js';
+import { certificateEndOf, presentTls } from '../services/credentials.js';
 import { credentialsOfSite } from './credentials.js';
 import { type Site, type WebSettings, type WebValues, webSettingsOf } from './settings.js';
 
@@ -42,7 +42,11 @@ export async function serveWeb(values: WebValues, { terminal, caller }: Invocati
     };
     const waiting = (why: string): void => env.log.warn({ why }, 'waiting for the nodes of the cluster');
     const connected = () => waitForCluster({ connect: () => connect(options), waiting }, env);
-    return { ...set, connect: async () => (await connected()).railkv };
+    return {
+      ...set,
+      connect: async () => (await connected()).railkv,
+      certificateUntilMs: files && (() => certificateEndOf(files)),
+    };
   };
   const sites = { shop: siteOf('shop'), console: siteOf('console') };
   const [files] = credentials;

@@ -6,6 +6,7 @@
  * The consumer for an order is chosen by rendezvous hashing of the consumer's name and the order's name. Every node therefore
  * makes the same choice, and an order stays with its consumer when the group's leader changes.
  */
+import { DAY_MS } from '../../../proto/dates.js';
 import type { pb } from '../../../proto/index.js';
 
 export type Kind = 'money' | 'messages';
@@ -23,6 +24,9 @@ export interface InFlightTask {
 
 /** A consumer's credit is capped at this value, because the node has to keep a record of every task in flight. */
 const CREDIT_MAX = 1_000;
+
+/** At most this many addresses of disconnected consumers are remembered. */
+const DISCONNECTED_MAX = 32;
 
 export class Consumer {
   credit = 0;
@@ -90,6 +94,8 @@ export class Consumer {
 
 export class Consumers {
   readonly all = new Set<Consumer>();
+  /** When the consumer at each address last disconnected without notice, oldest first. */
+  readonly #disconnectedMs = new Map<string, number>();
 
   /**
    * @param lastDisconnectMs when a consumer last disconnected without notice, in milliseconds since the epoch. Every task that
@@ -101,6 +107,27 @@ export class Consumers {
   /** The distinct addresses at which the consumers serve buyers. */
   get addresses(): string[] {
     return [...new Set([...this.all].map(({ address }) => address))].filter((each) => each !== '').sort();
+  }
+
+  /** Records that a consumer's stream has ended. */
+  recordEnd({ address, leaving }: Consumer, nowMs: number): void {
+    this.#disconnectedMs.delete(address);
+    if (leaving) return;
+    this.lastDisconnectMs = nowMs;
+    if (address !== '') this.#disconnectedMs.set(address, nowMs);
+    const [oldest = ''] = this.#disconnectedMs.keys();
+    if (this.#disconnectedMs.size > DISCONNECTED_MAX) this.#disconnectedMs.delete(oldest);
+  }
+
+  /**
+   * Returns the addresses of the consumers that disconnected without notice within the last day and have not returned. Such a process
+   * may be running but cut off from the nodes, and `railkv status` could not find it otherwise.
+   */
+  disconnected(nowMs: number): string[] {
+    const connected = this.addresses;
+    return [...this.#disconnectedMs]
+      .filter(([address, atMs]) => nowMs - atMs < DAY_MS && !connected.includes(address))
+      .map(([address]) => address);
   }
 
   /** The addresses or names of the notification consumers whose program does not support the given cluster level. */

@@ -103,7 +103,7 @@ export class OutboxDispatcher {
 
   left(follower: Consumer): void {
     this.followers.all.delete(follower);
-    if (!follower.leaving) this.followers.lastDisconnectMs = this.node.env.clock.wallMs();
+    this.followers.recordEnd(follower, this.node.env.clock.wallMs());
     follower.end();
     if (this.followers.all.size > 0) return;
     for (const handOuts of this.#groups.values()) for (const handOut of handOuts) this.#forget(handOut);

@@ -4,7 +4,7 @@ import { clusterLevel } from '../../../health/cluster-view.js';
 import { outboxStatsOf } from '../../../health/outbox.js';
 import { ifAvailable } from '../../../health/placement.js';
 import { needsAttention } from '../../../health/problems.js';
-import { type ClusterStatus, verdictOf } from '../../../health/status.js';
+import type { ClusterStatus } from '../../../health/status.js';
 import { salesModeName } from '../../../proto/placement-names.js';
 import { plural } from '../../../text/format.js';
 import type { Content, Html, Page, Screen } from '../page.js';
@@ -67,16 +67,18 @@ const worstFirst = ({ problems }: ClusterStatus) => [
   ...problems.filter((problem) => !needsAttention(problem)),
 ];
 
-function verdict({ status: { problems }, poller }: Page, details: Content): Html {
+function verdict({ status: { problems, availability }, poller }: Page, details: Content): Html {
   const urgent = problems.filter(needsAttention).length;
   const text =
-    urgent === 0 ? verdictOf(problems) : `${plural(urgent, 'problem needs', 'problems need')} attention`;
+    urgent === 0
+      ? 'nothing needs attention'
+      : `${plural(urgent, 'problem needs', 'problems need')} attention`;
   // If the last poll failed, the status is outdated. It is then shown in a neutral colour, so that the cluster does not look
   // healthy.
   const isOld = poller.status.failure !== undefined;
   const tone = isOld ? 'quiet' : urgent > 0 ? 'bad' : 'good';
   return html`<section class="card health" data-key="health">
-    <header class="verdict ${tone}"><div role="status"><h2>${isOld && 'Last view: '}${text}</h2></div>${age(poller.status)}</header>
+    <header class="verdict ${tone}"><div role="status"><h2>${isOld && 'Last view: '}${availability.summary}</h2><p>${text}</p></div>${age(poller.status)}</header>
     ${details}
   </section>`;
 }

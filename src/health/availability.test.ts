@@ -1,0 +1,167 @@
+import { describe, expect, it } from 'vitest';
+import { runWith } from '../cli/testing/fakes.js';
+import { sampleCluster, sampleGroup, sampleNode, sampleTimetable } from '../cli/testing/samples.js';
+import { RailkvError } from '../client/index.js';
+import { DAY_MS } from '../proto/dates.js';
+import { EXIT } from '../proto/exit-codes.js';
+import { lineKey, prefixEnd } from '../proto/keys.js';
+
+const IDS = ['n1', 'n2', 'n3'];
+const range = { start: lineKey('jinghu'), end: prefixEnd(lineKey('jinghu')) };
+const NOW_MS = sampleNode('n1', []).wallClockMs;
+const ALL_SERVICES = ['orders', 'payments', 'notifications'];
+const noBank = { kind: 'provider-unreachable', cause: 'the bank does not respond', next: 'check it' };
+
+interface Scene {
+  /** The directions in which nothing arrives, as `FROM>TO`. */
+  readonly drops?: readonly string[];
+  readonly silentMs?: number;
+  readonly stopped?: readonly string[];
+  /** Nodes that run, but that the caller cannot reach. */
+  readonly hidden?: readonly string[];
+  readonly services?: Readonly<Record<string, object>>;
+  /** Service processes whose streams to the nodes have broken. */
+  readonly disconnected?: Readonly<Record<string, object | undefined>>;
+}
+
+/** Returns a cluster of three nodes in which n1 leads both groups. */
+function clusterOf(scene: Scene) {
+  const { drops = [], silentMs = 8_000, stopped = [], hidden = [], services, disconnected = {} } = scene;
+  const unreachable = () => Promise.reject(new RailkvError('UNREACHABLE', 'no route'));
+  const nodeStatus = (id: string) => {
+    if (stopped.includes(id) || hidden.includes(id)) return unreachable();
+    const replica = (IDS.indexOf(id) + 1) as 1 | 2 | 3;
+    const peers = IDS.filter((peer) => peer !== id).map((nodeId) => {
+      const heard = !stopped.includes(nodeId) && !drops.includes(`${nodeId}>${id}`);
+      return { nodeId, heard, silentMs: heard ? 50 : silentMs, clockOffsetMs: 0 };
+    });
+    const groups = [sampleGroup(0, replica, 1), sampleGroup(2, replica, 1, { range })];
+    return Promise.resolve(
+      sampleNode(id, groups, { peers, disconnectedServices: Object.keys(disconnected) }),
+    );
+  };
+  return {
+    cluster: {
+      describe: () =>
+        Promise.resolve({
+          ...sampleCluster,
+          ...(services && { sales: 'paid' as const, services: Object.keys(services) }),
+        }),
+      routes: () => Promise.resolve([]),
+      nodeStatus,
+      serviceStatus: (address: string) => {
+        const own = services?.[address] ?? disconnected[address];
+        return own ? Promise.resolve({ services: ALL_SERVICES, faults: [], ...own }) : unreachable();
+      },
+    },
+    tickets: sampleTimetable(),
+    orders: {
+      fares: () =>
+        Promise.resolve([{ currency: 'EUR', classes: [{ class: 'second', amount: 100 }] }] as never),
+    },
+    operations: {
+      nodes: () => Promise.resolve({ nodes: [] } as never),
+      operators: () => Promise.resolve({ operators: [], more: false } as never),
+    },
+  };
+}
+
+async function statusIn(scene: Scene) {
+  const { stdout, code } = await runWith(['status'], clusterOf(scene));
+  const json = JSON.parse((await runWith(['status', '-o', 'json'], clusterOf(scene))).stdout) as {
+    problems: { kind: string; subject: string }[];
+    notes: { kind: string }[];
+    availability: object;
+  };
+  const found = json.problems.map(({ kind, subject }) => `${kind} ${subject}`);
+  return { stdout, code, found, json, first: stdout.split('\n')[0] };
+}
+
+describe('status on a network with faults', () => {
+  it.each([
+    [
+      ['n1>n3', 'n2>n3', 'n3>n1', 'n3>n2'],
+      'nothing from n1, n2 arrives at n3, and nothing from n3 arrives at n1, n2',
+    ],
+    [['n1>n3', 'n2>n3'], 'peers: nothing from n1, n2 arrives at n3 next:'],
+    [['n3>n1', 'n3>n2'], 'peers: nothing from n3 arrives at n1, n2 next:'],
+  ])('reports one isolated node for %j, so that a rolling upgrade waits', async (drops, text) => {
+    const { found, code, stdout, first } = await statusIn({ drops });
+    expect(found).toEqual(['node-isolated n3']);
+    expect(code).toBe(EXIT.attention);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain(text);
+    expect(first).toBe('attention: passengers can buy; one more failure would stop that (n1 or n2)');
+  });
+
+  it('reports a partial partition, and that the node between the two has become essential', async () => {
+    const { found, json } = await statusIn({ drops: ['n2>n1'] });
+    expect(found).toEqual(['network-partition n1, n2']);
+    expect(json.availability).toMatchObject({ canBuy: 'yes', singlePointsOfFailure: ['n3'] });
+  });
+
+  it('ignores a short gap between heartbeats, but not a peer that has never connected', async () => {
+    expect((await statusIn({ drops: ['n2>n1'], silentMs: 1_500 })).found).toEqual([]);
+    expect((await statusIn({ drops: ['n2>n1'], silentMs: 0 })).found).toEqual(['network-partition n1, n2']);
+  });
+
+  it('does not report a stopped node as a network fault', async () => {
+    const { found, first } = await statusIn({ stopped: ['n3'] });
+    expect(found).toEqual(['node-silent n3']);
+    expect(first).toBe('attention: passengers can buy; one more failure would stop that (n1 or n2)');
+  });
+
+  it('does not call a group leaderless if only the caller is cut from its leader', async () => {
+    const { found, stdout, json } = await statusIn({ hidden: ['n1'] });
+    expect(found).toEqual(['node-silent n1']);
+    expect(stdout).toContain('although n2, n3 receive its heartbeats');
+    expect(json.availability).toMatchObject({ canBuy: 'yes' });
+  });
+
+  it('says that nothing sells if the last two nodes are partitioned', async () => {
+    const { found, first } = await statusIn({ stopped: ['n3'], drops: ['n2>n1'] });
+    expect(found).toContain('network-partition n1, n2');
+    expect(first).toBe('attention: passengers cannot buy, because no group can acknowledge a sale');
+  });
+
+  it('makes doctor name the fault instead of the healthy state', async () => {
+    const { stdout, code } = await runWith(['doctor', '--recheck', '0'], clusterOf({ stopped: ['n3'] }));
+    expect(code).toBe(EXIT.attention);
+    expect(stdout).toMatch(/^failed: n3 \(.*\) does not respond/);
+  });
+});
+
+describe('the first line of status', () => {
+  it('says that a healthy cluster survives any single failure', async () => {
+    const { first, code } = await statusIn({ services: { 's1:1': {}, 's2:1': {} } });
+    expect(first).toBe('ok passengers can buy; no single failure would stop that');
+    expect(code).toBe(EXIT.ok);
+  });
+
+  it('counts only the service processes that reach their provider', async () => {
+    const sick = { faults: [noBank] };
+    expect((await statusIn({ services: { 's1:1': {}, 's2:1': sick } })).first).toBe(
+      'attention: passengers can buy; one more failure would stop that (services at s1:1)',
+    );
+    expect((await statusIn({ services: { 's1:1': sick, 's2:1': sick } })).first).toBe(
+      'attention: passengers cannot buy, because no service process can complete an order',
+    );
+  });
+});
+
+describe('the service processes in status', () => {
+  it('include the faults of a process that has lost every node, but not a process that has exited', async () => {
+    const fault = { kind: 'node-unreachable', cause: 'no node responds', next: 'check the network' };
+    const disconnected = { 's2:1': { faults: [fault] }, 's3:1': undefined };
+    const { found, json } = await statusIn({ services: { 's1:1': {} }, disconnected });
+    expect(found).toEqual(['node-unreachable s2:1']);
+    expect(json.availability).toMatchObject({ singlePointsOfFailure: ['s1:1'] });
+  });
+
+  it('get a note, and exit code 0, for a certificate that expires within 14 days', async () => {
+    const until = (days: number) => ({ certificateUntilMs: NOW_MS + days * DAY_MS });
+    const { json, code, stdout } = await statusIn({ services: { 's1:1': until(3), 's2:1': until(30) } });
+    expect(code).toBe(EXIT.ok);
+    expect(json.notes).toMatchObject([{ kind: 'service-certificate', subject: 's1:1' }]);
+    expect(stdout).toContain('expires in 3 days');
+  });
+});

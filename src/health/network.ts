@@ -1,0 +1,83 @@
+/** Finds network faults between nodes, from each node's report of the peers whose heartbeats it receives. */
+import { shellWord } from '../text/shell-word.js';
+import type { ClusterView, NodeView } from './cluster-view.js';
+import type { Problem } from './problem.js';
+
+/** A shorter gap between heartbeats is not reported, because a busy process can pause for that long. */
+const SILENCE_MS = 3_000;
+
+/** The links between the nodes of a cluster, as far as the nodes that responded know them. */
+export class Network {
+  readonly #nodes: ReadonlyMap<string, NodeView>;
+
+  constructor({ nodes }: Pick<ClusterView, 'nodes'>) {
+    this.#nodes = new Map(nodes.map((view) => [view.node.nodeId, view]));
+  }
+
+  /** Whether `to` reports that nothing arrives from `from`. A silence of 0 means that nothing has ever arrived. */
+  drops(from: string, to: string): boolean {
+    const peer = this.#peer(from, to);
+    return peer !== undefined && !peer.heard && (peer.silentMs === 0 || peer.silentMs >= SILENCE_MS);
+  }
+
+  /** The nodes that receive heartbeats from a node. */
+  receivers(from: string): string[] {
+    return [...this.#nodes.keys()].filter((to) => this.#peer(from, to)?.heard === true);
+  }
+
+  /** Whether the node is running: it responded to the caller, or its heartbeats arrive at another node. */
+  isRunning(nodeId: string): boolean {
+    return this.#nodes.get(nodeId)?.status !== undefined || this.receivers(nodeId).length > 0;
+  }
+
+  /** Whether both nodes are running and can exchange messages in both directions. */
+  connects(a: string, b: string): boolean {
+    return this.isRunning(a) && this.isRunning(b) && !this.drops(a, b) && !this.drops(b, a);
+  }
+
+  #peer(from: string, to: string) {
+    return this.#nodes.get(to)?.status?.peers.find(({ nodeId }) => nodeId === from);
+  }
+}
+
+/** Reports each isolated node, and each broken link between two other nodes. A node that is not running is reported elsewhere. */
+export function networkProblems(view: ClusterView): Problem[] {
+  const network = new Network(view);
+  const running = view.nodes.map(({ node }) => node).filter(({ nodeId }) => network.isRunning(nodeId));
+  const othersOf = (id: string) => running.map(({ nodeId }) => nodeId).filter((other) => other !== id);
+  // If only two nodes are running, neither is more isolated than the other, so their link is reported instead.
+  const isolated = running.filter(
+    ({ nodeId }) => running.length > 2 && othersOf(nodeId).every((other) => !network.connects(nodeId, other)),
+  );
+  const rest = running.filter((node) => !isolated.includes(node));
+  const pairs = rest.flatMap((a, at) => rest.slice(at + 1).map((b) => [a, b] as const));
+  return [
+    ...isolated.map(
+      ({ nodeId, peerAddress }): Problem => ({
+        kind: 'node-isolated',
+        subject: nodeId,
+        message: `${nodeId} is running, but is isolated from its peers: ${describeLoss(network, nodeId, othersOf(nodeId))}`,
+        next: `do not stop another node; check the routes and firewalls between ${peerAddress} and the other peer addresses, and the log of ${nodeId} for a refused handshake: railkv node show ${shellWord(nodeId)}`,
+      }),
+    ),
+    ...pairs
+      .filter(([a, b]) => !network.connects(a.nodeId, b.nodeId))
+      .map(
+        ([a, b]): Problem => ({
+          kind: 'network-partition',
+          subject: `${a.nodeId}, ${b.nodeId}`,
+          message: `the network between ${a.nodeId} and ${b.nodeId} is partitioned: ${describeLoss(network, a.nodeId, [b.nodeId])}`,
+          next: `do not stop another node; check the routes and firewalls between ${a.peerAddress} and ${b.peerAddress}, and the logs of both nodes for a refused handshake`,
+        }),
+      ),
+  ];
+}
+
+function describeLoss(network: Network, nodeId: string, peers: readonly string[]): string {
+  const senders = peers.filter((peer) => network.drops(peer, nodeId));
+  const receivers = peers.filter((peer) => network.drops(nodeId, peer));
+  return [
+    ...(senders.length > 0 ? [`nothing from ${senders.join(', ')} arrives at ${nodeId}`] : []),
+    ...(receivers.length > 0 ? [`nothing from ${nodeId} arrives at ${receivers.join(', ')}`] : []),
+  ].join(', and ');
+}
