@@ -1,6 +1,6 @@
 /** Recognises currencies as people write them beside an amount: as a code (EUR), a sign (€, ¥) or a word (euros, 元). */
 import { currencyDigits, knownCurrencies } from '../client/currency.js';
-import type { DecimalMark } from '../text/decimal.js';
+import { type DecimalMark, plainDigits } from '../text/decimal.js';
 
 /** Signs and words that neither ISO 4217 nor the runtime's English locale has. */
 const LOCAL_WORDS: Readonly<Record<string, readonly string[]>> = {
@@ -61,12 +61,21 @@ export function homeDecimalMark(code: string): DecimalMark | undefined {
 
 /** Splits a cell such as `¥1,748.00`, `12,50 €` or `Fr. 12.–` into its number and the signs around it. */
 export function splitAmount(text: string): { readonly number: string; readonly signs: readonly string[] } {
-  const [, minus = '', before = '', number, after = ''] =
-    /^([-−]?)\s*([^\d\-−+]*?)\s*([-−+]?\s*\d(?:[\d.,'’ ]*\d)?)(?:[.,][-–—]{1,2})?\s*(\D*)$/.exec(
-      text.normalize('NFKC'),
+  const unsplit = { number: text, signs: [] };
+  // Each character can belong to only one part of the pattern, so that it does not backtrack over long runs of spaces.
+  const [, minus = '', before = '', sign = '', digits, after = ''] =
+    /^([-−]?)([^\d\-−+]*)(?:([-−+])\s*)?(\d(?:[.,'’ ]*\d)*)(?:[.,][-–—]{1,2})?(?!\d)(\D*)$/.exec(
+      plainDigits(text),
     ) ?? [];
-  const signs = [before, after].filter((sign) => sign !== '');
-  if (number === undefined || signs.some((sign) => currenciesCalled(sign).length === 0))
-    return { number: text, signs: [] };
-  return { number: minus + number, signs };
+  if (digits === undefined || endsWithDecimalPoint(before)) return unsplit;
+  const signs = [before.trim(), after.trim()].filter((each) => each !== '');
+  if (signs.some((each) => /\p{No}/u.test(each) || currenciesCalled(each).length === 0)) return unsplit;
+  return { number: minus + sign + digits, signs };
 }
+
+/**
+ * Whether a point directly before the digits may be a decimal point, as in `$.50`. It is not if it ends a usual abbreviation, as
+ * in `Rs.120`.
+ */
+const endsWithDecimalPoint = (before: string): boolean =>
+  before.endsWith('.') && !/^\s*(s?fr|rs|kr|rp|руб|р|грн)\.$/i.test(before);

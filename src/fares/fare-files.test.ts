@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import iconv from 'iconv-lite';
 import { describe, expect, it } from 'vitest';
 import { formatAmount } from '../client/currency.js';
+import { splitAmount } from './currency-signs.js';
 import { loadFares } from './fare-folder.js';
 import { folderWith } from './testing/fare-fixtures.js';
 
@@ -32,6 +33,7 @@ describe('a fare', () => {
     ['12 euros', 'eur', 'EUR 12.00'],
     ['£7.20', '', 'GBP 7.20'],
     ['$7.20', 'CAD', 'CAD 7.20'],
+    ['Rs.120', 'INR', 'INR 120.00'],
     ['Fr. 12.–', '', 'CHF 12.00'],
     ["1'204.50", 'CHF', 'CHF 1204.50'],
     ['"1,748.00"', 'EUR', 'EUR 1748.00'],
@@ -64,6 +66,11 @@ describe('a fare', () => {
     ['-€5', 'EUR', 'is below 0'],
     ['(5.00)', 'EUR', 'is not a number'],
     ['1.75E+03', 'EUR', 'is not a number'],
+    ['$.50', 'USD', 'is not a number'],
+    ['USD.50', 'USD', 'is not a number'],
+    ['£ .75', 'GBP', 'is not a number'],
+    ['553①', 'CNY', 'is not a number'],
+    ['€45²', 'EUR', 'is not a number'],
     ['5k', 'EUR', 'is not a number'],
     ['5-7', 'EUR', 'is not a number'],
     ['0.00', 'EUR', 'is 0'],
@@ -278,4 +285,9 @@ describe('a table is rejected with its line and cause', () => {
   ])('%s', async (_what, rates, places, message) => {
     await expect(loadFares(folderWith({ 'r.csv': rates, 'k.csv': places }))).rejects.toThrow(message);
   });
+});
+
+it.each([' ', '1', '1 ', '-', '.'])('gives up on a cell with 100,000 times %j', (part) => {
+  const text = `${part.repeat(100_000)}x1x1`;
+  expect(splitAmount(text).signs).toEqual([]);
 });

@@ -20,12 +20,26 @@ it.each([
   expect(decimalNumber(text)).toBe(value);
 });
 
-it.each(['', '-', '1,748', '1.748', '5.5.5', '1,23,45.00', '5,53E+02', '¥553', '(5.00)', 'free', '.5', '5.'])(
-  'rejects %j',
-  (text) => {
-    expect(decimalNumber(text)).toBeUndefined();
-  },
-);
+it.each([
+  '',
+  '-',
+  '1,748',
+  '1.748',
+  '5.5.5',
+  '1,23,45.00',
+  '5,53E+02',
+  '¥553',
+  '(5.00)',
+  'free',
+  '.5',
+  '5.',
+  '45²',
+  '553①',
+  '5⒈',
+  '1½',
+])('rejects %j', (text) => {
+  expect(decimalNumber(text)).toBeUndefined();
+});
 
 it('reads an ambiguous number with a known decimal mark, which changes no other number', () => {
   expect(['12.500', '12,500', '12,50'].map((text) => decimalNumber(text, '.'))).toEqual([

@@ -35,8 +35,15 @@ export function decimalMarkOf(texts: readonly string[]): DecimalMark | undefined
 
 export const otherMark = (mark: DecimalMark): DecimalMark => (mark === '.' ? ',' : '.');
 
+/**
+ * Converts full-width characters and special spaces to ASCII. Superscripts, circled digits and fractions stay as they are, because
+ * 553¹ is a number with a footnote mark, and not 5531.
+ */
+export const plainDigits = (text: string): string =>
+  text.replace(/\P{No}+/gu, (part) => part.normalize('NFKC'));
+
 function split(text: string): { readonly isNegative: boolean; readonly digits: string } {
-  const [, sign = '', digits = ''] = /^([-−+]?)\s*(.*)$/.exec(text.normalize('NFKC').trim()) ?? [];
+  const [, sign = '', digits = ''] = /^([-−+]?)\s*(.*)$/.exec(plainDigits(text).trim()) ?? [];
   return { isNegative: sign !== '' && sign !== '+', digits };
 }
 

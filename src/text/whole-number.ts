@@ -1,11 +1,12 @@
 /** Parses whole numbers as spreadsheets write them: 1, 1.0, 2.0261224E+07 and 20,261,224. An ambiguous text is rejected. */
+import { plainDigits } from './decimal.js';
 
 /**
  * @returns undefined if the text is not a whole number, is ambiguous (1,000 and 1.000 may mean one or a thousand), or has lost
  *   digits through rounding (2.03E+07)
  */
 export function wholeNumber(text: string): number | undefined {
-  const digits = /^\d+$/.test(text) ? text : digitsOf(text.normalize('NFKC').trim());
+  const digits = /^\d+$/.test(text) ? text : digitsOf(plainDigits(text).trim());
   const value = digits === undefined ? Number.NaN : Number(digits);
   return Number.isSafeInteger(value) ? value : undefined;
 }

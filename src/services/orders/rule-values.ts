@@ -3,13 +3,13 @@
  * their messages say what to write instead of a value that is wrong or ambiguous.
  */
 import { z } from 'zod';
-import { decimalNumber } from '../../text/decimal.js';
+import { decimalNumber, plainDigits } from '../../text/decimal.js';
 
 /** A schema for a value that `read` understands. @param wanted the kind of value, and what to write */
 function spelled(read: (text: string) => number | undefined, wanted: string) {
   return z.unknown().transform((value, context) => {
     const isScalar = typeof value === 'string' || typeof value === 'number';
-    const number = isScalar ? read(String(value).normalize('NFKC').trim()) : undefined;
+    const number = isScalar ? read(plainDigits(String(value)).trim()) : undefined;
     if (number !== undefined) return number;
     const shown = value === null ? 'an empty value' : JSON.stringify(value);
     context.addIssue({
