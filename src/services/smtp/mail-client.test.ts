@@ -113,6 +113,15 @@ describe('an e-mail', () => {
     });
   });
 
+  it.each([
+    ['550 5.1.1 <alice@alice.example>: unknown user', '550 5.1.1 <ADDRESS>: unknown user'],
+    ['450 4.2.2 ALICE@mx.alice.example is over quota', '450 4.2.2 ADDRESS is over quota'],
+    ['550 5.1.1 unknown user: "alice"', '550 5.1.1 unknown user: "ADDRESS"'],
+  ])('that gets %j fails without its address', async (reply, masked) => {
+    const { clientWith } = await mailServer({ replies: { RCPT: reply } });
+    expect((await clientWith().send(MAIL))?.why).toBe(`the mail server replied to RCPT TO with ${masked}`);
+  });
+
   it('is retried if the server is unreachable, or does not respond in time', async () => {
     const { clientWith, stop } = await mailServer({ scanMs: 2_000 });
     const late = await clientWith({}, { ...MAIL_TIMES, responseMs: 100 }).send(MAIL);

@@ -23,11 +23,24 @@ interface Login {
 export function mailFailureOf(thrown: unknown, to: string, login: Login | undefined): MailFailure {
   const error = thrown as NodemailerError;
   const { response = '', permanent } = error;
-  const why = withoutPassword(reasonOf(error), login).replace(/\s+/g, ' ');
+  const why = withoutAddresses(withoutPassword(reasonOf(error), login), to).replace(/\s+/g, ' ');
   if (isAboutMail(error) && BAD_RECIPIENT.test(response)) return { why, final: true };
   if (isAboutMail(error) && (permanent !== true || ABOUT_MAILBOX.test(response))) return { why };
-  // A reply may quote the recipient in another form, such as with the domain in ASCII.
-  return { why, serverFault: why.replaceAll(to, 'ADDRESS').replace(/[^\s<]+@[^\s>]+/g, 'ADDRESS') };
+  return { why, serverFault: why };
+}
+
+/**
+ * Masks the recipient, because a failure is logged and stored with the order, where erasing the buyer does not reach it. A reply
+ * may quote the address in another form, such as with the domain in ASCII, or only its local part in brackets or quotes.
+ */
+function withoutAddresses(text: string, to: string): string {
+  const localPart = to.slice(0, to.lastIndexOf('@')).toLowerCase();
+  return text
+    .replaceAll(to, 'ADDRESS')
+    .replace(/[^\s<>]+/g, (word) => (word.includes('@') ? 'ADDRESS' : word))
+    .replace(/(?<=[<"'])[^\s<>"']+(?=[>"'])/g, (word) =>
+      word.toLowerCase() === localPart ? 'ADDRESS' : word,
+    );
 }
 
 /** Whether the server turned the connection away before it saw the e-mail, as servers do when a client has too many connections. */
