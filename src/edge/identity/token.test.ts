@@ -30,6 +30,10 @@ describe('a token', () => {
     expect(read(token({ ...CLAIMS, nbf: NOW / 1_000 + 60 }))).toMatchObject({ caller: 'alice' });
   });
 
+  it('has expired if its time is before the range of a Date', () => {
+    expect(() => read(token({ ...CLAIMS, exp: -1e20 }))).toThrow('expired at 1970');
+  });
+
   it('is refused once it has expired, with the time and what to do', () => {
     expect(() => read(token({ ...CLAIMS, exp: NOW / 1_000 }))).toThrow(
       'the token of alice expired at 2027-01-15T08:00:00.000Z: make a new one with railkv cert token',
@@ -37,6 +41,8 @@ describe('a token', () => {
   });
 
   it.each([
+    ['has an object as its algorithm', token(CLAIMS, { alg: { toString: 0 } }), /only EdDSA is accepted/],
+    ['has an object as its audience', token({ ...CLAIMS, aud: { toString: 0 } }), /and this is main/],
     ['another key signed', token().replace(SIGNATURE, 'AAAA'), /not signed by a key of this cluster/],
     ['is for another cluster', token({ ...CLAIMS, aud: 'other' }), /is for cluster other, and this is main/],
     [

@@ -38,14 +38,15 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
   if (header === undefined || payload === undefined || signature === undefined || more.length > 0)
     throw bad('does not consist of three parts separated by dots');
   const { alg } = fields(header);
-  if (alg !== 'EdDSA') throw bad(`is signed with ${String(alg)}, but only EdDSA is accepted`);
+  if (alg !== 'EdDSA') throw bad(`is signed with ${shown(alg)}, but only EdDSA is accepted`);
   if (!check(`${header}.${payload}`, Buffer.from(signature, 'base64url')))
     throw bad('was not signed by a key of this cluster');
   const { sub, role, aud, exp, nbf } = fields(payload);
   if (typeof sub !== 'string' || !CALLER_SHAPE.test(sub)) throw bad('has no valid caller name in `sub`');
   if (!isRole(role)) throw bad('has no valid railkv role in `role`');
   const audience: readonly unknown[] = Array.isArray(aud) ? aud : [aud];
-  if (!audience.includes(cluster)) throw bad(`is for cluster ${audience.join(', ')}, and this is ${cluster}`);
+  if (!audience.includes(cluster))
+    throw bad(`is for cluster ${audience.map(shown).join(', ')}, and this is ${cluster}`);
   if (typeof exp !== 'number' || !Number.isFinite(exp)) throw bad('never expires: give it an `exp`');
   if (typeof nbf === 'number' && nbf * 1_000 > nowMs + EARLY_MS_MAX)
     throw bad('is not valid yet: check the clocks');
@@ -56,11 +57,14 @@ export function readToken(token: string, cluster: string, nowMs: number, check: 
 
 /** The error for an expired token. It is used for new calls, and for streams that outlive their token. */
 export function expired({ caller, expiresMs }: Pick<TokenClaims, 'caller' | 'expiresMs'>): RailkvError {
-  const at = new Date(expiresMs).toISOString();
+  const at = new Date(Math.max(0, expiresMs)).toISOString();
   return new RailkvError('TOKEN_EXPIRED', `the token of ${caller} expired at ${at}: ${NEXT_STEP}`, {
     metadata: { expired: at },
   });
 }
+
+/** `String` is not used, because it throws for a JSON object with a member called toString. */
+const shown = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value ?? null));
 
 function bad(what: string): RailkvError {
   return new RailkvError('UNAUTHENTICATED', `the token ${what}; ${NEXT_STEP}`);
