@@ -6,14 +6,14 @@ import type { Invocation } from './invocation.js';
 
 /** Whether runs of this date may have been archived, on the given line or otherwise on any line. */
 export async function isArchivedDate(
-  { tickets }: RailkvClient,
+  { tickets, cluster }: RailkvClient,
   date: string,
   line: string | undefined,
   { call, today }: Invocation,
 ): Promise<boolean> {
   if (date >= today) return false;
   const lines = line === undefined ? (await tickets.lines(call)).map((each) => each.line) : [line];
-  return (await archivedLines(tickets, lines, date, call)).length > 0;
+  return (await archivedLines({ tickets, cluster }, lines, date, call)).length > 0;
 }
 
 export const trainArchived = (train: string, date: string): CommandFailed =>

@@ -58,6 +58,7 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
   const services = new ServiceCalls(context, placement);
   const ledger = new Ledger(context, placement, orderCommands);
   const tickets = new Tickets(context, placement, commands, reads, search, orderCommands);
+  const cluster = new ClusterCalls(context, placement);
   return {
     tickets,
     orders: new Orders(context, services, orderCommands),
@@ -65,9 +66,9 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     ledger,
     messages: new Messages(services, ledger),
     payments: new Payments(services),
-    staff: new Staff(context, placement, reads, commands, tickets),
+    staff: new Staff(context, placement, reads, commands, tickets, cluster),
     kv: new Kv(context, placement, commands, reads),
-    cluster: new ClusterCalls(context, placement),
+    cluster,
     operations: new Operations(context, placement),
     close: async () => {
       context.lifetime.close();

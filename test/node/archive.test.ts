@@ -21,6 +21,7 @@ import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { ManyRuns } from '../../src/client/staff/many-runs.js';
 import { silentLogger } from '../../src/env/env.js';
 import { addDays, DAY_MS } from '../../src/proto/dates.js';
+import { runKey, trainKey } from '../../src/proto/keys.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
 import type { TicketMachine } from '../../src/store/tickets/ticket-machine.js';
 import { TimetableFollower } from '../../src/timetable/follow/follower.js';
@@ -217,10 +218,27 @@ describe('railkv archive', () => {
         yield* staff.orders(run);
       },
     };
-    expect(await finish(new ManyRuns(tickets, late).report({ date: dateOf(1) }))).toMatchObject({
+    expect(
+      await finish(new ManyRuns(tickets, late, railkv.cluster).report({ date: dateOf(1) })),
+    ).toMatchObject({
       runs: [],
       archivedLines: [LINE],
     });
+  });
+
+  it.each([
+    ['before the archived train', trainKey(LINE, 'G1')],
+    ['after the archived train', trainKey(LINE, 'G2')],
+    ['at a date of the archived train', runKey(LINE, 'G1', dateOf(1))],
+  ])('makes a report warn of archived runs if their line is split %s', async (_where, key) => {
+    await finish(Promise.all([publish(1), publish(30, 'A1'), publish(30, 'G2')]));
+    await finish(railkv.cluster.changeGroup(group, { kind: 'split', key }));
+    goToDay(KEEP_DAYS + 2);
+    const warned = async (day: number) =>
+      (await finish(railkv.staff.report({ date: dateOf(day) }))).archivedLines;
+    expect(await warned(1)).toEqual([]);
+    await finish(archive(new ArchiveFolder(folder, 'sim')));
+    expect([await warned(1), await warned(30)]).toEqual([[LINE], []]);
   });
 
   it('does not report an order as missing if a folder of the archive cannot be read', async () => {

@@ -1,33 +1,60 @@
-/** Finds out whether runs are missing from a list because `railkv archive` has retired them. */
+/**
+ * Finds out whether runs are missing from a list because `railkv archive` has retired them. Reading a run that does not exist fails
+ * with RUN_RETIRED if its group has retired a run of the same line on that date or later. Each group knows only its own retired
+ * runs, so every group of a split line is asked.
+ */
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { TicketsApi } from '../api.js';
+import { decodeKey, SPACE_LINES } from '../../proto/keys.js';
+import type { ClusterApi, TicketsApi } from '../api.js';
 import type { ReadCallOptions } from '../call-options.js';
+import type { RunKey } from '../types/ticket-types.js';
 
 const CONCURRENCY = 16;
-/**
- * A train name that does not exist, used as a probe. Reading a nonexistent train fails with RUN_RETIRED if the requested date is
- * not later than the latest date on which the railway line has a retired run.
- */
-const NO_TRAIN = 'no-such-train';
+/** The lowest character that a train's name may have. Appending it gives the next possible name. */
+const LOWEST = ' ';
+const NAME_LENGTH_MAX = 64;
+
+export interface ArchiveReader {
+  readonly tickets: Pick<TicketsApi, 'run'>;
+  readonly cluster: Pick<ClusterApi, 'routes'>;
+}
 
 /** Returns, sorted, those of the lines that have a retired run on `date` or a later date. */
 export async function archivedLines(
-  tickets: Pick<TicketsApi, 'run'>,
+  { tickets, cluster }: ArchiveReader,
   lines: readonly string[],
   date: string,
   options: ReadCallOptions,
 ): Promise<string[]> {
-  const archived: string[] = [];
-  await inParallel(lines, CONCURRENCY, async (line) => {
+  const wanted = new Set(lines);
+  const routes = await cluster.routes(lines.length > 1 ? undefined : { lines }, options);
+  const probes = [
+    ...lines.map((line) => ({ line, train: LOWEST, date })),
+    ...routes.flatMap(({ range }) => probesFrom(range.start, date)).filter(({ line }) => wanted.has(line)),
+  ];
+  const archived = new Set<string>();
+  await inParallel(probes, CONCURRENCY, async (run) => {
     try {
-      await tickets.run({ line, train: NO_TRAIN, date }, options);
+      await tickets.run(run, options);
     } catch (error) {
       const reason = error instanceof RailkvError && error.reason;
-      if (reason === 'RUN_RETIRED') archived.push(line);
+      if (reason === 'RUN_RETIRED') archived.add(run.line);
       else if (reason !== 'RUN_NOT_FOUND') throw error;
     }
   });
-  return archived.sort(compareText);
+  return [...archived].sort(compareText);
+}
+
+/**
+ * Returns the runs to read in a group whose range starts inside a line. One has an invented train. The other has the range's first
+ * train, because a range may hold only some dates of that train.
+ */
+function probesFrom(start: Uint8Array, date: string): RunKey[] {
+  const [line, train, firstDate = date] =
+    start.length > 1 && start[0] === SPACE_LINES ? decodeKey(start).components : [];
+  if (line === undefined || train === undefined) return [];
+  const own = { line, train, date: firstDate > date ? firstDate : date };
+  return train.length < NAME_LENGTH_MAX ? [own, { line, train: train + LOWEST, date }] : [own];
 }

@@ -6,7 +6,7 @@ import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { TicketsApi } from '../api.js';
+import type { ClusterApi, TicketsApi } from '../api.js';
 import type { ReadCallOptions } from '../call-options.js';
 import type { Order, RunKey, RunSummary } from '../types/ticket-types.js';
 import { archivedLines } from './archived-lines.js';
@@ -32,6 +32,7 @@ export class ManyRuns {
   constructor(
     private readonly tickets: Pick<TicketsApi, 'lines' | 'runs' | 'run'>,
     private readonly staff: Pick<StaffApi, 'orders'>,
+    private readonly cluster: Pick<ClusterApi, 'routes'>,
   ) {}
 
   async find(passenger: string, date: string, options: ManyRunsOptions): Promise<ListedOrder[]> {
@@ -62,7 +63,12 @@ export class ManyRuns {
       runs: runs.sort(byRun),
       totals: all.totals,
       ...loadOf(runs.flatMap(({ segments }) => segments)),
-      archivedLines: await archivedLines(this.tickets, lines, firstDate, read),
+      archivedLines: await archivedLines(
+        { tickets: this.tickets, cluster: this.cluster },
+        lines,
+        firstDate,
+        read,
+      ),
     };
   }
 
@@ -84,7 +90,12 @@ export class ManyRuns {
       runs: runs.sort(byRun),
       money: all.money,
       undatedOrders: all.undated,
-      archivedLines: await archivedLines(this.tickets, lines, firstDateOnSale(request.fromMs), read),
+      archivedLines: await archivedLines(
+        { tickets: this.tickets, cluster: this.cluster },
+        lines,
+        firstDateOnSale(request.fromMs),
+        read,
+      ),
     };
   }
 

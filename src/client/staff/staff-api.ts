@@ -64,7 +64,8 @@ export interface StaffApi {
   /**
    * Records that a ticket was shown, and returns whether it is valid. Of several concurrent checks of a ticket, exactly one is `valid`.
    * The caller must first verify the barcode with `BarcodeVerifier`, and compare its run with the train.
-   * @param options.atMs When the ticket was shown, for a check that was made offline. Defaults to the cluster's time.
+   * @param options.atMs When the ticket was shown, for a check that was made offline. Defaults to the cluster's time. A time
+   *   more than a day in the future is rejected with INVALID_REQUEST.
    * @throws RailkvError RUN_NOT_FOUND, RUN_RETIRED or VERSION_TOO_OLD. After UNKNOWN, repeat the call with the same request id.
    */
   check(ticket: SignedTicket, options?: CommandOptions & { readonly atMs?: number }): Promise<CheckResult>;

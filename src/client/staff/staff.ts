@@ -5,7 +5,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { runKey } from '../../proto/keys.js';
 import { TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
-import type { TicketsApi } from '../api.js';
+import type { ClusterApi, TicketsApi } from '../api.js';
 import type { CommandOptions, ReadCallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
@@ -28,8 +28,9 @@ export class Staff implements StaffApi {
     private readonly reads: Reads,
     private readonly commands: Commands,
     tickets: TicketsApi,
+    cluster: ClusterApi,
   ) {
-    this.#runs = new ManyRuns(tickets, this);
+    this.#runs = new ManyRuns(tickets, this, cluster);
   }
 
   findTickets(
