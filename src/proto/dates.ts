@@ -1,6 +1,8 @@
 /** Arithmetic on calendar dates such as `2026-12-01`, which identify runs. It is done in UTC, where every day has 24 hours. */
 
 export const DAY_MS = 86_400_000;
+/** The latest instant that is displayed as it is, because its year has four digits in every time zone. */
+export const LAST_INSTANT_MS = Date.parse('9999-12-31T00:00:00Z');
 
 const startMs = (date: string): number => Date.parse(`${date}T00:00:00Z`);
 

@@ -1,4 +1,8 @@
-/** Formats instants as local dates and times in an IANA time zone. Train times are shown in the time zone of each station. */
+/**
+ * Formats instants as local dates and times in an IANA time zone. Train times are shown in the time zone of each station. An unknown
+ * zone counts as UTC, and a later instant as `LAST_INSTANT_MS`, because one run with such a value must not break a list of runs.
+ */
+import { LAST_INSTANT_MS } from '../proto/dates.js';
 
 /** Returns the date (YYYY-MM-DD) in `timezone` at `ms` milliseconds since the epoch. */
 export function dateIn(timezone: string, ms: number): string {
@@ -16,7 +20,7 @@ export function timeIn(timezone: string, ms: number): string {
 export function isoIn(timezone: string, ms: number): string {
   const parts = partsIn(timezone, ms);
   const local = `${parts.year}-${parts.month}-${parts.day}T${parts.hour}:${parts.minute}:${parts.second}`;
-  const offsetMinutes = Math.round((Date.parse(`${local}Z`) - ms) / 60_000);
+  const offsetMinutes = Math.round((Date.parse(`${local}Z`) - Math.min(ms, LAST_INSTANT_MS)) / 60_000);
   const sign = offsetMinutes < 0 ? '-' : '+';
   const size = Math.abs(offsetMinutes);
   return `${local}${sign}${two(Math.floor(size / 60))}:${two(size % 60)}`;
@@ -72,7 +76,8 @@ function partsIn(timezone: string, ms: number): Parts {
   const known = recent.get(key);
   if (known !== undefined) return known;
   const parts = { year: '', month: '', day: '', hour: '', minute: '', second: '' };
-  for (const { type, value } of formatterOf(timezone).formatToParts(ms)) {
+  const formatter = formatterOf(isTimezone(timezone) ? timezone : 'UTC');
+  for (const { type, value } of formatter.formatToParts(Math.min(ms, LAST_INSTANT_MS))) {
     if (type in parts) parts[type as keyof Parts] = value;
   }
   if (recent.size >= PARTS_KEPT_MAX) recent.clear();

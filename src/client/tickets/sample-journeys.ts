@@ -56,6 +56,12 @@ async function firstRuns(tickets: Timetable, line: string, call: CallOptions): P
 
 /** A search takes the local date of departure, which is later than the run's date for a train that starts after midnight. */
 function localDateOf({ run, departureMs, fromTimezone: timeZone }: RunSummary): string {
-  // Swedish dates have the form YYYY-MM-DD.
-  return timeZone === undefined ? run.date : new Date(departureMs).toLocaleDateString('sv-SE', { timeZone });
+  if (timeZone === undefined) return run.date;
+  try {
+    // Swedish dates have the form YYYY-MM-DD.
+    return new Intl.DateTimeFormat('sv-SE', { timeZone }).format(departureMs);
+  } catch {
+    // The zone is unknown on this machine, or the time is out of range.
+    return run.date;
+  }
 }

@@ -309,7 +309,7 @@ export interface RunPlan {
   readonly coaches: readonly Coach[];
   /** The time from which stop times are counted, in milliseconds since the epoch. */
   readonly dayStartMs: number;
-  /** The IANA time zone of the timetable. */
+  /** The IANA time zone of the timetable. An unknown zone is rejected, and an empty one means UTC. */
   readonly timezone: string;
   /** When the sale opens and closes. By default it lasts from publication to departure. `publish` ignores it if the run exists. */
   readonly sale?: SaleTimes;

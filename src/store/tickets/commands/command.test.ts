@@ -2,8 +2,18 @@ import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../../proto/errors.js';
 import { pb } from '../../../proto/index.js';
 import { plainKey, runKey } from '../../../proto/keys.js';
-import { follow, getOutcome, plain, publish, purchase, RUN, setSale } from '../testing/commands.js';
-import { commandKey, decodeCommand, validateCommand } from './command.js';
+import {
+  amend,
+  follow,
+  getOutcome,
+  plain,
+  publish,
+  purchase,
+  RUN,
+  STOPS,
+  setSale,
+} from '../testing/commands.js';
+import { commandKey, commandProblem, decodeCommand, validateCommand } from './command.js';
 
 /** The field that is refused, or undefined. */
 function refusedField(command: pb.Command.$Properties): string | undefined {
@@ -83,5 +93,31 @@ describe('the routed key', () => {
       expect(Buffer.from(commandKey(command))).toEqual(run);
     expect(commandKey(plain({ kvDelete: { key: 'k' } }))).toEqual(plainKey('k'));
     expect(commandKey(plain({ getOutcome: { key: 'k', askedRequestId: 'x' } }))).toEqual(plainKey('k'));
+  });
+});
+
+describe('a time that cannot be displayed', () => {
+  const stops = STOPS.map((stop) => ({ ...stop, timezone: 'Asia/Pekin' }));
+  const check = (atMs: number): pb.Command.$Properties =>
+    plain(
+      { checked: { run: RUN, buyer: 'ann', orderId: 'o', createdMs: 1, ticket: 0, atMs } },
+      { notAfterMs: 1e12 },
+    );
+
+  it.each([
+    ['timezone', publish({ timezone: 'Europe/Berln' })],
+    ['stops[0].timezone', publish({ stops })],
+    ['stops[0].timezone', amend({ stops })],
+    ['day_start_ms', publish({ dayStartMs: 9e15 })],
+    ['at_ms', check(1e14)],
+  ])('in %s is refused by the leader, but stays valid in an existing entry', (field, command) => {
+    expect([refusedField(command), commandProblem(command)]).toEqual([field, undefined]);
+  });
+
+  it('does not include an empty time zone, or a check by a device whose clock is an hour ahead', () => {
+    expect([publish({ timezone: '' }), check(1e12 + 3_600_000)].map(refusedField)).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 });

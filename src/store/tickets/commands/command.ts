@@ -27,6 +27,7 @@ import { priceProblem, reportProblem, undecodableTermsProblem } from './ledger-r
 import { amendProblem, runningProblem, saleProblem } from './life-cycle-rules.js';
 import { planProblem } from './plan-rules.js';
 import { choicesProblem } from './purchase-choices.js';
+import { timeProblem } from './time-rules.js';
 
 const REQUEST_ID = /^[\x21-\x7e]{1,64}$/;
 const KEY = /^\P{Cs}+$/u;
@@ -182,6 +183,7 @@ export function validateCommand(command: pb.Command.$Properties): void {
   const problem =
     commandProblem(command) ??
     byteOrderMarkProblem(commandRun(command)) ??
+    timeProblem(command) ??
     undecodableTermsProblem(command.purchase?.refundTerms);
   if (problem !== undefined) throw invalid(problem);
 }

@@ -134,6 +134,11 @@ describe('the date of departure', () => {
     expect(dates(replica, 'JNK', march)).toEqual(['2026-03-30']);
   });
 
+  it('is searched although its day starts beyond the range of a Date', () => {
+    const replica = onSale(STOPS, { dayStartMs: 9e15 });
+    expect(dates(replica, 'VNP', december)).toEqual(['2026-12-01']);
+  });
+
   it('counts days by the stop times if the time zone is unknown', () => {
     const replica = onSale(STOPS, { timezone: 'Nowhere/Land' });
     expect(dates(replica, 'VNP', december)).toEqual(['2026-12-01']);

@@ -1,10 +1,10 @@
 /**
  * Computes the local date at a stop when a train departs. Stop times are seconds since the start of the run's day in the run's
- * time zone, but passengers search by the stop's local date. Use it only for reads, because replicas may have different time zone
+ * time zone, but passengers search by the stop's local date. Never use it to apply an entry, because replicas may have different time zone
  * data.
  */
 
-import { DAY_MS } from '../../../proto/dates.js';
+import { DAY_MS, LAST_INSTANT_MS } from '../../../proto/dates.js';
 import type { Stop } from '../run-plan.js';
 
 /** UTC offsets change only on a quarter of an hour, so they are cached in slots of that length. */
@@ -43,11 +43,13 @@ function zoneOf(name: string): Zone | undefined {
   return zone;
 }
 
+export const isKnownZone = (name: string): boolean => zoneOf(name) !== undefined;
+
 /** The UTC offset of a zone at an instant, or 0 if the zone is unknown. */
 function offsetMs(name: string, atMs: number): number {
   const zone = name === '' ? undefined : zoneOf(name);
   if (zone === undefined) return 0;
-  const slot = Math.floor(atMs / SLOT_MS);
+  const slot = Math.floor(Math.min(atMs, LAST_INSTANT_MS) / SLOT_MS);
   let offset = zone.offsets.get(slot);
   if (offset === undefined) {
     const shown = new Map(
