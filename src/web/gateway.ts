@@ -37,9 +37,10 @@ export interface Identity {
   buyerOfHeaders(context: Context): Promise<Buyer>;
   /**
    * Returns the buyer of a page request, from its session cookie, or undefined if the visitor must sign in first.
+   * @param countedAs Makes a GET that changes something count against the buyer's rate limit.
    * @throws RailkvError RATE_LIMITED.
    */
-  buyerOfSession(context: Context): Promise<Buyer | undefined>;
+  buyerOfSession(context: Context, countedAs?: 'POST'): Promise<Buyer | undefined>;
   /** Returns the link that starts a sign-in and ends at the shop's path `returnTo`, or undefined if the cluster needs no sign-in. */
   signInUrl(returnTo: string): string | undefined;
   /** The action of the form that signs a visitor out with a POST. It is absent if the cluster needs no sign-in. */

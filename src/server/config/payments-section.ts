@@ -40,6 +40,9 @@ const alipay = z.strictObject({
     (url) => !url.includes('?'),
     'must have no query string',
   ),
+  mobileWebsite: z
+    .boolean("must be true if the account has Alipay's mobile website payment, or false")
+    .optional(),
   callsPerSecond,
 });
 

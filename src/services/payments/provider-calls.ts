@@ -64,6 +64,24 @@ export async function withRetries<T>(clock: Clock, call: () => Promise<T>): Prom
     }
 }
 
+/**
+ * Returns a probe that repeats the call `always`. Each call of `once` checks one further permission, and is made only until it has
+ * succeeded, because probes count against the account's quota.
+ */
+export function probeOf(
+  always: () => Promise<unknown>,
+  once: readonly (() => Promise<unknown>)[],
+): () => Promise<void> {
+  const unchecked = new Set(once);
+  return async () => {
+    await always();
+    for (const check of unchecked) {
+      await check();
+      unchecked.delete(check);
+    }
+  };
+}
+
 /** Fetches the payments that one page of a listing names, a few at a time and with retries. It skips those that are not found. */
 export async function* fetchEach<Name, Payment>(
   clock: Clock,

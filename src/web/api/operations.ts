@@ -160,7 +160,7 @@ export const OPERATIONS: readonly Operation[] = [
       'NO_FARE',
       'DEPARTED',
     ],
-    run: async (sales, { buyer, id, body }) => paymentJson(await sales.pay(buyer, id, body.returnUrl)),
+    run: async (sales, { buyer, id, body }) => paymentJson(await sales.pay(buyer, id, body)),
   }),
   buyerCall({
     operationId: 'cancelOrder',

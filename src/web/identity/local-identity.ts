@@ -13,14 +13,14 @@ import type { ChangeLimits } from './change-limits.js';
 export const BUYER_HEADER = 'railkv-buyer';
 
 export function localIdentity(defaultBuyer: string, limits: ChangeLimits): Identity {
-  const buyerOf = async ({ req }: Context): Promise<Buyer> => {
+  const buyerOf = async ({ req }: Context, countedAs?: 'POST'): Promise<Buyer> => {
     const name = req.header(BUYER_HEADER) ?? req.header(CALLER_METADATA) ?? defaultBuyer;
     if (!CALLER_SHAPE.test(name))
       throw new RailkvError(
         'UNAUTHENTICATED',
         `the buyer's name is invalid: send 1 to 64 printable ASCII characters without spaces in the header ${CALLER_METADATA}`,
       );
-    return limits.admit(req.method, { name });
+    return limits.admit(countedAs ?? req.method, { name });
   };
   return { buyerOfHeaders: buyerOf, buyerOfSession: buyerOf, signInUrl: () => undefined };
 }

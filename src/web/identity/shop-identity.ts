@@ -53,9 +53,9 @@ export function shopIdentity(gateway: Gateway, settings: IdentitySettings): Shop
             .info({ seller: buyer.seller, buyer: buyer.name, method, path }, 'a seller requested a change');
         return buyer;
       },
-      async buyerOfSession(context) {
+      async buyerOfSession(context, countedAs) {
         const buyer = await session.get(context);
-        return buyer && limits.admit(context.req.method, buyer);
+        return buyer && limits.admit(countedAs ?? context.req.method, buyer);
       },
       signInUrl: (returnTo) => signInUrlOf(gateway, returnTo),
       signOutUrl: `${gateway.basePath}/auth/sign-out`,

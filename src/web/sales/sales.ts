@@ -183,16 +183,21 @@ export class Sales {
 
   /**
    * Returns the link to the provider's checkout page. The call is idempotent.
-   * @param returnUrl The page to which the payment provider redirects the buyer afterwards.
+   * @param page `returnUrl` is the page to which the payment provider redirects the buyer afterwards.
    * @throws RailkvError with the reasons of `orders.pay`.
    */
-  async pay(buyer: Buyer, id: string, returnUrl?: string): Promise<PaymentLink> {
+  async pay(
+    buyer: Buyer,
+    id: string,
+    page: { readonly returnUrl?: string | undefined; readonly onPhone?: boolean | undefined } = {},
+  ): Promise<PaymentLink> {
+    const { returnUrl, onPhone = false } = page;
     if (returnUrl !== undefined && buyer.seller === undefined && !this.#isHarmless(returnUrl))
       throw new PublicError(
         'PERMISSION_DENIED',
         'only a seller may set a returnUrl on another site: omit returnUrl, or use a URL of this site',
       );
-    const options = { buyer: buyer.name, ...(returnUrl !== undefined && { returnUrl }) };
+    const options = { buyer: buyer.name, onPhone, ...(returnUrl !== undefined && { returnUrl }) };
     return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), options);
   }
 

@@ -3,10 +3,13 @@ import { flatFares } from '../../../test/sim/order-services.js';
 import { runOf } from '../../../test/sim/split-world.js';
 import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { RailkvError, type Reason } from '../../client/index.js';
+import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { pb } from '../../proto/index.js';
 import { apiApp } from '../api/app.js';
 import type { Identity } from '../gateway.js';
 import { BUSY } from '../http/request-guard.js';
+import { ChangeLimits } from '../identity/change-limits.js';
+import { localIdentity } from '../identity/local-identity.js';
 import { shopApp } from './app.js';
 import { refusalPage } from './pages/errors.js';
 import { Visitor } from './testing/visitor.js';
@@ -43,6 +46,26 @@ async function buy(...documents: string[]): Promise<string> {
 }
 
 const failure = (reason: Reason): RailkvError => new RailkvError(reason, 'node n1 at 10.0.0.7:7201 failed');
+
+describe('the link to the payment page', () => {
+  it('tells the payment service whether the buyer is on a phone', async () => {
+    const order = await reserve('A1234567');
+    const pay = vi.spyOn(sim.gateway.railkv.orders, 'pay');
+    const iphone = { 'user-agent': 'Mozilla/5.0 (iPhone) Mobile/15E148 Safari/604.1' };
+    for (const headers of [{}, { 'sec-ch-ua-mobile': '?1' }, iphone, { ...iphone, 'sec-ch-ua-mobile': '?0' }])
+      await visitor(headers).open(`${order}/pay`);
+    expect(pay.mock.calls.map(([, options]) => options?.onPhone)).toEqual([false, true, true, false]);
+  });
+
+  it('counts as a change, because it calls the provider', async () => {
+    const order = await reserve('A1234567');
+    const limits = new ChangeLimits({ changesPerBuyer: 0.1, changesPerSeller: 1 }, new VirtualClock());
+    const limited = visitor({}, localIdentity('alice', limits));
+    expect((await limited.open(`${order}/pay`)).status).not.toBe(429);
+    expect((await limited.open(`${order}/pay`)).status).toBe(429);
+    expect((await limited.open(order)).status).toBe(200);
+  });
+});
 
 describe('the first page', () => {
   it("is in the browser's language", async () => {
@@ -328,7 +351,7 @@ describe('an order', () => {
     const order = await reserve('AAAAA1');
     const pay = vi.spyOn(sim.sales, 'pay');
     await alice.follow('Pay ¥');
-    expect(pay.mock.calls[0]?.[2]).toBe(`http://localhost${order}?from=bank`);
+    expect(pay.mock.calls[0]?.[2]?.returnUrl).toBe(`http://localhost${order}?from=bank`);
     expect((await alice.open(`${order}?from=bank`)).text).toMatch(
       /has not confirmed a payment yet.*Pay ¥553/,
     );

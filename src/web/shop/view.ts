@@ -83,16 +83,19 @@ export class View {
     return this.shop.identity.signInUrl(`/${this.language}${this.here}`);
   }
 
-  /** Reads the session. In a POST, this counts against the buyer's rate limit. */
-  async visitor(): Promise<Buyer | undefined> {
-    const buyer = await this.shop.identity.buyerOfSession(this.context);
+  /**
+   * Reads the session. In a POST, this counts against the buyer's rate limit.
+   * @param countedAs Makes a GET that changes something count too.
+   */
+  async visitor(countedAs?: 'POST'): Promise<Buyer | undefined> {
+    const buyer = await this.shop.identity.buyerOfSession(this.context, countedAs);
     this.isSignedIn = buyer !== undefined;
     return buyer;
   }
 
   /** @throws SignInRequired */
-  async buyer(): Promise<Buyer> {
-    const buyer = await this.visitor();
+  async buyer(countedAs?: 'POST'): Promise<Buyer> {
+    const buyer = await this.visitor(countedAs);
     if (buyer === undefined) throw new SignInRequired();
     return buyer;
   }

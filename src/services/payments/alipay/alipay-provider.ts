@@ -1,5 +1,5 @@
 /**
- * Implements `PaymentProvider` with Alipay's page payment, through Alipay's own SDK. A payment is a signed link. Alipay creates its
+ * Implements `PaymentProvider` with Alipay's page payment and mobile website payment, through Alipay's own SDK. A payment is a signed link. Alipay creates its
  * trade only when the buyer scans the code or logs in, and until then the link can be neither queried nor withdrawn.
  */
 import type { KeyObject } from 'node:crypto';
@@ -9,7 +9,9 @@ import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { noSuchPayment } from '../payments.js';
 import {
+  hasUnknownOrder,
   type PaymentProvider,
   type PaymentTerms,
   type ProviderPayment,
@@ -17,8 +19,10 @@ import {
   type ProviderWebhook,
   type RecordedPayment,
   returnUrlOf,
+  UNKNOWN_ORDER,
 } from '../provider.js';
-import { CALL_TIMEOUT_MS, fetchEach, RateLimiter, sleep, withRetries } from '../provider-calls.js';
+import { CALL_TIMEOUT_MS, fetchEach, probeOf, RateLimiter, sleep, withRetries } from '../provider-calls.js';
+import { RefusedCalls } from '../refused-calls.js';
 import {
   expiryOf,
   fromBeijingTime,
@@ -44,6 +48,8 @@ export interface AlipayOptions {
   readonly notifyUrl: string;
   /** The page to which the buyer returns, with `{reference}` in place of the order's reference. */
   readonly returnUrl: string;
+  /** True if the account has Alipay's product for mobile websites, which buyers on a phone then get. */
+  readonly mobileWebsite?: boolean | undefined;
   readonly callsPerSecond: number;
 }
 
@@ -60,22 +66,26 @@ const REFUND_INTERVAL_MS = 3_000;
 /** Alipay lists at most 31 days in one query. */
 const LISTED_MS_MAX = 30 * DAY_MS;
 const PAGE_SIZE = 1_000;
+const RETURN_URL_LENGTH_MAX = 256;
+/** The daily sweep for late refunds is at 04:00 in Beijing, when few buyers need the rate limit. */
+const SWEEP_UTC_MS = 20 * 3_600_000;
+const sweepDayOf = (ms: number): number => Math.floor((ms - SWEEP_UTC_MS) / DAY_MS);
 
 const NO_TRADE = 'ACQ.TRADE_NOT_EXIST';
-/** The errors after which a refund has certainly not been made. After any other error its outcome is unknown. */
-const REFUND_REFUSALS: ReadonlySet<string> = new Set([
-  NO_TRADE,
-  'ACQ.SELLER_BALANCE_NOT_ENOUGH',
-  'ACQ.TRADE_HAS_FINISHED',
-  'ACQ.TRADE_HAS_CLOSE',
-  'ACQ.TRADE_STATUS_ERROR',
-  'ACQ.TRADE_NOT_ALLOW_REFUND',
-  'ACQ.REFUND_AMT_NOT_EQUAL_TOTAL',
-  'ACQ.REASON_TRADE_REFUND_FEE_ERR',
-  'ACQ.REASON_TRADE_BEEN_FREEZEN',
-]);
+/** The codes after which the same call may succeed, whatever their HTTP status. */
+const TRANSIENT = /SYSTEM_ERROR$|SYSTEM_BUSY$/;
+/** The codes with which Alipay refuses an interface to the application. */
+const DENIED = /insufficient-isv-permissions$|ACCESS_FORBIDDEN$/;
+const PROBED_TRADE = 'railkv_probe';
 
 type Fields = Readonly<Partial<Record<string, string>>>;
+
+/** The latest refund of a trade. Both fields tell when the next refund may be sent, on the monotonic clock. */
+interface RefundTurn {
+  readonly nextMs: Promise<number>;
+  /** Infinite until the refund's call has ended. */
+  endMs: number;
+}
 
 /** An error response of Alipay that a retry will not change by itself. */
 class AlipayRejection extends Error {
@@ -100,10 +110,12 @@ export class AlipayProvider implements PaymentProvider {
   /** Alipay repeats a notification until it reads exactly this word. */
   readonly webhookReply = 'success';
   readonly callsPerSecond: number;
+  /** Calls each interface that moves no money, because Alipay grants a permission for each. */
+  readonly probe: () => Promise<void>;
   readonly #alipay: AlipaySdk;
   readonly #limiter: RateLimiter;
-  /** When each recently refunded trade may be refunded again, on the monotonic clock. */
-  readonly #nextRefundMs = new Map<string, number>();
+  readonly #refused: RefusedCalls;
+  readonly #refundTurns = new Map<string, RefundTurn>();
 
   /** @param Sdk The class of the package `alipay-sdk`, which is an optional dependency. */
   constructor(
@@ -123,6 +135,15 @@ export class AlipayProvider implements PaymentProvider {
     });
     this.callsPerSecond = options.callsPerSecond;
     this.#limiter = new RateLimiter('Alipay', options.callsPerSecond, clock);
+    this.#refused = new RefusedCalls(clock);
+    this.probe = probeOf(
+      () => this.#trade(PROBED_TRADE),
+      [
+        () => this.#madeRefund(PROBED_TRADE, PROBED_TRADE),
+        () => this.#call('POST', 'trade/close', { out_trade_no: PROBED_TRADE }).catch(ignoring(NO_TRADE)),
+        () => this.#bill(clock.wallMs() - 60_000, clock.wallMs(), 1),
+      ],
+    );
   }
 
   priceProblem(currency: string, amount = 1): string | undefined {
@@ -131,8 +152,8 @@ export class AlipayProvider implements PaymentProvider {
     return `Alipay charges CNY 0.01 to ${formatAmount(AMOUNT_MAX, currency)}, and the price is ${formatAmount(amount, currency)}`;
   }
 
-  async probe(): Promise<void> {
-    await this.#trade('railkv_probe');
+  refusal(): string | undefined {
+    return this.#refused.current();
   }
 
   /** Makes no request. The trade number is derived from the order and its deadline, so it needs no idempotency key. */
@@ -153,8 +174,7 @@ export class AlipayProvider implements PaymentProvider {
       const unopened = terms && this.#unopened(number, terms);
       return unopened && hasExpired ? { ...unopened, state: 'closed', url: '' } : unopened;
     }
-    const order = orderInPassback(trade['passback_params']) ?? terms?.order;
-    if (order === undefined) return undefined;
+    const order = orderInPassback(trade['passback_params']) ?? terms?.order ?? UNKNOWN_ORDER;
     const { trade_status: status, send_pay_date: paidAt } = trade;
     const amount = fromYuan(trade['total_amount']);
     const base = { id: payment, order, amount, currency: 'CNY', url: '', refunds: [] };
@@ -194,13 +214,13 @@ export class AlipayProvider implements PaymentProvider {
   async refund(payment: string, amount: number, key: string): Promise<ProviderRefund> {
     const number = payment.slice(PREFIX.length);
     const id = refundNumberOf(key);
-    await this.#refundTurn(number);
     try {
       const request = { out_trade_no: number, refund_amount: toYuan(amount), out_request_no: id };
-      const { fund_change } = await this.#call('POST', 'trade/refund', request);
+      const { fund_change } = await this.#sendRefund(number, request);
       if (fund_change === 'Y') return { id, key, amount, state: 'made' };
     } catch (error) {
-      if (!(error instanceof AlipayRejection && REFUND_REFUSALS.has(error.code))) throw error;
+      // Every business error counts as a failure, which is safe because a retry has the same refund number.
+      if (!(error instanceof AlipayRejection && error.code.startsWith('ACQ.'))) throw error;
       // The refund may have been rejected because an earlier attempt succeeded: refunding the rest of a trade closes it.
       const [made] = await this.#madeRefund(number, key);
       return made ?? { id: '', key, amount, state: 'failed', failure: error.message };
@@ -211,34 +231,41 @@ export class AlipayProvider implements PaymentProvider {
 
   /**
    * Alipay lists trades only by their time of creation. The listing therefore starts earlier, and selects the trades whose links were
-   * still payable at `sinceMs`.
+   * still payable at `sinceMs`, or that were refunded since then. A listing that spans the daily sweep time reads all 30 days, to
+   * find the older trades that were refunded in Alipay's console since the previous sweep.
    */
   async *list(
     sinceMs: number,
     isWanted: (payment: string) => boolean = () => true,
   ): AsyncGenerator<ProviderPayment> {
     const nowMs = this.clock.wallMs();
-    const period = {
-      start_time: toBeijingTime(Math.min(nowMs, Math.max(sinceMs - LINK_LIFE_MS_MAX, nowMs - LISTED_MS_MAX))),
-      end_time: toBeijingTime(nowMs + CLOCK_SKEW_MS_MAX),
+    const sweeps = sweepDayOf(sinceMs) < sweepDayOf(nowMs);
+    const fromMs = sweeps ? nowMs - LISTED_MS_MAX : Math.min(nowMs, sinceMs - LINK_LIFE_MS_MAX);
+    const refundedFromMs = sinceMs - CLOCK_SKEW_MS_MAX - (sweeps ? DAY_MS : 0);
+    const isRecent = ({ merchant_order_no: number = '', gmt_refund: refundedAt }: Fields): boolean => {
+      const expiresMs = expiryOf(number);
+      return (
+        expiresMs !== undefined &&
+        (expiresMs >= sinceMs || fromBeijingTime(refundedAt ?? '') >= refundedFromMs)
+      );
     };
     for (let page = 1; ; page += 1) {
-      const query = { ...period, page_no: String(page), page_size: String(PAGE_SIZE) };
-      const { detail_list: rows = [] } = await withRetries(this.clock, () =>
-        this.#call<{ detail_list?: readonly Fields[] }>('GET', 'data/bill/sell/query', query),
+      const rows = await withRetries(this.clock, () => this.#bill(fromMs, nowMs + CLOCK_SKEW_MS_MAX, page));
+      yield* fetchEach(
+        this.clock,
+        rows.filter(isRecent),
+        async ({ merchant_order_no: number, refund_amount: refunded }) => {
+          const payment = isWanted(`${PREFIX}${number}`) ? await this.get(`${PREFIX}${number}`) : undefined;
+          return payment && refunded ? { refunded: fromYuan(refunded), ...payment } : payment;
+        },
       );
-      const recent = rows.filter((row) => (expiryOf(row['merchant_order_no'] ?? '') ?? 0) >= sinceMs);
-      yield* fetchEach(this.clock, recent, async ({ merchant_order_no: number, refund_amount: refunded }) => {
-        const payment = isWanted(`${PREFIX}${number}`) ? await this.get(`${PREFIX}${number}`) : undefined;
-        return payment && refunded ? { refunded: fromYuan(refunded), ...payment } : payment;
-      });
       if (rows.length < PAGE_SIZE) return;
     }
   }
 
   /** A notification has no expiry, because Alipay repeats it for 25 hours. A replay is harmless, since it only causes a query. */
-  verify({ body }: ProviderWebhook): string | undefined {
-    const fields: Fields = Object.fromEntries(new URLSearchParams(new TextDecoder().decode(body)));
+  verify(webhook: ProviderWebhook): string | undefined {
+    const fields = fieldsOf(webhook);
     // The SDK's `checkNotifySign` would decode the values a second time, and fail on a percent sign.
     if (fields['sign_type'] !== 'RSA2' || !this.#alipay.checkNotifySignV2(fields))
       throw new RailkvError(
@@ -247,6 +274,16 @@ export class AlipayProvider implements PaymentProvider {
       );
     const { app_id: appId, out_trade_no: number = '' } = fields;
     return appId === this.options.appId && expiryOf(number) !== undefined ? `${PREFIX}${number}` : undefined;
+  }
+
+  /** Alipay promises `passback_params` only in the signed notification, so that names the order if the query does not. */
+  async getNotified(id: string, webhook: ProviderWebhook): Promise<ProviderPayment> {
+    const payment = await this.get(id);
+    const order =
+      payment &&
+      (hasUnknownOrder(payment) ? orderInPassback(fieldsOf(webhook)['passback_params']) : payment.order);
+    if (payment === undefined || order === undefined) throw noSuchPayment(id);
+    return { ...payment, order };
   }
 
   #unopened(number: string, terms: Omit<PaymentTerms, 'payByMs'>): ProviderPayment {
@@ -262,15 +299,29 @@ export class AlipayProvider implements PaymentProvider {
     };
   }
 
+  /** @throws RailkvError INVALID_REQUEST if the caller's return address is too long. */
   #link(number: string, terms: Omit<PaymentTerms, 'payByMs'>): string {
     const { order, amount, title } = terms;
-    return this.#alipay.pageExecute('alipay.trade.page.pay', 'GET', {
+    if (terms.returnUrl !== undefined && terms.returnUrl.length > RETURN_URL_LENGTH_MAX)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `the return address has ${terms.returnUrl.length} characters, and Alipay allows ${RETURN_URL_LENGTH_MAX}: use a shorter one`,
+        { metadata: { field: 'return_url' } },
+      );
+    const returnUrl = returnUrlOf(this.options.returnUrl, terms);
+    // The configured address can become too long with a long reference. The buyer then stays on Alipay's page after paying.
+    const fits = returnUrl.length <= RETURN_URL_LENGTH_MAX;
+    const [method, product] =
+      terms.onPhone && this.options.mobileWebsite
+        ? ['alipay.trade.wap.pay', { product_code: 'QUICK_WAP_WAY', ...(fits && { quit_url: returnUrl }) }]
+        : ['alipay.trade.page.pay', { product_code: 'FAST_INSTANT_TRADE_PAY' }];
+    return this.#alipay.pageExecute(method, 'GET', {
       timestamp: toBeijingTime(this.clock.wallMs()), // The SDK would use the time zone of this machine.
       notifyUrl: this.options.notifyUrl,
-      returnUrl: returnUrlOf(this.options.returnUrl, terms),
+      ...(fits && { returnUrl }),
       bizContent: {
         out_trade_no: number,
-        product_code: 'FAST_INSTANT_TRADE_PAY',
+        ...product,
         total_amount: toYuan(amount),
         subject: subjectOf(title),
         time_expire: toBeijingTime(expiryOf(number) ?? 0),
@@ -292,12 +343,37 @@ export class AlipayProvider implements PaymentProvider {
     return [{ id, key, amount: fromYuan(found['refund_amount']), state: 'made' }];
   }
 
-  async #refundTurn(number: string): Promise<void> {
-    const nowMs = this.clock.monotonicMs();
-    for (const [each, nextMs] of this.#nextRefundMs) if (nextMs <= nowMs) this.#nextRefundMs.delete(each);
-    const startMs = this.#nextRefundMs.get(number) ?? nowMs;
-    this.#nextRefundMs.set(number, startMs + REFUND_INTERVAL_MS);
-    if (startMs > nowMs) await sleep(this.clock, startMs - nowMs);
+  /** Sends a refund. Alipay's interval counts from the previous response, because a request may reach Alipay late. */
+  async #sendRefund(number: string, request: Record<string, string>): Promise<Fields> {
+    const previous = this.#refundTurns.get(number);
+    const sent = (async (): Promise<Fields> => {
+      const waitMs = ((await previous?.nextMs) ?? 0) - this.clock.monotonicMs();
+      if (waitMs > 0) await sleep(this.clock, waitMs);
+      return await this.#call('POST', 'trade/refund', request);
+    })();
+    const ended = (): number => {
+      const nowMs = this.clock.monotonicMs();
+      for (const [each, { endMs }] of this.#refundTurns) if (endMs <= nowMs) this.#refundTurns.delete(each);
+      turn.endMs = nowMs + REFUND_INTERVAL_MS;
+      return turn.endMs;
+    };
+    const turn: RefundTurn = { nextMs: sent.then(ended, ended), endMs: Number.POSITIVE_INFINITY };
+    this.#refundTurns.set(number, turn);
+    return await sent;
+  }
+
+  async #bill(fromMs: number, toMs: number, page: number): Promise<readonly Fields[]> {
+    const { detail_list: rows = [] } = await this.#call<{ detail_list?: readonly Fields[] }>(
+      'GET',
+      'data/bill/sell/query',
+      {
+        start_time: toBeijingTime(fromMs),
+        end_time: toBeijingTime(toMs),
+        page_no: String(page),
+        page_size: String(PAGE_SIZE),
+      },
+    );
+    return rows;
   }
 
   /**
@@ -308,10 +384,12 @@ export class AlipayProvider implements PaymentProvider {
     await this.#limiter.turn();
     try {
       const request = method === 'GET' ? { query: fields } : { body: fields };
-      return (await this.#alipay.curl<T>(method, `/v3/alipay/${path}`, request)).data;
+      const { data } = await this.#alipay.curl<T>(method, `/v3/alipay/${path}`, request);
+      this.#refused.accepted(path);
+      return data;
     } catch (error) {
       const { responseHttpStatus: status, code = '' } = error as AlipayRequestError;
-      if (status === 429) throw this.#limiter.backOff();
+      if (status === 429 || code.endsWith('SYSTEM_RATE_LIMIT')) throw this.#limiter.backOff();
       if (status === undefined)
         throw new RailkvError('SERVER_BUSY', `Alipay did not respond: ${describe(error)}`);
       // The SDK's message for a wrong signature quotes the whole response, which describes the buyer.
@@ -321,11 +399,17 @@ export class AlipayProvider implements PaymentProvider {
           code,
         );
       const message = `Alipay responded with ${code}: ${describe(error)}`;
-      if (status >= 500 || code.endsWith('SYSTEM_ERROR')) throw new RailkvError('SERVER_BUSY', message);
-      throw new AlipayRejection(message, code);
+      if (status >= 500 || TRANSIENT.test(code)) throw new RailkvError('SERVER_BUSY', message);
+      if (status === 401 || status === 403 || DENIED.test(code)) this.#refused.refused(path, message);
+      else this.#refused.accepted(path);
+      // The refund query also returns this code without its prefix.
+      throw new AlipayRejection(message, code === 'TRADE_NOT_EXIST' ? NO_TRADE : code);
     }
   }
 }
+
+const fieldsOf = ({ body }: ProviderWebhook): Fields =>
+  Object.fromEntries(new URLSearchParams(new TextDecoder().decode(body)));
 
 /**
  * Determines from the trade number which cluster created the payment. A cluster that was restored from a snapshot therefore does

@@ -6,6 +6,7 @@ import { fromStripe } from './stripe-amounts.js';
 type Metadata = Readonly<Record<string, string>> | null | undefined;
 
 export const PREFIX = 'stripe:';
+export const INTENT_PREFIX = 'stripe-intent:';
 
 /** Stripe limits a metadata value to 500 characters, and a reference can be longer. This pattern cuts between code points. */
 const VALUE = /.{1,250}/gsu;
@@ -26,15 +27,20 @@ export function orderIn(metadata: Metadata): PaidOrder | undefined {
   return { cluster, reference, buyer };
 }
 
-/** Returns the id of the payment that an event's session or refund belongs to, if its metadata shows that railkv created it. */
+/**
+ * Returns the id of the payment that an event's session or refund belongs to, if its metadata shows that railkv created it. A dispute,
+ * or a refund that was made in Stripe's dashboard, names only its PaymentIntent, whose id is returned after `INTENT_PREFIX`.
+ */
 export function paymentNamedBy(event: Stripe.Event): string | undefined {
-  const { object, id, metadata } = (event.data?.object ?? {}) as {
+  const { object, id, metadata, payment_intent } = (event.data?.object ?? {}) as {
     object?: string;
     id?: string;
     metadata?: Metadata;
+    payment_intent?: string | null;
   };
   if (object === 'checkout.session') return orderIn(metadata) && `${PREFIX}${id}`;
-  return object === 'refund' ? metadata?.['railkv_payment'] : undefined;
+  if (object !== 'refund' && object !== 'dispute') return undefined;
+  return metadata?.['railkv_payment'] ?? (payment_intent ? `${INTENT_PREFIX}${payment_intent}` : undefined);
 }
 
 /**

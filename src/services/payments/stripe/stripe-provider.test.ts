@@ -68,6 +68,25 @@ describe('a Checkout Session', () => {
     expect((await rig.provider.get(id))?.order).toEqual(order);
   });
 
+  it('passes its order on to the payment', async () => {
+    const { id } = await rig.provider.create(termsOf(ORDER), 'k');
+    expect(rig.fake.accounts.rows.get(id)?.intentMetadata).toMatchObject({
+      railkv_reference: ORDER.reference,
+    });
+  });
+
+  it('that Stripe refuses is not retried, and is a fault until another is created', async () => {
+    rig.fake.amountMin = 60_000;
+    await expect(scene.order()).rejects.toMatchObject({
+      reason: 'NO_FARE',
+      retry: 'never',
+      message: expect.stringContaining('at least 50 cents'),
+    });
+    expect([rig.fake.calls, scene.service.faults()]).toMatchObject([1, [{ kind: 'provider-refuses' }]]);
+    await scene.order('o2', [60_000]);
+    expect(scene.service.faults()).toEqual([]);
+  });
+
   it('is reported in its present state when its creation is replayed', async () => {
     await rig.pay(await rig.provider.create(termsOf(ORDER), 'k'));
     expect((await rig.provider.create(termsOf(ORDER), 'k')).state).toBe('paid');
@@ -147,6 +166,16 @@ describe("Stripe's events", () => {
     ]);
   });
 
+  it('name the payment of a dispute, unless it belongs to another shop', async () => {
+    const { id } = await sold();
+    rig.fake.dispute(id);
+    const webhook = rig.webhooks.at(-1)!;
+    const notified = () => rig.provider.getNotified?.(rig.provider.verify(webhook) ?? '', webhook);
+    expect(await notified()).toMatchObject({ id, isDisputed: true });
+    Object.assign(rig.fake.accounts.rows.get(id)!, { metadata: { cart: '17' } });
+    expect([await notified(), await takeLastWebhook()]).toEqual([undefined, 'ok\n']);
+  });
+
   it('are rejected after five minutes', async () => {
     await sold();
     await clock.advance(301_000);
@@ -185,6 +214,32 @@ describe('the calls to Stripe', () => {
     await rig.pay(payment, 'lost');
     await clock.advance(2_000);
     expect(await poll()).toBe('sold');
+  });
+
+  it.each(['checkout/sessions', 'payment_intents', 'charges', 'refunds', 'events'])(
+    'fail the probe if the key may not read %s',
+    async (resource) => {
+      rig.fake.denied = new RegExp(`^GET /v1/${resource}`);
+      await expect(rig.provider.probe()).rejects.toThrow('403');
+      rig.fake.denied = undefined;
+      await rig.provider.probe();
+      const { calls } = rig.fake;
+      await rig.provider.probe();
+      expect([rig.fake.calls - calls, scene.service.faults()]).toEqual([1, []]);
+    },
+  );
+
+  it('are a fault if the key may not write, which no probe shows', async () => {
+    const { id } = await sold();
+    rig.fake.denied = /^POST/;
+    await expect(rig.provider.refund(id, 100, 'r')).rejects.toThrow('403');
+    await rig.provider.probe();
+    expect(scene.service.faults()).toMatchObject([
+      { kind: 'provider-refuses', cause: expect.stringContaining('create a refund') },
+    ]);
+    await expect(scene.order('o2')).rejects.toMatchObject({ ...BUSY, retryAfterMs: 30_000 });
+    await clock.advance(15 * 60_000);
+    expect(scene.service.faults()).toEqual([]);
   });
 
   it('never reveal the secret key in an error', async () => {

@@ -4,6 +4,7 @@ import type Stripe from 'stripe';
 import { describe } from '../../../env/describe.js';
 import type { Clock } from '../../../env/env.js';
 import { RailkvError } from '../../../proto/errors.js';
+import { noSuchPayment } from '../payments.js';
 import {
   type PaymentProvider,
   type PaymentTerms,
@@ -12,9 +13,18 @@ import {
   type ProviderWebhook,
   returnUrlOf,
 } from '../provider.js';
-import { CALL_TIMEOUT_MS, fetchEach, RateLimiter, withRetries } from '../provider-calls.js';
+import { CALL_TIMEOUT_MS, fetchEach, probeOf, RateLimiter, withRetries } from '../provider-calls.js';
+import { RefusedCalls } from '../refused-calls.js';
 import { chargeProblem, precisionProblem, toStripe } from './stripe-amounts.js';
-import { metadataOf, orderIn, PREFIX, paymentNamedBy, paymentOf, refundOf } from './stripe-objects.js';
+import {
+  INTENT_PREFIX,
+  metadataOf,
+  orderIn,
+  PREFIX,
+  paymentNamedBy,
+  paymentOf,
+  refundOf,
+} from './stripe-objects.js';
 
 export interface StripeOptions {
   /** The base URL of the API. It has no default, so that no test can reach Stripe by accident. */
@@ -44,6 +54,9 @@ const PAGE_SIZE = 100;
 const WEBHOOK_TOLERANCE_S = 300;
 /** The maximum number of idempotency keys that one request tries. It moves to the next key when Stripe replays a stored error. */
 const KEYS_MAX = 10;
+/** How long a caller should wait after Stripe has rejected the key, which only an operator can correct. */
+const DENIED_RETRY_MS = 30_000;
+const CREATE = 'create a Checkout Session';
 
 /** An error response of Stripe. It replaces the SDK's error, which carries the request's details and must not reach a log. */
 class StripeRejection extends Error {
@@ -62,8 +75,11 @@ export class StripeProvider implements PaymentProvider {
   readonly name = 'stripe';
   readonly webhookReply = 'ok\n';
   readonly callsPerSecond: number;
+  /** Reads each resource that railkv needs, because a restricted key has a permission for each. */
+  readonly probe: () => Promise<void>;
   readonly #stripe: Stripe;
   readonly #limiter: RateLimiter;
+  readonly #refused: RefusedCalls;
 
   /** @param Sdk The default export of the package `stripe`, which is an optional dependency. */
   constructor(
@@ -83,19 +99,30 @@ export class StripeProvider implements PaymentProvider {
     });
     this.callsPerSecond = options.callsPerSecond;
     this.#limiter = new RateLimiter('Stripe', options.callsPerSecond, clock);
+    this.#refused = new RefusedCalls(clock);
+    const { checkout, paymentIntents, charges, refunds, events } = this.#stripe;
+    const read = (name: string, resource: { list(query: { limit: number }): Promise<unknown> }) => () =>
+      this.#call(`read ${name}`, () => resource.list({ limit: 1 }));
+    this.probe = probeOf(read('Checkout Sessions', checkout.sessions), [
+      read('PaymentIntents', paymentIntents),
+      read('charges', charges),
+      read('refunds', refunds),
+      read('events', events),
+    ]);
   }
 
   priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined {
     return amount === undefined ? undefined : chargeProblem(currency, amount, fares);
   }
 
-  async probe(): Promise<void> {
-    await this.#call(() => this.#stripe.checkout.sessions.list({ limit: 1 }));
+  refusal(): string | undefined {
+    return this.#refused.current();
   }
 
   /**
    * Creates a Checkout Session. It sets no `expires_at`, because Stripe requires at least 30 minutes, and most orders have a
    * shorter payment deadline. Instead, `close` expires the session at the order's deadline.
+   * @throws RailkvError NO_FARE if Stripe refuses the amount, the currency or a payment method.
    */
   async create(terms: PaymentTerms, key: string): Promise<ProviderPayment> {
     const { order, amount, currency, title, payByMs } = terms;
@@ -115,18 +142,36 @@ export class StripeProvider implements PaymentProvider {
       success_url: returnUrl,
       cancel_url: returnUrl,
       metadata: metadataOf(order),
+      // Stripe does not copy the session's metadata to the payment, which is what its dashboard and its disputes show.
+      payment_intent_data: { metadata: metadataOf(order) },
     };
     // The idempotency key includes the request's parameters, because Stripe rejects a key that is reused with different
     // parameters, such as another return URL. After any replayed error it is safe to try a new key. Even if the failed request
     // created a session, no buyer knows its link.
     const session = await this.#post(
+      CREATE,
       JSON.stringify([key, payByMs, request]),
       (idempotencyKey) => this.#stripe.checkout.sessions.create(request, { idempotencyKey }),
       () => true,
-    );
+    ).catch((error: unknown) => {
+      throw this.#creationError(order.reference, error);
+    });
     // A replayed response shows the session as it was when it was created.
     if (isReplay(session.lastResponse.headers)) return await this.#existing(`${PREFIX}${session.id}`);
     return paymentOf(session, order, []);
+  }
+
+  /** Classifies an error, so that the caller does not repeat a request that Stripe would reject again. */
+  #creationError(reference: string, error: unknown): unknown {
+    if (isDenial(error))
+      return new RailkvError('SERVER_BUSY', "Stripe rejects the railway's API key: try again later", {
+        retryAfterMs: DENIED_RETRY_MS,
+      });
+    if (!isRefusal(error)) return error;
+    this.#refused.refused(CREATE, error.message);
+    return new RailkvError('NO_FARE', `${reference} cannot be paid: ${error.message}`, {
+      metadata: { lineHasFares: 'true' },
+    });
   }
 
   async get(payment: string): Promise<ProviderPayment | undefined> {
@@ -138,7 +183,9 @@ export class StripeProvider implements PaymentProvider {
 
   async close(payment: string): Promise<ProviderPayment> {
     // Stripe rejects the call unless the session is open. The session's state then shows why.
-    const rejection = await this.#call(() => this.#stripe.checkout.sessions.expire(sessionId(payment))).then(
+    const rejection = await this.#call('expire a Checkout Session', () =>
+      this.#stripe.checkout.sessions.expire(sessionId(payment)),
+    ).then(
       () => undefined,
       (error: unknown) => {
         if (isRefusal(error)) return error;
@@ -167,12 +214,15 @@ export class StripeProvider implements PaymentProvider {
       // Try a new idempotency key only if the replayed error is a rejection. After a replayed server error the refund may exist,
       // and a new key could pay it out twice.
       const made = await this.#post(
+        'create a refund',
         key,
         (idempotencyKey) => this.#stripe.refunds.create(request, { idempotencyKey }),
         isRefusal,
       );
       const isStale = isReplay(made.lastResponse.headers);
-      return refundOf(isStale ? await this.#call(() => this.#stripe.refunds.retrieve(made.id)) : made);
+      return refundOf(
+        isStale ? await this.#call('read refunds', () => this.#stripe.refunds.retrieve(made.id)) : made,
+      );
     } catch (error) {
       if (isRefusal(error)) return failed(error.message);
       throw error;
@@ -195,10 +245,12 @@ export class StripeProvider implements PaymentProvider {
     };
     for (let after = {}; ; ) {
       const { data, has_more } = await withRetries(this.clock, () =>
-        this.#call(() => this.#stripe.events.list({ ...query, ...after })),
+        this.#call('read events', () => this.#stripe.events.list({ ...query, ...after })),
       );
       const payments: string[] = [];
-      for await (const payment of fetchEach(this.clock, data, (event) => this.#paymentOfEvent(event))) {
+      for await (const payment of fetchEach(this.clock, data, (event) =>
+        this.#resolve(paymentNamedBy(event)),
+      )) {
         if (!seen.has(payment) && isWanted(payment)) payments.push(payment);
         seen.add(payment);
       }
@@ -233,15 +285,22 @@ export class StripeProvider implements PaymentProvider {
     }
   }
 
-  /** A dispute, or a refund that was made in Stripe's dashboard, names only its PaymentIntent, so its session has to be looked up. */
-  async #paymentOfEvent(event: Stripe.Event): Promise<string | undefined> {
-    const named = paymentNamedBy(event);
-    const { object, payment_intent } = event.data.object as {
-      object: string;
-      payment_intent?: string | null;
-    };
-    if (named !== undefined || object === 'checkout.session' || !payment_intent) return named;
-    const [session] = (await this.#call(() => this.#stripe.checkout.sessions.list({ payment_intent }))).data;
+  async getNotified(named: string): Promise<ProviderPayment | undefined> {
+    const id = await this.#resolve(named);
+    if (id === undefined) return undefined;
+    const payment = await this.get(id);
+    if (payment === undefined) throw noSuchPayment(id);
+    return payment;
+  }
+
+  /** Turns a result of `paymentNamedBy` into the id of a payment. It returns undefined for a PaymentIntent of another program. */
+  async #resolve(named: string | undefined): Promise<string | undefined> {
+    if (!named?.startsWith(INTENT_PREFIX)) return named;
+    const query = { payment_intent: named.slice(INTENT_PREFIX.length) };
+    const { data } = await this.#call('read Checkout Sessions', () =>
+      this.#stripe.checkout.sessions.list(query),
+    );
+    const [session] = data;
     return session && orderIn(session.metadata) && `${PREFIX}${session.id}`;
   }
 
@@ -254,7 +313,9 @@ export class StripeProvider implements PaymentProvider {
   async #session(payment: string): Promise<Stripe.Checkout.Session | undefined> {
     const expand = ['payment_intent.latest_charge'];
     try {
-      return await this.#call(() => this.#stripe.checkout.sessions.retrieve(sessionId(payment), { expand }));
+      return await this.#call('read Checkout Sessions', () =>
+        this.#stripe.checkout.sessions.retrieve(sessionId(payment), { expand }),
+      );
     } catch (error) {
       if (error instanceof StripeRejection && error.code === 'resource_missing') return undefined;
       throw error;
@@ -266,7 +327,9 @@ export class StripeProvider implements PaymentProvider {
     const refunds: Stripe.Refund[] = [];
     const query = { payment_intent: intentOf(session), limit: PAGE_SIZE };
     for (let after = {}; ; after = { starting_after: refunds.at(-1)?.id }) {
-      const { data, has_more } = await this.#call(() => this.#stripe.refunds.list({ ...query, ...after }));
+      const { data, has_more } = await this.#call('read refunds', () =>
+        this.#stripe.refunds.list({ ...query, ...after }),
+      );
       refunds.push(...data);
       if (!has_more) return refunds.reverse();
     }
@@ -278,6 +341,7 @@ export class StripeProvider implements PaymentProvider {
    * the same sequence of keys. The keys are hashes, because the header allows only 255 ASCII characters.
    */
   async #post<T>(
+    call: string,
     key: string,
     send: (idempotencyKey: string) => Promise<T>,
     maySkip: (error: StripeRejection) => boolean,
@@ -285,7 +349,7 @@ export class StripeProvider implements PaymentProvider {
     const hash = createHash('sha256').update(key).digest('hex');
     for (let attempt = 1; ; attempt += 1)
       try {
-        return await this.#call(() => send(`railkv-${hash}-${attempt}`));
+        return await this.#call(call, () => send(`railkv-${hash}-${attempt}`));
       } catch (error) {
         const cause = error instanceof RailkvError ? error.cause : error;
         if (attempt === KEYS_MAX || !(cause instanceof StripeRejection && cause.isReplay && maySkip(cause)))
@@ -293,11 +357,16 @@ export class StripeProvider implements PaymentProvider {
       }
   }
 
-  /** @throws RailkvError SERVER_BUSY if the call may succeed later, and otherwise StripeRejection. */
-  async #call<T>(send: () => Promise<T>): Promise<T> {
+  /**
+   * @param call Names the permission that the call needs.
+   * @throws RailkvError SERVER_BUSY if the call may succeed later, and otherwise StripeRejection.
+   */
+  async #call<T>(call: string, send: () => Promise<T>): Promise<T> {
     await this.#limiter.turn();
     try {
-      return await send();
+      const response = await send();
+      this.#refused.accepted(call);
+      return response;
     } catch (error) {
       if (error instanceof this.Sdk.errors.StripeRateLimitError) throw this.#limiter.backOff();
       const { statusCode: status, code, headers } = error as Stripe.errors.StripeError;
@@ -315,6 +384,7 @@ export class StripeProvider implements PaymentProvider {
       // Status 409 means that another request with the same idempotency key is in progress.
       if (status >= 500 || status === 409)
         throw new RailkvError('SERVER_BUSY', rejection.message, { cause: rejection });
+      if (isDenial(rejection)) this.#refused.refused(call, rejection.message);
       throw rejection;
     }
   }
@@ -327,6 +397,10 @@ const intentOf = ({ payment_intent }: Stripe.Checkout.Session): string =>
 
 const isReplay = (headers: Readonly<Record<string, string>> | undefined): boolean =>
   headers?.['idempotent-replayed'] === 'true';
+
+/** Whether Stripe has rejected the key, or the key lacks a permission. */
+const isDenial = (error: unknown): boolean =>
+  error instanceof StripeRejection && (error.status === 401 || error.status === 403);
 
 /** Whether Stripe has examined the request and refused it, as opposed to rejecting the credentials or failing. */
 const isRefusal = (error: unknown): error is StripeRejection =>

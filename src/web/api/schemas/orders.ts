@@ -143,8 +143,13 @@ export const paymentRequest = named(
   z.strictObject({
     returnUrl: about(
       z.url({ protocol: /^https?$/, error: 'must be an http or https URL' }).max(1_000),
-      'The page to which the provider leads the buyer back. The first request decides it. Only a seller may name another site.',
+      'The page to which the provider leads the buyer back. The first request decides it. Only a seller may name another site. Alipay allows 256 characters.',
       'https://agency.example/thanks',
+    ).optional(),
+    onPhone: about(
+      z.boolean(),
+      'Whether the buyer will open the page on a phone. With Alipay, the page then opens the app if the railway has enabled that.',
+      true,
     ).optional(),
   }),
 );

@@ -30,15 +30,25 @@ export const showOrder = async (view: View): Promise<Response> => await orderPag
 
 /**
  * Sends the buyer to the payment provider's page. The buyer comes here by a link and not by a form, because the content security
- * policy blocks a form submission that is redirected to another site.
+ * policy blocks a form submission that is redirected to another site. The request still counts as a change, because it calls
+ * the provider.
  */
 export async function goToBank(view: View): Promise<Response> {
   const { gateway, sales } = view.shop;
   const id = orderIdOf(view);
   const returnUrl = `${gateway.publicUrl}/${view.language}/orders/${id}?from=bank`;
-  return await actOnOrder(view, async (buyer) =>
-    view.context.redirect((await sales.pay(buyer, id, returnUrl)).url, 303),
+  const page = { returnUrl, onPhone: isPhone(view) };
+  return await actOnOrder(
+    view,
+    async (buyer) => view.context.redirect((await sales.pay(buyer, id, page)).url, 303),
+    'POST',
   );
+}
+
+/** Uses the client hint, or else the user agent, because Safari and Firefox send no hint. */
+function isPhone({ context: { req } }: View): boolean {
+  const hint = req.header('sec-ch-ua-mobile');
+  return hint === undefined ? /Mobi/.test(req.header('user-agent') ?? '') : hint === '?1';
 }
 
 export const cancelOrder = (view: View): Promise<Response> =>
@@ -50,8 +60,12 @@ export const redirectToOrder = (view: View, { id }: BuyerOrder): Response =>
   view.context.redirect(view.link(`/orders/${id}`), 303);
 
 /** Runs an action on the request's order. If it fails, the order's page shows the error above the order as it is now. */
-export async function actOnOrder(view: View, action: (buyer: Buyer) => Promise<Response>): Promise<Response> {
-  const buyer = await view.buyer();
+export async function actOnOrder(
+  view: View,
+  action: (buyer: Buyer) => Promise<Response>,
+  countedAs?: 'POST',
+): Promise<Response> {
+  const buyer = await view.buyer(countedAs);
   try {
     return await action(buyer);
   } catch (error) {

@@ -21,6 +21,10 @@ interface Trade extends FakeAccount {
   refundedMs?: number;
 }
 
+const PRODUCTS = new Set([
+  'alipay.trade.page.pay FAST_INSTANT_TRADE_PAY',
+  'alipay.trade.wap.pay QUICK_WAP_WAY',
+]);
 const NUMBER = /^\w{1,64}$/;
 const YUAN = /^\d+\.\d\d$/;
 const yuan = (fen: number): string => (fen / 100).toFixed(2);
@@ -45,6 +49,12 @@ const signedText = (fields: Fields): Buffer =>
 export class FakeAlipay extends FakeProvider<Trade> {
   /** If true, a fully refunded trade does not show that it was ever paid. Alipay's documentation does not say whether it does. */
   hidesPayDate = false;
+  /** If true, only notifications contain `passback_params`. Alipay's documents disagree on whether a query returns the field. */
+  hidesPassback = false;
+  /** If set, every refund is refused with this code. */
+  refundRefusal: string | undefined;
+  /** If set, the next query of the bill fails with this code and status 400. */
+  billError: string | undefined;
 
   /**
    * @param alipayKey The private key with which the fake signs.
@@ -82,10 +92,14 @@ export class FakeAlipay extends FakeProvider<Trade> {
     if (pathname === '/v3/alipay/data/bill/sell/query') return this.#bill(Object.fromEntries(searchParams));
     const fields = JSON.parse(body) as Fields;
     const trade = this.#trade(fields['out_trade_no']);
-    if (trade === undefined) return this.error(400, 'ACQ.TRADE_NOT_EXIST');
+    if (trade === undefined)
+      return this.error(400, pathname.endsWith('refund/query') ? 'TRADE_NOT_EXIST' : 'ACQ.TRADE_NOT_EXIST');
     switch (pathname) {
       case '/v3/alipay/trade/query':
-        return this.#signed(this.#fieldsOf(trade));
+        return this.#signed({
+          ...this.#fieldsOf(trade),
+          ...(this.hidesPassback && { passback_params: undefined }),
+        });
       case '/v3/alipay/trade/close':
         if (trade.state !== 'open') return this.error(400, 'ACQ.TRADE_STATUS_ERROR');
         this.save({ ...trade, state: 'closed' });
@@ -145,8 +159,8 @@ export class FakeAlipay extends FakeProvider<Trade> {
     const nowMs = this.options.clock.wallMs();
     const expiresMs =
       content['time_expire'] === undefined ? nowMs + 15 * DAY_MS : timeOf(content['time_expire']);
-    if (link['method'] !== 'alipay.trade.page.pay' || content['product_code'] !== 'FAST_INSTANT_TRADE_PAY')
-      return 'method';
+    if (!PRODUCTS.has(`${link['method']} ${content['product_code']}`)) return 'method';
+    if ((link['return_url'] ?? '').length > 256) return 'return_url';
     if (!(Math.abs(timeOf(link['timestamp']) - nowMs) < 3_600_000)) return 'timestamp';
     if (!NUMBER.test(number)) return 'out_trade_no';
     if (!YUAN.test(total)) return 'total_amount';
@@ -184,6 +198,7 @@ export class FakeAlipay extends FakeProvider<Trade> {
     if (trade.refunds.some((refund) => refund.id === id))
       return this.#signed({ fund_change: 'N', refund_fee: yuan(refundedOf(trade)) });
     if (trade.paid === undefined) return this.error(400, 'ACQ.TRADE_STATUS_ERROR');
+    if (this.refundRefusal !== undefined) return this.error(400, this.refundRefusal);
     if (amount > trade.amount - refundedOf(trade)) return this.error(400, 'ACQ.REFUND_AMT_NOT_EQUAL_TOTAL');
     if (nowMs < (trade.refundedMs ?? 0) + 3_000)
       return this.error(400, 'ACQ.SYSTEM_ERROR', 'two refunds within 3 s');
@@ -198,6 +213,9 @@ export class FakeAlipay extends FakeProvider<Trade> {
 
   /** Lists trades by their time of creation, and without `passback_params`. */
   #bill({ start_time, end_time, page_no, page_size }: Fields): HttpResponse {
+    const { billError } = this;
+    this.billError = undefined;
+    if (billError !== undefined) return this.error(400, billError);
     const [fromMs, toMs, size] = [timeOf(start_time), timeOf(end_time), Number(page_size)];
     if (!(toMs - fromMs <= 31 * DAY_MS && size >= 1_000 && size <= 2_000))
       return this.error(400, 'INVALID_PARAMETER');
@@ -206,6 +224,7 @@ export class FakeAlipay extends FakeProvider<Trade> {
       .map((trade) => ({
         merchant_order_no: trade.content['out_trade_no'],
         refund_amount: yuan(refundedOf(trade)),
+        ...(trade.refundedMs !== undefined && { gmt_refund: BEIJING.format(trade.refundedMs) }),
       }))
       .slice(size * (Number(page_no) - 1), size * Number(page_no));
     return this.#signed(rows.length === 0 ? {} : { detail_list: rows });

@@ -74,6 +74,8 @@ export abstract class FakeProvider<Account extends FakeAccount = FakeAccount> {
   readonly faults: (InjectedFault | undefined)[] = [];
   /** The rate limit. Calls beyond this number within one second get status 429. */
   callsPerSecond = Number.POSITIVE_INFINITY;
+  /** A call that matches this pattern, as in `GET /v1/refunds`, gets status 403 for lack of a permission. */
+  denied: RegExp | undefined;
   /** The number of calls of the API so far. */
   calls = 0;
   #window = { second: 0, calls: 0 };
@@ -137,6 +139,8 @@ export abstract class FakeProvider<Account extends FakeAccount = FakeAccount> {
     const fault =
       this.#window.calls > this.callsPerSecond ? 429 : (this.faults.shift() ?? this.options.fault?.());
     if (typeof fault === 'number') return this.error(fault, 'injected', 'an injected fault');
+    if (this.denied?.test(`${request.method} ${url.pathname}`))
+      return this.error(403, 'insufficient-isv-permissions', 'the key lacks a permission');
     const response = this.api(request, url);
     return fault === 'lost' ? CUT : response;
   }

@@ -15,6 +15,8 @@ interface Session extends FakeAccount {
   readonly createdMs: number;
   readonly metadata: Record<string, string>;
   readonly successUrl: string;
+  /** The metadata of the PaymentIntent, to which Stripe does not copy that of the session. */
+  readonly intentMetadata: Record<string, string>;
   /** The metadata of each refund, by its id. */
   readonly refundMetadata: Record<string, Record<string, string>>;
   disputed?: true;
@@ -32,15 +34,19 @@ const seconds = (ms: number): number => Math.floor(ms / 1_000);
 const sessionIdOf = ({ id }: Session): string => id.slice('stripe:'.length);
 const intentIdOf = (session: Session): string => sessionIdOf(session).replace('cs_test', 'pi');
 
-function metadataIn(form: URLSearchParams): Record<string, string> {
+function metadataIn(form: URLSearchParams, field = 'metadata'): Record<string, string> {
   return Object.fromEntries(
-    [...form].flatMap(([name, value]) => (name.startsWith('metadata[') ? [[name.slice(9, -1), value]] : [])),
+    [...form].flatMap(([name, value]) =>
+      name.startsWith(`${field}[`) ? [[name.slice(field.length + 1, -1), value]] : [],
+    ),
   );
 }
 
 export class FakeStripe extends FakeProvider<Session> {
   /** The most objects in one page of a list. */
   pageMax = 100;
+  /** The smallest charge, which at Stripe depends on the account's settlement currency. */
+  amountMin = 1;
   /**
    * If set, the next request with an idempotency key fails with status 500, and that response is stored for the key. With
    * `after`, the request takes effect before it fails.
@@ -139,6 +145,7 @@ export class FakeStripe extends FakeProvider<Session> {
         (query.has('payment_intent') ? ofIntent : sessions).map((each) => this.#session(each)),
         query,
       );
+    if (pathname === '/v1/payment_intents' || pathname === '/v1/charges') return this.#list([], query);
     if (pathname === '/v1/refunds') return this.#list(refundsOf(ofIntent), query);
     if (pathname === '/v1/events') {
       const types = [...query].flatMap(([name, type]) => (name.startsWith('types[') ? [type] : []));
@@ -198,6 +205,8 @@ export class FakeStripe extends FakeProvider<Session> {
       !(Number.isInteger(amount) && amount > 0) && 'the amount must be a positive integer',
     ].find((each) => each !== false);
     if (problem !== undefined) return this.error(400, 'parameter_invalid', problem);
+    if (amount < this.amountMin)
+      return this.error(400, 'amount_too_small', 'The amount must convert to at least 50 cents');
     const metadata = metadataIn(form);
     const session: Session = {
       id: `stripe:cs_test_${this.accounts.rows.size + 1}`,
@@ -208,6 +217,7 @@ export class FakeStripe extends FakeProvider<Session> {
       refunds: [],
       createdMs: nowMs,
       metadata,
+      intentMetadata: metadataIn(form, 'payment_intent_data[metadata]'),
       successUrl: form.get('success_url') ?? '',
       refundMetadata: {},
     };
