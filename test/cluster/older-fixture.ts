@@ -3,13 +3,15 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { runCli } from '../../src/cli/program.js';
 import { processTerminal, type Terminal } from '../../src/cli/terminal.js';
 import { connect } from '../../src/client/index.js';
 import { RAILKV } from './faults/command-line.js';
 import { NodeProcesses } from './node-processes.js';
+import type { Beside } from './orders/beside.js';
 import { projectRoot } from './project-root.js';
+import { shiftedDate, shiftedEnvironment } from './shifted-clock.js';
 
 export interface Step {
   readonly command: string;
@@ -42,6 +44,24 @@ function patternOf(old: unknown, passing: readonly string[], name = ''): unknown
   if (typeof old === 'object')
     return Object.fromEntries(Object.entries(old).map(([key, each]) => [key, patternOf(each, passing, key)]));
   return passing.includes(name) ? expect.any(typeof old === 'number' ? Number : String) : old;
+}
+
+export function useRealClock(): void {
+  vi.unstubAllGlobals();
+  vi.unstubAllEnvs();
+}
+
+/** Sets the clock of this process, and of the processes that it starts from here on. Call `useRealClock` after the test. */
+export function setClock(nowMs: number): void {
+  useRealClock();
+  const shiftMs = nowMs - Date.now();
+  vi.stubGlobal('Date', shiftedDate(shiftMs));
+  for (const [name, value] of Object.entries(shiftedEnvironment(shiftMs))) vi.stubEnv(name, value);
+}
+
+export async function start(...processes: Beside[]): Promise<void> {
+  for (const each of processes) each.start();
+  for (const each of processes) await each.untilReady();
 }
 
 /** A cluster of one node in a temporary directory. Both are removed when the test finishes. */

@@ -1,12 +1,10 @@
 /** Opens what commit 1eea501 wrote: paid orders, pending messages, holds, buyers' lists and contacts, and plain keys in hash buckets. */
-import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { START_MS_MAX } from './node-processes.js';
-import { OlderFixture, type Step, scriptOf } from './older-fixture.js';
-import type { Beside } from './orders/beside.js';
+import { OlderFixture, type Step, scriptOf, setClock, start, useRealClock } from './older-fixture.js';
 import { readReceived } from './orders/received.js';
 import { Stage } from './orders/stage.js';
-import { shiftedDate, shiftedEnvironment } from './shifted-clock.js';
 
 const COMMIT = '1eea501';
 const script = scriptOf(COMMIT) as Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };
@@ -15,24 +13,7 @@ const HOLD = 'hold --train G1 --date 2090-05-01 --from 北京南 --to 上海虹�
 const BULK = Array.from({ length: 1_500 }, (_, at) => `bulk/${String(at).padStart(4, '0')}=${at}`);
 const POLL = { timeout: START_MS_MAX, interval: 250 };
 
-function useRealClock(): void {
-  vi.unstubAllGlobals();
-  vi.unstubAllEnvs();
-}
 afterEach(useRealClock);
-
-/** Sets the clock of this process, and of the processes that it starts from here on. */
-function setClock(nowMs: number): void {
-  useRealClock();
-  const shiftMs = nowMs - Date.now();
-  vi.stubGlobal('Date', shiftedDate(shiftMs));
-  for (const [name, value] of Object.entries(shiftedEnvironment(shiftMs))) vi.stubEnv(name, value);
-}
-
-async function start(...processes: Beside[]): Promise<void> {
-  for (const each of processes) each.start();
-  for (const each of processes) await each.untilReady();
-}
 
 /** Repeats the key commands that had a request id. Each must get its first answer and change nothing. */
 async function expectKeys(old: OlderFixture, { railkv }: Stage): Promise<void> {
