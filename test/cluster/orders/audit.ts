@@ -26,6 +26,8 @@ export interface AuditOrders {
   readonly withoutMessages?: boolean;
   /** The path of the file that records the last order state that each passenger saw. */
   readonly seen: string;
+  /** The references of orders that were archived. Their payments have no order in the store. */
+  readonly archived?: readonly string[];
 }
 
 const yuan = (fen: number): string => `CNY ${(fen / 100).toFixed(2)}`;
@@ -39,6 +41,7 @@ async function audit({
   received,
   withoutMessages,
   seen,
+  archived = [],
 }: AuditOrders): Promise<string[]> {
   const railkv = await connect({ seeds, caller: 'auditor', ...(secureIn && { tls: operatorTls(secureIn) }) });
   const wrong: string[] = [];
@@ -68,7 +71,8 @@ async function audit({
   const sums: MoneySums = { orders: 0, tickets: 0, kept: 0, atBank: 0, fees: 0, wentBack: 0 };
   const counts: MessageCounts = { messages: 0, again: 0 };
   const accounts = isFake ? accountsIn(bank).rows : (await readLedgerFile(bank)).accounts;
-  wrong.push(...auditMoney(orders, [...accounts.values()], sums));
+  const live = [...accounts.values()].filter(({ order }) => !archived.includes(order.reference));
+  wrong.push(...auditMoney(orders, live, sums));
   if (!withoutMessages) wrong.push(...auditMessages(orders, readReceived(received), counts));
   const ends = new Map<string, number>();
   wrong.push(...auditSeen(orders, readSeen(seen), ends));

@@ -19,7 +19,7 @@ export class Beside {
    */
   constructor(
     readonly name: string,
-    private readonly args: readonly string[],
+    private args: readonly string[],
     private readonly log: string,
     private readonly ready: () => Promise<boolean>,
     private readonly command = process.execPath,
@@ -37,6 +37,11 @@ export class Beside {
     this.#child = child;
     this.#isWanted = true;
     this.starts += 1;
+  }
+
+  /** Replaces the script that Node.js runs, from the next start on. */
+  install(script: string): void {
+    this.args = [script, ...this.args.slice(1)];
   }
 
   /**

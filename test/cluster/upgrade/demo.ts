@@ -1,6 +1,6 @@
 /**
- * `npm run demo -- upgrade --from TREE`: upgrades a cluster of an older build node by node while it sells, then splits its plain keys.
- * The services, the bank and the SDK of all clients stay those of the older build. Exits 0 only if nothing is missing.
+ * `npm run demo -- upgrade --from TREE`: upgrades a cluster of an older build node by node while it sells, splits its plain keys,
+ * and then upgrades the services. The bank and the SDK of all clients stay those of the older build. Exits 0 only if nothing is missing.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient } from '../../../src/client/index.js';
 import { inRange, plainKey } from '../../../src/proto/keys.js';
-import { VERSIONS } from '../../../src/proto/versions.js';
+import { LEVEL_OF, VERSIONS } from '../../../src/proto/versions.js';
 import { count, developmentCommand } from '../../command-line.js';
 import { cacheOption, describeCaches } from '../cache-option.js';
 import { railkv } from '../faults/command-line.js';
@@ -16,9 +16,11 @@ import { mainOf, START_MS_MAX } from '../node-processes.js';
 import { readSeen } from '../orders/received.js';
 import { Sale } from '../orders/sale.js';
 import { Stage } from '../orders/stage.js';
+import type { SoldJourney } from '../orders/wishes.js';
 import { sdkOf } from '../sdk-of-build.js';
 import { checkBuyers } from './buyer-lists.js';
 import { KeyWriters, keyAt } from './key-writers.js';
+import { RunHistory } from './run-history.js';
 
 interface Flags {
   readonly from: string;
@@ -32,8 +34,9 @@ const KEYS_MIN = 100;
 
 const program = developmentCommand('demo upgrade')
   .description(
-    'Upgrades three nodes of an older build one by one while they sell, then splits the plain keys. Services and clients stay on ' +
-      'the older build. Exit code 1 when an order, a list, a contact, a key or a request id is missing.',
+    'Upgrades three nodes of an older build one by one while they sell, splits the plain keys, and upgrades the services. ' +
+      'Clients stay on the older build. Exit code 1 when an order, a list, a contact, a key or a request id is missing, or when an ' +
+      'amended run, the archive or a waiting room has changed.',
   )
   .requiredOption('--from <tree>', 'a checkout of commit 1eea501 or later in which npm ci has run')
   .option('--orders <n>', 'passengers in each round of the sale', count, 200)
@@ -62,31 +65,42 @@ interface Status {
 class Upgrade {
   readonly #keys: KeyWriters;
   readonly #wrong: string[] = [];
+  /** Undefined if the older build has no amendments, archive and waiting rooms. */
+  #history: RunHistory | undefined;
 
-  /** @param old a client of the older SDK */
+  /**
+   * @param old a client of the older SDK
+   * @param journeys the journeys that the passengers of the sale choose from
+   */
   constructor(
     private readonly stage: Stage,
     private readonly old: RailkvClient,
+    private readonly journeys: readonly SoldJourney[],
   ) {
     this.#keys = new KeyWriters(old.kv, flags.keys);
   }
 
   async play(): Promise<boolean> {
-    say(`3 nodes and 2 service processes of ${flags.from}, at level ${(await this.#status()).level}`);
+    const { level } = await this.#status();
+    say(`3 nodes and 2 service processes of ${flags.from}, at level ${level}`);
     await Promise.all([this.#keys.seed(), this.#sale('before').run()]);
+    if (level >= LEVEL_OF.rooms) this.#history = await RunHistory.write(this.stage, this.old, this.journeys);
     await this.#check('before the upgrade');
     await this.#whileSelling('during', (sale) => this.#upgradeNodes(sale));
-    await this.#check('after the upgrade');
+    await this.#check('after the upgrade of the nodes');
     await this.#whileSelling('split', (sale) => this.#splitKeys(sale));
+    await this.#check('after the splits');
+    await this.#whileSelling('services', (sale) => this.#upgradeServices(sale));
     const last = this.#sale('then');
     await this.#keys.during(async () => void (await last.run()));
-    await this.#check('after the splits');
     const left = await last.settle();
+    await this.#check('after the upgrade of the services');
     if (left !== undefined) say(`FAILED: ${left}`);
     if (flags.cache !== undefined) say(await describeCaches(this.stage.nodes));
     const ended = this.stage.services.filter(({ hasFailed }) => hasFailed);
     for (const { name } of ended) say(`FAILED: ${name} has exited`);
-    return (await last.audit()) && left === undefined && ended.length + this.#wrong.length === 0;
+    const archived = this.#history === undefined ? [] : [this.#history.archived];
+    return (await last.audit({ archived })) && left === undefined && ended.length + this.#wrong.length === 0;
   }
 
   #sale(named: string): Sale {
@@ -95,6 +109,7 @@ class Upgrade {
       atOnce: 16,
       kills: false,
       fates: 'quick',
+      journeys: this.journeys,
       named,
       say,
     });
@@ -120,6 +135,7 @@ class Upgrade {
         problems.every(({ kind }) => ['versions-differ', 'cache-too-small'].includes(kind)),
       );
       say(`upgraded ${id} in ${secondsSince(startMs)}, with ${inFlight} passengers in flight`);
+      await this.#history?.changeTrain();
     }
     const startMs = Date.now();
     await this.#until(
@@ -127,6 +143,17 @@ class Upgrade {
       ({ level, migratingGroups }) => level === VERSIONS.level && migratingGroups.length === 0,
     );
     say(`level ${VERSIONS.level}, and the plain keys migrated, ${secondsSince(startMs)} later`);
+  }
+
+  async #upgradeServices(sale: Sale): Promise<void> {
+    for (const service of this.stage.services) {
+      const inFlight = await sale.inFlight();
+      await service.end('SIGTERM');
+      service.install(mainOf());
+      service.start();
+      await service.untilReady();
+      say(`upgraded ${service.name}, with ${inFlight} passengers in flight`);
+    }
   }
 
   /** Splits the plain keys. The split keys inside `railkv/` have existing buyers on both sides, and lie among the active buyers. */
@@ -157,9 +184,11 @@ class Upgrade {
   async #check(when: string): Promise<void> {
     const seen = readSeen((await this.stage.auditOrders()).seen);
     const [keys, buyers] = await Promise.all([this.#keys.check(), checkBuyers(this.old, seen)]);
-    const wrong = [...keys.wrong, ...buyers];
+    const history = await this.#history?.check();
+    const wrong = [...keys.wrong, ...buyers, ...(history?.wrong ?? [])];
+    const summary = [keys.summary, ...(history === undefined ? [] : [history.summary])].join('; ');
     const verdict = wrong.length === 0 ? 'nothing is missing' : `${wrong.length} differences`;
-    say(`${when}: order, list and contact of ${seen.length} passengers read, ${keys.summary}: ${verdict}`);
+    say(`${when}: order, list and contact of ${seen.length} passengers read, ${summary}: ${verdict}`);
     for (const line of wrong.slice(0, 20)) say(`WRONG: ${line}`);
     this.#wrong.push(...wrong);
   }
@@ -201,7 +230,8 @@ try {
     days: 2,
   });
   const { connect } = await sdkOf(dist);
-  good = await new Upgrade(stage, await connect({ seeds: stage.nodes.seeds, caller: 'counter' })).play();
+  const old = await connect({ seeds: stage.nodes.seeds, caller: 'counter' });
+  good = await new Upgrade(stage, old, await stage.journeys()).play();
 } catch (error) {
   say(`FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
 } finally {
