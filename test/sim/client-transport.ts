@@ -161,6 +161,8 @@ export class SimClientTransport implements ClientTransport {
   serverStream<Q, DQ extends Q, R, DR extends R>(
     _address: string,
     method: Method<Q, DQ, R, DR>,
+    _request: Q,
+    _attempt: Attempt,
   ): AsyncIterable<DR> {
     throw new RailkvError('NOT_IMPLEMENTED', `${method.path} is not simulated`);
   }

@@ -55,6 +55,11 @@ export class SeededRandom implements Random {
     return item;
   }
 
+  shuffled<Item>(items: readonly Item[]): Item[] {
+    const left = [...items];
+    return items.flatMap(() => left.splice(this.between(0, left.length - 1), 1));
+  }
+
   fork(): SeededRandom {
     return new SeededRandom(this.uint32());
   }

@@ -55,6 +55,14 @@ export class VirtualTime {
     this.#soon.push(run);
   }
 
+  /**
+   * Jumps forward without running anything, as if every machine had been suspended. Each overdue callback then runs once, so a
+   * periodic timer costs the same for a week as for one period.
+   */
+  skipTo(atMs: number): void {
+    this.#nowMs = Math.max(this.#nowMs, atMs);
+  }
+
   /** Runs all callbacks that are due by `untilMs`, and advances the time to it. Stops early if `ended` returns true. */
   runUntil(untilMs: number, ended?: () => boolean): Promise<void> {
     const events = drainMicrotasks === undefined ? 1 : EVENTS_PER_TURN;
@@ -111,7 +119,7 @@ export class VirtualTime {
       if (next === undefined || next.atMs > untilMs) return undefined;
       this.#pop();
       if (next.cancelled) continue;
-      this.#nowMs = next.atMs;
+      this.#nowMs = Math.max(this.#nowMs, next.atMs);
       this.#inARow = 0;
       return next.run;
     }

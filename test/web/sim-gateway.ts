@@ -3,20 +3,19 @@
  * Virtual time runs by itself while an SDK call is pending, so a test can simply await `app.request()`.
  */
 import { createPrivateKey, createPublicKey } from 'node:crypto';
-import type { Attempt } from '../../src/client/client-transport.js';
 import { connectOver } from '../../src/client/connect.js';
-import { BarcodeVerifier, type RailkvClient, RailkvError } from '../../src/client/index.js';
+import { BarcodeVerifier, type RailkvClient } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { BarcodeSigner } from '../../src/proto/barcode.js';
 import type { Caller } from '../../src/proto/principal.js';
-import { type Method, ORDERS, PAYMENTS, PLACEMENT, ROOMS } from '../../src/proto/services.js';
 import { readRules } from '../../src/services/orders/rules.js';
 import type { Gateway, Identity } from '../../src/web/gateway.js';
 import { Sales } from '../../src/web/sales/sales.js';
-import { SimClientTransport } from '../sim/client-transport.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
+import { ServicesTransport } from '../sim/services-transport.js';
 import { connect, runOf } from '../sim/split-world.js';
+import { TimeDriver } from '../sim/time-driver.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
 import { NodeClock } from '../sim/virtual-clock.js';
 
@@ -46,7 +45,6 @@ export interface SimGateway {
   payAtBank(payment: string, card?: string): Promise<void>;
 }
 
-const SERVICES_ADDRESS = 'services.sim:7400';
 const CALLER: Caller = { id: 'gateway', role: 'shop' };
 /** An Ed25519 key with a seed of zeros. It is fixed, so that a test gets the same barcodes, and pages of the same size, in every run. */
 const BARCODE_KEY = createPrivateKey({
@@ -68,9 +66,9 @@ export async function simGateway(
   const clock = new NodeClock(cluster.time);
   const env = { clock, random: cluster.random.fork(), log: silentLogger };
   const seeds = cluster.nodes.map(({ address }) => address);
-  const transport = new TransportWithServices(cluster, services);
+  const transport = new ServicesTransport(cluster, CALLER, () => services);
   const railkv = await cluster.finish(connectOver(transport, env, { seeds, caller: CALLER.id }));
-  const driver = new TimeDriver(cluster);
+  const driver = new TimeDriver(cluster.time);
   let keysMade = 0;
   const gateway: Gateway = {
     railkv: driver.client(railkv),
@@ -93,89 +91,4 @@ export async function simGateway(
       await driver.drive(services.bank.pay(payment.split('/').at(-1) ?? '', card));
     },
   };
-}
-
-/** Adds one service process to the simulated cluster. Its calls are encoded and decoded, but do not cross the simulated network. */
-class TransportWithServices extends SimClientTransport {
-  /** Makes the SDK send unary calls instead of opening a stream. */
-  readonly callersVary = true;
-
-  constructor(
-    cluster: Cluster,
-    private readonly services: OrderServices,
-  ) {
-    super(cluster);
-  }
-
-  override async unary<Q, DQ extends Q, R, DR extends R>(
-    address: string,
-    method: Method<Q, DQ, R, DR>,
-    request: Q,
-    attempt: Attempt,
-  ): Promise<DR> {
-    if (address !== SERVICES_ADDRESS) {
-      const response = await super.unary(address, method, request, attempt);
-      if (method.path !== PLACEMENT.getCluster.path) return response;
-      return Object.assign(response as DR & object, { services: [SERVICES_ADDRESS] });
-    }
-    const { orders, payments, rooms, clock } = this.services;
-    for (const [methods, service] of [
-      [ORDERS, orders],
-      [PAYMENTS, payments],
-      [ROOMS, rooms],
-    ] as const) {
-      const name = Object.entries(methods).find(([, { path }]) => path === method.path)?.[0];
-      if (name === undefined) continue;
-      const decoded = method.requestDeserialize(method.requestSerialize(request));
-      const call = [CALLER, decoded, clock.wallMs() + attempt.timeoutMs];
-      const response = (await Reflect.apply(Reflect.get(service, name), service, call)) as R;
-      return method.responseDeserialize(method.responseSerialize(response));
-    }
-    throw new RailkvError('NOT_IMPLEMENTED', `${method.path} is not simulated`);
-  }
-}
-
-/** Runs virtual time while any of the calls that it was given is pending. */
-class TimeDriver {
-  #pending = 0;
-  #isRunning = false;
-
-  constructor(private readonly cluster: Cluster) {}
-
-  /** Returns a client whose calls are driven. */
-  client(client: RailkvClient): RailkvClient {
-    const parts = Object.entries(client).map(([name, part]: [string, object]) => [name, this.#driven(part)]);
-    return { ...Object.fromEntries(parts), close: () => this.drive(client.close()) };
-  }
-
-  drive<Value>(call: Promise<Value>): Promise<Value> {
-    this.#pending += 1;
-    if (!this.#isRunning) void this.#run();
-    return call.finally(() => {
-      this.#pending -= 1;
-    });
-  }
-
-  async #run(): Promise<void> {
-    this.#isRunning = true;
-    while (this.#pending > 0) await this.cluster.until(() => this.#pending === 0, 'the calls end', 120_000);
-    this.#isRunning = false;
-  }
-
-  /** Drives the promises that an object's methods return, including those of an iterator such as `tickets.runs`. */
-  #driven<Part extends object>(part: Part): Part {
-    const methods = new Proxy(part, {
-      get: (target, name) => {
-        const member: unknown = Reflect.get(target, name);
-        if (typeof member !== 'function') return member;
-        return (...parameters: unknown[]) => {
-          const result: unknown = Reflect.apply(member, part, parameters);
-          if (result instanceof Promise) return this.drive(result);
-          const isIterator = typeof result === 'object' && result !== null && Symbol.asyncIterator in result;
-          return isIterator ? this.#driven(result) : result;
-        };
-      },
-    });
-    return methods;
-  }
 }

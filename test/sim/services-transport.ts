@@ -1,0 +1,87 @@
+/**
+ * Adds one service process to a simulated cluster, and the server streams that the CLI uses. These calls are encoded and decoded,
+ * but do not cross the simulated network.
+ */
+import type { Attempt } from '../../src/client/client-transport.js';
+import { RailkvError } from '../../src/proto/errors.js';
+import type { Caller } from '../../src/proto/principal.js';
+import { ADMIN, type Method, ORDERS, PAYMENTS, PLACEMENT, ROOMS } from '../../src/proto/services.js';
+import type { Rooms } from '../../src/services/rooms/rooms.js';
+import type { OrdersService, PaymentsService } from '../../src/services/services.js';
+import { SimClientTransport } from './client-transport.js';
+import type { Cluster } from './cluster.js';
+import { EPOCH_MS } from './virtual-clock.js';
+
+const SERVICES_ADDRESS = 'services.sim:7400';
+
+export interface SimServices {
+  readonly orders: OrdersService;
+  readonly payments: PaymentsService;
+  readonly rooms: Rooms;
+}
+
+export class ServicesTransport extends SimClientTransport {
+  /** Makes the SDK send unary calls instead of opening a stream. */
+  readonly callersVary = true;
+
+  /** @param services returns the services that run at the moment */
+  constructor(
+    cluster: Cluster,
+    private readonly caller: Caller,
+    private readonly services: () => SimServices,
+  ) {
+    super(cluster);
+  }
+
+  override async unary<Q, DQ extends Q, R, DR extends R>(
+    address: string,
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    attempt: Attempt,
+  ): Promise<DR> {
+    if (address === SERVICES_ADDRESS)
+      return method.responseDeserialize(
+        method.responseSerialize((await this.#call(method, request, attempt)) as R),
+      );
+    const response = await super.unary(address, method, request, attempt);
+    if (method.path !== PLACEMENT.getCluster.path) return response;
+    return Object.assign(response as DR & object, { services: [SERVICES_ADDRESS] });
+  }
+
+  override async *serverStream<Q, DQ extends Q, R, DR extends R>(
+    address: string,
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    attempt: Attempt,
+  ): AsyncIterable<DR> {
+    const node = this.cluster.nodes.find((each) => each.address === address);
+    const responses =
+      node !== undefined && method.path === ADMIN.scanReplica.path
+        ? node.services.admin.scanReplica(
+            ADMIN.scanReplica.requestDeserialize(method.requestSerialize(request)),
+          )
+        : this.#call(method, request, attempt);
+    for await (const response of responses as AsyncIterable<R>)
+      yield method.responseDeserialize(method.responseSerialize(response));
+  }
+
+  #call<Q, DQ extends Q, R, DR extends R>(
+    method: Method<Q, DQ, R, DR>,
+    request: Q,
+    attempt: Attempt,
+  ): unknown {
+    const { orders, payments, rooms } = this.services();
+    for (const [methods, service] of [
+      [ORDERS, orders],
+      [PAYMENTS, payments],
+      [ROOMS, rooms],
+    ] as const) {
+      const name = Object.entries(methods).find(([, { path }]) => path === method.path)?.[0];
+      if (name === undefined) continue;
+      const decoded = method.requestDeserialize(method.requestSerialize(request));
+      const deadlineMs = EPOCH_MS + this.cluster.time.nowMs + attempt.timeoutMs;
+      return Reflect.apply(Reflect.get(service, name), service, [this.caller, decoded, deadlineMs]);
+    }
+    throw new RailkvError('NOT_IMPLEMENTED', `${method.path} is not simulated`);
+  }
+}
