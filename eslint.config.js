@@ -19,7 +19,8 @@ const ARROWS = {
   health: ['client', 'text', 'env', 'proto'],
   web: ['health', 'client', 'edge', 'text', 'env', 'proto'],
   'local-cluster': ['health', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
-  cli: ['local-cluster', 'health', 'fares', 'timetable', 'client', 'text', 'env', 'proto'],
+  deploy: ['local-cluster', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
+  cli: ['deploy', 'local-cluster', 'health', 'fares', 'timetable', 'client', 'text', 'env', 'proto'],
 };
 
 const forbidden = (folder) =>
@@ -162,7 +163,7 @@ export default tseslint.config(
       'src/cli/commands/archive/archive.ts',
       'src/cli/commands/{services,web}/**',
       'src/cli/commands/payments/{pay,sandbox}.ts',
-      'src/cli/commands/join/{join-cluster,join-options}.ts',
+      'src/cli/commands/join/{join-cluster,join-node,join-options}.ts',
       'src/cli/commands/store/store.ts',
       'src/cli/commands/recover/**',
       'src/cli/commands/snapshot/{group-file,restore,save,verify}.ts',

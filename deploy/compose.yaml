@@ -6,21 +6,22 @@
 #   railkv cert client services --role service --host 10.79.0.21 --dir site/certs
 #   railkv cert client shop --role shop --host 10.79.0.41 --dir site/certs && railkv cert client reader --role reader --dir site/certs
 #   railkv cert token me --role buyer --dir site/certs   # paste it into the shop; the console needs one with --role reader
-#   railkv init --config site/cluster.yaml           # prints the id of the cluster
+#   echo "CLUSTER_ID=$(railkv init --config site/cluster.yaml -o json | jq -r .clusterId)" > .env
 #   for n in 1 2 3; do mkdir -p site/n$n && mv site/data/n$n site/n$n/; done
 #   rm site/certs/*-ca.key site/certs/token.key && chown -R 10001 site     # 10001 is the image's user. Keep these keys elsewhere.
-#   CLUSTER_ID=look-... podman-compose up            (or docker compose up)
+#   docker compose build && docker compose up        (or podman-compose)
 # The shop is at https://10.79.0.41:7500, and the console on port 7501. A browser warns unless it trusts site/certs/client-ca.crt.
 x-railkv: &railkv
   image: railkv
-  build: { context: .., dockerfile: deploy/Containerfile }
+  # Only n1 builds the image, because concurrent builds of one tag can fail.
+  pull_policy: never
   restart: on-failure
   stop_grace_period: 60s
   # Repeats the image's health check, because some builders drop it.
   healthcheck:
     test: ['CMD', 'node', '-e', 'fetch("http://" + process.env.HTTP_ADDRESS + "/healthz").then((a) => process.exit(a.ok ? 0 : 1), () => process.exit(1))']
     interval: 10s
-    timeout: 3s
+    timeout: 10s
     start_period: 30s
   ulimits: { nofile: 65536 }
 
@@ -30,6 +31,7 @@ networks:
 services:
   n1:
     <<: *railkv
+    build: { context: .., dockerfile: deploy/Containerfile }
     command: [serve, --config, /etc/railkv/cluster.yaml, --node, n1]
     environment: { HTTP_ADDRESS: '10.79.0.11:7301' }
     networks: { railkv: { ipv4_address: 10.79.0.11 } }
@@ -49,7 +51,7 @@ services:
     volumes: ['./site/cluster.yaml:/etc/railkv/cluster.yaml:ro', './site/certs:/etc/railkv/certs:ro', './site/n3:/etc/railkv/data']
   services:
     <<: *railkv
-    command: [services, --config, /etc/railkv/cluster.yaml, --cluster-id, '${CLUSTER_ID:?set it to the id that railkv init printed}']
+    command: [services, --config, /etc/railkv/cluster.yaml, --cluster-id, '${CLUSTER_ID:-unset}']
     # The bank creates its secret at its first start. Until then this process exits, and is restarted.
     depends_on: [bank]
     environment: { HTTP_ADDRESS: '10.79.0.21:7402' }

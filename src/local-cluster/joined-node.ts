@@ -99,7 +99,7 @@ export function configOf(data: string, node: JoinedNode): ClusterConfig {
 }
 
 /** Returns the paths of the node's credentials, using the file names that `railkv cert` gives them. */
-function securityOf(certs: string, nodeId: string): ConfiguredSecurity {
+export function securityOf(certs: string, nodeId: string): ConfiguredSecurity {
   const tls = (use: 'peer' | 'client') => ({
     ca: join(certs, `${use}-ca.crt`),
     cert: join(certs, `${nodeId}.${use}.crt`),

@@ -8,8 +8,8 @@ import {
   makeNode,
   makeToken,
   type Validity,
-} from '../../src/cli/commands/cert/authority.js';
-import { writeNewFiles } from '../../src/cli/commands/cert/secret-files.js';
+} from '../../src/deploy/pki/authority.js';
+import { writeNewFiles } from '../../src/deploy/pki/secret-files.js';
 import type { TlsMaterial } from '../../src/edge/identity/tls-source.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 
@@ -35,8 +35,8 @@ export class TestAuthority {
   }
 
   /** Creates a node's certificates, valid for `days`. A negative value creates expired certificates. */
-  node(id: string, days = 10): this {
-    writeNewFiles(makeNode(this.directory, id, ['127.0.0.1', 'localhost'], this.#days(days)), true);
+  node(id: string, days = 10, hosts = ['127.0.0.1', 'localhost']): this {
+    writeNewFiles(makeNode(this.directory, id, hosts, this.#days(days)), true);
     return this;
   }
 

@@ -1,5 +1,5 @@
 /** Tests a node's certificate files: invalid files at startup, and valid or invalid replacements later. */
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { testEnv } from '../../src/edge/grpc/testing.js';
 import { parseClusterConfig } from '../../src/server/config/cluster-config.js';
@@ -74,6 +74,31 @@ describe('the credentials of a node', () => {
     files.reload();
     expect(files.tokenKeys()).toHaveLength(2);
     expect(says).toContain('credentials reloaded; new connections use them');
+  });
+
+  it('stay unchanged if the new certificate lacks the address that the present one has', () => {
+    const main = authority().node('n1', 10, ['10.0.0.1']);
+    const says: string[] = [];
+    const files = open(main, 'n1', says);
+    const before = files.client.current.cert;
+    main.node('n1', 10, ['127.0.0.1']);
+    files.reload();
+    expect(files.client.current.cert).toBe(before);
+    expect(says).toContain('new credentials are invalid; keeping the old ones');
+    main.node('n1', 10, ['10.0.0.1', 'rail.example']);
+    files.reload();
+    expect(files.client.current.cert).toBe(main.read('n1.client.crt'));
+  });
+
+  it('cause a warning if every user can read a key', () => {
+    const main = authority();
+    const says: string[] = [];
+    chmodSync(main.path('n1.client.key'), 0o640);
+    open(main, 'n1', says);
+    expect(says).toEqual([]);
+    chmodSync(main.path('n1.peer.key'), 0o644);
+    open(main, 'n1', says);
+    expect(says).toEqual(['every user of this machine can read a secret']);
   });
 
   it('stay unchanged while the new files are invalid, which is logged once', () => {

@@ -1,24 +1,19 @@
 /** `railkv serve`: runs one node until it is stopped. `railkv start` and service managers run it once per node. */
-import { mkdirSync } from 'node:fs';
 import type { Command } from 'commander';
-import { silentLogger } from '../../env/env.js';
 import { listenForStop } from '../../env/stop-signals.js';
 import { type ClusterFile, nodeOf, readClusterFile } from '../../local-cluster/cluster-file.js';
 import { restoreUnfinished } from '../../local-cluster/create-nodes.js';
 import { unfinishedIn } from '../../local-cluster/init-marker.js';
-import { configOf, type JoinedNode, storeOf } from '../../local-cluster/joined-node.js';
+import { configOf, storeOf } from '../../local-cluster/joined-node.js';
 import { onParentGone, PARENT_PIPE_ENV } from '../../local-cluster/parent-pipe.js';
-import { addressesOf, checkPortsFree } from '../../local-cluster/ports.js';
 import { EXIT, type ExitCode } from '../../proto/exit-codes.js';
-import type { NodeAddress } from '../../server/host/node-config.js';
 import { tuneGarbageCollector } from '../../server/main/garbage-collector.js';
-import { readKnownCluster, writeKnownCluster } from '../../server/main/known-cluster.js';
-import { realEnv } from '../../server/main/real-env.js';
-import { nodeConfig, type RunOptions, runNode } from '../../server/main/run-node.js';
+import { readKnownCluster } from '../../server/main/known-cluster.js';
+import { type RunOptions, runNode } from '../../server/main/run-node.js';
 import { exitOnSignalDuring, serveUntilStopped } from '../../server/main/serve-node.js';
 import { runAgainWithThreadPool, threadPoolProblem } from '../../server/main/thread-pool.js';
 import { RailNode } from '../../server/node.js';
-import { LevelDisk, OWNER_ONLY } from '../../store/level/level-disk.js';
+import { LevelDisk } from '../../store/level/level-disk.js';
 import { NodeStore } from '../../store/node-store.js';
 import { StoreError } from '../../store/store-error.js';
 import { CommandFailed } from '../../text/command-failed.js';
@@ -26,15 +21,8 @@ import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { CliHost } from '../host.js';
-import { joinCluster } from './join/join-cluster.js';
-import {
-  connectorOf,
-  JOIN_ONLY,
-  type JoinRequest,
-  type JoinValues,
-  joinOptions,
-  readJoin,
-} from './join/join-options.js';
+import { joinNode } from './join/join-node.js';
+import { JOIN_ONLY, type JoinRequest, type JoinValues, joinOptions, readJoin } from './join/join-options.js';
 import { joinsByFile, missingDirectoryError, readFileJoin } from './start/file-node.js';
 
 interface ServeValues extends JoinValues {
@@ -142,42 +130,11 @@ async function serveJoined(
   file: ClusterFile | undefined,
 ): Promise<ExitCode> {
   const { data } = request;
-  const { node, peers } = await joinCluster({
-    ...request,
-    connect: connectorOf(request, host),
-    version: host.version,
-    checkPorts: (node) =>
-      checkPortsFree(addressesOf(node, file === undefined ? (use) => `with --${use}` : undefined), {
-        exitCode: EXIT.unavailable,
-      }),
-    makeStore: (made, directory, peers) => makeStore(data, made, directory, peers, host.version),
-    say: (text) => host.terminal.err(`${text}\n`),
-    wait: (ms) => host.terminal.pause(ms),
-  });
+  const { node, peers } = await joinNode(request, host, file);
   const directory = storeOf(data, node);
   const { nodeId, clusterId } = node;
   const config = file?.config ?? configOf(data, node);
   return await serve({ config, nodeId, directory, clusterId, peers, version: host.version });
-}
-
-async function makeStore(
-  data: string,
-  node: JoinedNode,
-  directory: string,
-  peers: readonly NodeAddress[],
-  version: string,
-): Promise<void> {
-  const { nodeId, clusterId, logLevel } = node;
-  const config = configOf(data, node);
-  const own = nodeConfig({ config, nodeId, directory, clusterId, version, environment: process.env });
-  mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
-  const nodes = [...own.nodes, ...peers];
-  await RailNode.init({
-    config: { ...own, nodes },
-    env: { ...realEnv(logLevel, nodeId), log: silentLogger },
-    disk: new LevelDisk(directory),
-  });
-  writeKnownCluster(directory, { clusterId, revision: 0, removed: '', nodes });
 }
 
 async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode> {

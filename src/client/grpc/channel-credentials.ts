@@ -68,9 +68,9 @@ export class SecureChannels {
 export function connectionHint(details: string, isSecure: boolean): string {
   if (!isSecure) return '';
   if (/altnames|does not match certificate/i.test(details))
-    return '; its certificate is not valid for this address: create one with railkv cert node NODE --host ADDRESS';
+    return '; its certificate is not valid for this address: create one with railkv cert node NODE --host ADDRESS, or for a service process with railkv cert client NAME --role service --host ADDRESS';
   if (/certificate has expired/i.test(details))
-    return '; its certificate has expired: renew it with railkv cert node NODE --force';
+    return '; its certificate has expired: renew it with railkv cert node NODE --force, or for a service process with railkv cert client NAME --role service --force';
   if (/self.signed|unable to (verify|get)|certificate/i.test(details))
     return '; its certificate was not signed by the CA that this client was given: check --ca';
   if (/wrong version number|packet length too long|record/i.test(details))

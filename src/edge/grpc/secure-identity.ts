@@ -52,6 +52,11 @@ export class SecureIdentity {
   /** @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED */
   claimsOf(token: string): TokenClaims {
     const keys = this.parts.tokenKeys();
+    if (keys.length === 0)
+      throw new RailkvError(
+        'UNAUTHENTICATED',
+        'this process accepts no tokens, because it has no token key: set security.tokens to token.pub in its cluster file, or use a client certificate',
+      );
     if (keys !== this.#verifiedBy) {
       this.#verified.clear();
       this.#verifiedBy = keys;

@@ -3,6 +3,7 @@ import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { isLoopback } from '../../edge/address.js';
 import { address, checked, file, secretSource } from './field-schemas.js';
+import { limit } from './services-section.js';
 
 export const isLoopbackUrl = (url: string): boolean =>
   isLoopback(new URL(url).hostname.replace(/^\[|\]$/g, ''));
@@ -69,6 +70,7 @@ export const webSchema = z
         requestsPerAddress: count(50),
         changesPerBuyer: count(1),
         changesPerSeller: count(100),
+        idle: limit({ kind: 'duration', default: 65_000, min: 1_000, max: 3_600_000 }),
       })
       .prefault({}),
   })

@@ -17,6 +17,8 @@ import { DAY_MS } from '../../proto/dates.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
 import { readKeyFile } from '../../text/text-file.js';
 import type { ClusterConfig, ConfiguredTls } from '../config/cluster-config.js';
+import { uncoveredHost } from './certificate-hosts.js';
+import { warnOfReadableSecrets } from './readable-secrets.js';
 import { NodeStartError } from './start-error.js';
 
 const POLL_MS = 2_000;
@@ -40,7 +42,7 @@ class FileSet<T> {
   /** @throws Error If the files are missing or invalid. */
   constructor(
     private readonly paths: readonly string[],
-    private readonly read: () => T,
+    private readonly read: (current?: T) => T,
   ) {
     this.#stamp = this.#readStamp();
     this.value = read();
@@ -55,7 +57,7 @@ class FileSet<T> {
     try {
       stamp = this.#readStamp();
       if (stamp === this.#stamp || stamp === this.#failed) return undefined;
-      this.value = this.read();
+      this.value = this.read(this.value);
     } catch (error) {
       const wrong = describe(error);
       const isNewError = this.#failed !== (stamp === '' ? wrong : stamp);
@@ -87,6 +89,8 @@ export interface CredentialPaths {
   /** Absent for a process that has no peers. */
   readonly peer?: TlsPaths & { readonly holder: { readonly cluster: string; readonly node: string } };
   readonly client: TlsPaths;
+  /** The host:port at which clients reach this process. A reload that would lock them out is refused. */
+  readonly address?: string | undefined;
   /** The file with the public keys that verify tokens. If it is absent, no token is accepted. */
   readonly tokens?: string | undefined;
   /** Where these paths are configured, for error messages. */
@@ -102,7 +106,11 @@ interface TlsPaths {
 }
 
 export function credentialsOfNode(
-  { file, cluster }: ClusterConfig,
+  {
+    file,
+    cluster,
+    nodes,
+  }: Pick<ClusterConfig, 'file' | 'nodes'> & { readonly cluster: { readonly name: string } },
   security: NonNullable<ClusterConfig['security']>,
   node: string,
 ): CredentialPaths {
@@ -115,9 +123,10 @@ export function credentialsOfNode(
   return {
     peer: { ...placed(security.peer), holder: { cluster: cluster.name, node } },
     client: placed(security.client),
+    address: nodes.find(({ id }) => id === node)?.client,
     tokens: security.tokens && place(security.tokens),
     namedIn: `security in ${file}`,
-    renewal: 'railkv cert node NODE --force',
+    renewal: `run railkv deploy again, or railkv cert node ${node} --force`,
   };
 }
 
@@ -133,12 +142,16 @@ export class CredentialFiles {
     private readonly env: Env,
     private readonly paths: CredentialPaths,
   ) {
-    const { peer, client, tokens, namedIn } = paths;
-    const tls = (files: TlsPaths, holder?: NonNullable<CredentialPaths['peer']>['holder']) =>
-      new FileSet([files.ca, files.cert, files.key], () => readTls(files, holder));
+    const { peer, client, address, tokens, namedIn } = paths;
+    const tls = (files: TlsPaths, read: (current?: CheckedTls) => CheckedTls) =>
+      new FileSet([files.ca, files.cert, files.key], (current?: CheckedTls) => {
+        const next = read(current);
+        warnOfReadableSecrets(env.log, [files.key]);
+        return next;
+      });
     try {
-      this.#peerFiles = peer && tls(peer, peer.holder);
-      this.#clientFiles = tls(client);
+      this.#peerFiles = peer && tls(peer, () => readTls(peer, peer.holder));
+      this.#clientFiles = tls(client, (current) => readClientTls(client, address, current));
       this.#tokenFile = tokens === undefined ? undefined : new FileSet([tokens], () => readTokenKeys(tokens));
     } catch (error) {
       throw new NodeStartError(
@@ -246,6 +259,25 @@ function readTls(
     );
   createSecureContext({ ca, cert, key }); // throws if the TLS library rejects the files
   return { ca, cert, key, notAfterMs: Date.parse(own.validTo) };
+}
+
+/**
+ * Reads the files of a client listener.
+ * @param current The credentials in use. It is undefined at the start, when there are no better credentials to keep.
+ * @throws Error If the new certificate is not valid for `address`, although the current one is.
+ */
+function readClientTls(
+  paths: TlsPaths,
+  address: string | undefined,
+  current: CheckedTls | undefined,
+): CheckedTls {
+  const next = readTls(paths, undefined);
+  if (address === undefined || current === undefined) return next;
+  const host = uncoveredHost(next.cert.toString(), address);
+  if (host === undefined || uncoveredHost(current.cert.toString(), address) !== undefined) return next;
+  throw new Error(
+    `${paths.cert} is not valid for ${host}, so clients that dial ${address} would reject it: issue it again with --host ${host} --force`,
+  );
 }
 
 function isNode(

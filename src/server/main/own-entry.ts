@@ -2,11 +2,10 @@
  * Compares a node's entry in the cluster file with the replicated labels and with the node's certificate. Each function returns a
  * warning for the log that includes the command to fix the mismatch.
  */
-import { X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
-import { parseAddress } from '../../edge/address.js';
+
 import type { ConfiguredNode } from '../config/cluster-config.js';
 import type { NodeAddress } from '../host/node-config.js';
+import { uncoveredHost } from './certificate-hosts.js';
 
 /**
  * Checks that the node's labels in the cluster file match those that the cluster has recorded. The recorded labels stay in
@@ -33,10 +32,11 @@ export function labelProblem(
  * address that they dial, so they reject an old certificate after the node has moved to a new address.
  * @returns A warning, or undefined if the certificate is valid for that address.
  */
-export function certificateProblem({ id, client }: ConfiguredNode, certificate: string): string | undefined {
-  const host = parseAddress(client)?.host ?? '';
-  const shown = new X509Certificate(certificate);
-  const fits = isIP(host) === 0 ? shown.checkHost(host) : shown.checkIP(host);
-  if (fits !== undefined) return undefined;
+export function certificateProblem(
+  { id, client }: Pick<ConfiguredNode, 'id' | 'client'>,
+  certificate: string,
+): string | undefined {
+  const host = uncoveredHost(certificate, client);
+  if (host === undefined) return undefined;
   return `the client listener's certificate is not valid for ${host}, so clients that dial ${client} reject it: railkv cert node ${id} --host ${host} --force`;
 }

@@ -227,3 +227,21 @@ it('serves assets and uPlot with a tag, compressed if the browser accepts it', a
   for (const name of ['missing.js', '..%2Fgateway.js', '../gateway.js'])
     expect((await send(`/assets/${name}`)).status).toBe(404);
 });
+
+describe('a connection', () => {
+  it('may send a request target in absolute form, whose host counts instead of the Host header', async () => {
+    const { send } = await serve();
+    expect((await send('http://localhost/orders/7', { host: 'other.example' })).body.toString()).toBe(
+      '/orders/7',
+    );
+    expect((await send('http://localhost?q=1')).body.toString()).toBe('home 1');
+    expect((await send('http://other.example/')).status).toBe(
+      (await send('/', { host: 'other.example' })).status,
+    );
+  });
+
+  it('is kept open for the configured idle time', async () => {
+    const { send } = await serve({ limits: { idle: 620_000 } });
+    expect((await send('/', { connection: 'keep-alive' })).headers['keep-alive']).toBe('timeout=620');
+  });
+});

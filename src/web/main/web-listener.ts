@@ -29,6 +29,8 @@ export interface ListenerLimits {
   readonly requestsInProgress: number;
   /** The maximum number of requests per second from one client address. */
   readonly requestsPerAddress: number;
+  /** A connection without traffic for this many milliseconds is closed. It must exceed the idle timeout of the load balancer. */
+  readonly idle?: number | undefined;
 }
 
 export interface ListenerSettings {
@@ -64,8 +66,8 @@ export interface ListenerEvents {
 const HEADER_BYTES_MAX = 16 * 1024;
 /** The time limit for a TLS handshake. The same limit applies to receiving the headers and body of a request. */
 const RECEIVE_MS_MAX = 10_000;
-/** A connection without traffic for this long is closed. It exceeds the 60 s after which common load balancers close theirs. */
-const IDLE_MS_MAX = 65_000;
+/** The default of `ListenerLimits.idle`. It exceeds the 60 s after which common load balancers close theirs. */
+const IDLE_MS_DEFAULT = 65_000;
 
 /** Options for hono's Node.js adapter. It need not drain request bodies, because the listener reads or discards each body itself. */
 const ADAPTER = { autoCleanupIncoming: false } as const;
@@ -101,12 +103,13 @@ export class WebListener {
    */
   static async open(settings: ListenerSettings, clock: Clock, events: ListenerEvents): Promise<WebListener> {
     const { address, certificate } = settings;
+    const idleMs = settings.limits.idle ?? IDLE_MS_DEFAULT;
     const options = {
       ServerResponse: RecordedResponse,
       maxHeaderSize: HEADER_BYTES_MAX,
       headersTimeout: RECEIVE_MS_MAX,
       requestTimeout: RECEIVE_MS_MAX,
-      keepAliveTimeout: IDLE_MS_MAX,
+      keepAliveTimeout: idleMs,
       connectionsCheckingInterval: 1_000,
     };
     const server =
@@ -114,7 +117,7 @@ export class WebListener {
         ? createServer(options)
         : createSecureServer({ ...options, ...certificate, handshakeTimeout: RECEIVE_MS_MAX });
     server.maxConnections = settings.limits.connections;
-    server.setTimeout(IDLE_MS_MAX);
+    server.setTimeout(idleMs);
     const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(listenError(address, 'http', error)));
@@ -175,7 +178,7 @@ export class WebListener {
 
   #receive(request: IncomingMessage, response: RecordedResponse): void {
     const { method = 'GET', headers, socket } = request;
-    const url = withoutPrefix(request.url ?? '', this.basePath);
+    const url = withoutPrefix(toOriginForm(request), this.basePath);
     const mount = this.#mounts.find(({ prefix }) => url !== undefined && owns(prefix, url));
     const forPrograms = mount?.forPrograms === true;
     const refusal = this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, forPrograms);
@@ -245,6 +248,18 @@ export class WebListener {
     if (render !== undefined) void getRequestListener(() => render(refusal), ADAPTER)(request, response);
     else response.writeHead(status, { 'content-type': TEXT }).end(`${error.message}\n`);
   }
+}
+
+/**
+ * Returns the path and query of the request target. If the target is in absolute form (`GET https://host/path`), its host replaces
+ * the `Host` header, as RFC 9112 section 3.2.2 requires.
+ */
+function toOriginForm({ url = '', headers }: IncomingMessage): string {
+  const absolute = url.startsWith('/') ? null : /^https?:\/\/([^/?#@]+)([/?].*)?$/i.exec(url);
+  if (absolute === null) return url;
+  const [, host, rest = '/'] = absolute;
+  headers.host = host;
+  return rest;
 }
 
 /** Whether the path of `url` is `prefix` or lies below it. */

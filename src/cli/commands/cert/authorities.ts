@@ -1,10 +1,10 @@
 /** `railkv cert ca`: creates a cluster's two certificate authorities (CAs) and the key pair that signs its tokens. */
 import type { Command } from 'commander';
+import { makeAuthorities } from '../../../deploy/pki/authority.js';
 import { NAME_SHAPE } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { makeAuthorities } from './authority.js';
 import { type CertValues, certOptions, validityOf, writeAndReport } from './cert-options.js';
 
 const NOTES = `There are two certificate authorities (CAs). peer-ca signs the certificates that nodes present to each other, and client-ca

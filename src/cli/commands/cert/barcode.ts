@@ -1,6 +1,8 @@
 /** `railkv cert barcode`: creates the key pair that signs and verifies the barcodes of tickets. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { DEFAULT_DIRECTORY } from '../../../deploy/pki/authority.js';
+import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
 import {
   BARCODE_KEY_FILE,
   BARCODE_PUBLIC_FILE,
@@ -10,8 +12,6 @@ import {
 import { shellWord } from '../../../text/shell-word.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
-import { DEFAULT_DIRECTORY } from './authority.js';
-import { writeNewFiles } from './secret-files.js';
 
 const NOTES = `Give barcode.key to the order service only, because it can sign any ticket. Give barcode.pub to the staff who check tickets. To change the key, create a second pair in another directory and give the staff both public keys before the service uses the new one.`;
 

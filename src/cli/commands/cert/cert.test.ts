@@ -55,6 +55,28 @@ describe('railkv cert', () => {
   });
 
   it.each([
+    ['64:ff9b::10.0.0.1', '64:ff9b::a00:1'],
+    ['::ffff:10.0.0.1', '::ffff:a00:1'],
+    ['::10.0.0.1', '::a00:1'],
+  ])('names the IPv6 address %s, which ends in dotted notation', async (host, same) => {
+    await run('node', 'n6', '--host', host, '--dir', dir, '--force');
+    expect(cert('n6.client.crt').checkIP(same)).toBe(same);
+  });
+
+  it.each([
+    ['n7.client.crt', ['node', 'n7']],
+    ['orders.crt', ['client', 'orders', '--role', 'service']],
+  ])('keeps the addresses of %s in a renewal, unless --host is given', async (name, args) => {
+    await run(...args, '--host', '10.0.0.7', 'rail.example', '2001:db8::7', '--dir', dir);
+    const old = cert(name);
+    await run(...args, '--dir', dir, '--force');
+    expect(cert(name).serialNumber).not.toBe(old.serialNumber);
+    expect(cert(name).subjectAltName).toBe(old.subjectAltName);
+    await run(...args, '--host', '10.0.0.8', '--dir', dir, '--force');
+    expect([cert(name).checkIP('10.0.0.7'), cert(name).checkIP('10.0.0.8')]).toEqual([undefined, '10.0.0.8']);
+  });
+
+  it.each([
     ['10.0.0.1:7201', 'leave the port out: 10.0.0.1'],
     ['[2001:db8::7]:7201', 'leave the port out: 2001:db8::7'],
     ['n1.example:7201', 'leave the port out: n1.example'],
@@ -116,7 +138,7 @@ describe('railkv cert', () => {
 
   it('says what is missing', async () => {
     const ran = await run('node', 'n1', '--dir', at('nowhere'));
-    expect(ran.stderr).toContain(`create one with railkv cert ca --dir ${at('nowhere')}`);
+    expect(ran.stderr).toContain(`pass the directory of the cluster's CAs with --dir`);
     expect((await run('client', 'a b', '--role', 'buyer', '--dir', dir)).stderr).toContain(
       'not a valid caller name',
     );

@@ -2,55 +2,64 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { makeCaller, makeNode } from '../../../deploy/pki/authority.js';
+import { hostsToKeep } from '../../../deploy/pki/renewal.js';
 import { CALLER_SHAPE, type CallerRole, NAME_SHAPE } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
-import { makeCaller, makeNode } from './authority.js';
 import { type CertValues, certOptions, roleOption, validityOf, writeAndReport } from './cert-options.js';
 
 /** Host name syntax from RFC 1123. The last label may not be a number, so that a mistyped IP address is rejected. */
 const LABEL = '[A-Za-z0-9](?:[A-Za-z0-9-]{0,61}[A-Za-z0-9])?';
 const HOST_NAME = new RegExp(`^(?=.{1,253}$)(?:${LABEL}\\.)*(?!\\d+$)${LABEL}$`);
 
+const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];
+
 const NODE_NOTES = `Creates NODE.peer.crt, for connections between nodes, and NODE.client.crt, for the client listener. Both contain the
 node id, which the other side verifies, so n2 cannot use a certificate of n1. --host lists the IP addresses and host names that
-clients connect to. A running node reloads replaced files within seconds.`;
+clients connect to, and a renewal without --host keeps them. A running node reloads replaced files within seconds.`;
 
 export function addCertNode(parent: Command, cli: Cli): void {
   const command = parent
     .command('node')
     .description('Create the certificates of a node.')
     .argument('<node>', "the node's id in the cluster file")
-    .option('--host <hosts...>', 'addresses at which clients reach the node', [
-      '127.0.0.1',
-      '::1',
-      'localhost',
-    ]);
+    .option(
+      '--host <hosts...>',
+      'addresses at which clients reach the node (default: those of the certificate that is replaced, or else loopback)',
+    );
   certOptions(command, 365)
     .addHelpText(
       'after',
       examples(
-        ['railkv cert node n1 --host 10.0.0.1 n1.example', 'railkv cert node n1 --force   # renew'],
+        [
+          'railkv cert node n1 --host 10.0.0.1 n1.example',
+          'railkv cert node n1 --force   # renew, with the same addresses',
+        ],
         NODE_NOTES,
       ),
     )
-    .action((node: string, values: CertValues & { readonly host: readonly string[] }) =>
+    .action((node: string, values: CertValues & { readonly host?: readonly string[] }) =>
       cli.run(command, 'reads', async ({ terminal }) => {
-        const { dir, host, force } = values;
+        const { dir, force } = values;
         if (!NAME_SHAPE.test(node))
           throw new UsageError(`'${node}' is not a valid node id`, 'use the id from the cluster file');
-        for (const each of host) checkHost(each);
-        return writeAndReport(makeNode(dir, node, host, validityOf(values, terminal.now())), force === true, [
+        for (const each of values.host ?? []) checkHost(each);
+        const hosts = values.host ?? hostsToKeep(join(dir, `${node}.client.crt`)) ?? LOOPBACK;
+        const files = makeNode(dir, node, hosts, validityOf(values, terminal.now()));
+        const report = writeAndReport(files, force === true, [
           `add the files to the cluster file: security.peer.cert: ${join(dir, '{node}.peer.crt')}, and so on (docs/configuration.md)`,
         ]);
+        const advice = hosts === LOOPBACK ? '; for clients on other machines, pass --host ADDRESS' : '';
+        return { ...report, aside: `clients can reach ${node} at ${hosts.join(', ')}${advice}\n` };
       }),
     );
 }
 
 /** @throws UsageError if `host` is neither an IP address nor a host name */
 function checkHost(host: string): void {
-  if (isIP(host) !== 0 || HOST_NAME.test(host)) return;
+  if ((isIP(host) !== 0 && !host.includes('%')) || HOST_NAME.test(host)) return;
   const withoutPort = /^\[?(.+?)\]?:\d+$/.exec(host)?.[1];
   throw new UsageError(
     `'${host}' is not a valid IP address or host name`,
@@ -66,7 +75,10 @@ export function addCertClient(parent: Command, cli: Cli): void {
     .description('Create a client certificate for a caller with a role.')
     .argument('<caller>', "the caller's name; its orders belong to this name")
     .addOption(roleOption())
-    .option('--host <hosts...>', 'for the role service only: addresses at which buyers reach the services');
+    .option(
+      '--host <hosts...>',
+      'for the role service only: addresses at which buyers reach the services (default: those of the certificate that is replaced)',
+    );
   certOptions(command, 90)
     .addHelpText(
       'after',
@@ -90,7 +102,9 @@ export function addCertClient(parent: Command, cli: Cli): void {
               'leave --host out; to create the certificates of a node, use railkv cert node',
             );
           for (const each of host) checkHost(each);
-          const files = makeCaller(dir, caller, role, validityOf(values, terminal.now()), host);
+          const replaced = join(dir, `${encodeURIComponent(caller)}.crt`);
+          const hosts = values.host ?? (role === 'service' ? hostsToKeep(replaced) : undefined);
+          const files = makeCaller(dir, caller, role, validityOf(values, terminal.now()), hosts);
           const [key, certificate] = files;
           return writeAndReport(files, force === true, [
             `railkv query --ca ${shellWord(join(dir, 'client-ca.crt'))} --cert ${shellWord(certificate?.path ?? '')} --key ${shellWord(key?.path ?? '')} ...`,

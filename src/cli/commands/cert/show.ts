@@ -1,6 +1,8 @@
 /** `railkv cert show`: describes a certificate, key or token file. It never prints a secret. */
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import type { Command } from 'commander';
+import { fingerprint } from '../../../deploy/pki/authority.js';
+import { readPem } from '../../../deploy/pki/secret-files.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
@@ -8,8 +10,6 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
 import type { Json } from '../../output/json.js';
-import { fingerprint } from './authority.js';
-import { readPem } from './secret-files.js';
 
 interface Shown {
   readonly rows: readonly (readonly [string, string])[];

@@ -1,14 +1,14 @@
 /** `railkv cert token`: issues a signed bearer token, which identifies a caller more simply than a client certificate does. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { DEFAULT_DIRECTORY, makeToken } from '../../../deploy/pki/authority.js';
+import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';
-import { DEFAULT_DIRECTORY, makeToken } from './authority.js';
 import { type CallerRole, durationValidity, roleOption } from './cert-options.js';
 import { checkCaller } from './certificates.js';
-import { writeNewFiles } from './secret-files.js';
 
 interface TokenValues {
   readonly role: CallerRole;

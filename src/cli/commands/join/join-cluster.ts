@@ -47,6 +47,8 @@ export interface JoinParts {
   readonly version: string;
   /** Throws if the node cannot listen on one of its addresses. */
   readonly checkPorts: (node: ListeningNode) => Promise<void>;
+  /** Throws if clients that dial the node's client address would reject its certificate. */
+  readonly checkCertificate?: (node: ListeningNode) => void;
   /** Creates the node's empty store. @param peers The other nodes of the cluster. */
   readonly makeStore: (node: JoinedNode, directory: string, peers: readonly NodeAddress[]) => Promise<void>;
   readonly say: (text: string) => void;
@@ -91,10 +93,11 @@ export async function joinCluster(parts: JoinParts): Promise<JoinResult> {
         : `node ${held.nodeId} in ${parts.data} has not finished joining its cluster`,
       "pass the cluster's client addresses: --join host:port,host:port",
     );
-  // Check the ports before registering the node. Otherwise the cluster could get a member that is unable to listen on its
-  // addresses.
+  // Check the certificate and the ports before registering the node. Otherwise the cluster could get a member that no client
+  // can reach, and that member would take a line off sale as soon as it led one.
   const { peer = '', client: clientAddress = '', http = '' } = held ?? parts.settings;
   const id = held?.nodeId ?? parts.settings.id ?? 'the new node';
+  parts.checkCertificate?.({ id, peer, client: clientAddress, http });
   await parts.checkPorts({ id, peer, client: clientAddress, http });
   const client = await parts.connect();
   try {

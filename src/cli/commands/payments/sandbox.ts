@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { formatAmount } from '../../../client/currency.js';
+import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
 import { parseAddress } from '../../../edge/address.js';
 import { listenError } from '../../../edge/grpc/listener.js';
 import { exitCodeOfSignal, listenForStop } from '../../../env/stop-signals.js';
@@ -25,7 +26,6 @@ import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, outputOption, parseCount } from '../../options.js';
 import { renderJson } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
-import { writeNewFiles } from '../cert/secret-files.js';
 
 export const BANK_DIRECTORY = '.railkv/bank';
 const SEED_MAX = 2 ** 32 - 1;

@@ -12,6 +12,8 @@ import {
   RailkvError,
   type SignedTicket,
 } from '../../../client/index.js';
+import { DEFAULT_DIRECTORY } from '../../../deploy/pki/authority.js';
+import { readPem } from '../../../deploy/pki/secret-files.js';
 import { BARCODE_PUBLIC_FILE } from '../../../local-cluster/barcode-key.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { matchesTrainLoosely } from '../../../proto/train-names.js';
@@ -25,8 +27,6 @@ import { checkDate } from '../../dates.js';
 import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
-import { DEFAULT_DIRECTORY } from '../cert/authority.js';
-import { readPem } from '../cert/secret-files.js';
 import { checkOffline, readChecks, readList, saveList } from './saved-list.js';
 import { factsOf, NOT_FOUND, type Verdict, verdictResult } from './verdict.js';
 

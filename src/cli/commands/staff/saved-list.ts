@@ -5,12 +5,12 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { ListedOrder, RunKey, SignedTicket } from '../../../client/index.js';
+import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
 import { TICKET_LIST_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
-import { writeNewFiles } from '../cert/secret-files.js';
 import { factsOf, NOT_FOUND, type Verdict } from './verdict.js';
 
 const KIND = `railkv ticket list ${TICKET_LIST_FORMAT}`;

@@ -73,7 +73,8 @@ export function missingDirectoryError(
   return new CommandFailed('NOT_FOUND', `${id} has no directory: ${places.directoryOf(id)}`, {
     next: [
       'choose one of these',
-      `  - the cluster is new: railkv init --config ${file}`,
+      `  - its directory is elsewhere: set dataDirectory in ${config.file}, or copy the directory that railkv init created for ${id}`,
+      `  - the cluster is new, and no machine has a directory of it yet: railkv init --config ${file}`,
       ...(others === ''
         ? []
         : [

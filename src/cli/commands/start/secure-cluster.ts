@@ -6,6 +6,8 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Document, isMap, isScalar, parseDocument, visit } from 'yaml';
 import type { SecurityOptions } from '../../../client/index.js';
+import { makeAuthorities, makeCaller, makeNode, type Validity } from '../../../deploy/pki/authority.js';
+import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
 import { parseAddress } from '../../../edge/address.js';
 import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { DAY_MS } from '../../../proto/dates.js';
@@ -13,8 +15,6 @@ import { ROLES } from '../../../proto/principal.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { findSecurity, type SecuritySource } from '../../security.js';
-import { makeAuthorities, makeCaller, makeNode, type Validity } from '../cert/authority.js';
-import { writeNewFiles } from '../cert/secret-files.js';
 
 const AUTHORITY_DAYS = 3_650;
 const CERTIFICATE_DAYS = 365;

@@ -5,6 +5,7 @@
  */
 import { createHash, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import ipaddr from 'ipaddr.js';
 import {
   bits,
   boolean,
@@ -127,14 +128,9 @@ function subjectOf(certificate: X509Certificate): Buffer {
 }
 
 function addressBytes(address: string): Buffer {
-  if (isIP(address) === 4) return Buffer.from(address.split('.').map(Number));
-  const [head = '', tail] = address.split('::');
-  const words = (text: string): string[] => text.split(':').filter((word) => word !== '');
-  const after = words(tail ?? '');
-  const before = words(head);
-  const zeros = Array.from({ length: tail === undefined ? 0 : 8 - before.length - after.length }, () => '0');
-  const bytes = Buffer.alloc(16);
-  for (const [at, word] of [...before, ...zeros, ...after].entries())
-    bytes.writeUInt16BE(parseInt(word, 16), at * 2);
-  return bytes;
+  // ipaddr.js would read the deprecated form ::10.0.0.1 as ::ffff:10.0.0.1, so a dotted part is first written in hexadecimal.
+  const plain = address.replace(/(?<=:)\d+\.[\d.]+$/, (dotted) =>
+    Buffer.from(ipaddr.IPv4.parse(dotted).toByteArray()).toString('hex').replace(/^.{4}/, '$&:'),
+  );
+  return Buffer.from(ipaddr.parse(plain).toByteArray());
 }

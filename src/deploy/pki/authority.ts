@@ -14,9 +14,9 @@ import {
   X509Certificate,
 } from 'node:crypto';
 import { join } from 'node:path';
-import { type CallerRole, formatPrincipal, NAME_SHAPE } from '../../../proto/principal.js';
-import { shellWord } from '../../../text/shell-word.js';
-import { UsageError } from '../../../text/usage-error.js';
+import { type CallerRole, formatPrincipal, NAME_SHAPE } from '../../proto/principal.js';
+import { shellWord } from '../../text/shell-word.js';
+import { UsageError } from '../../text/usage-error.js';
 import { type NewFile, readPem } from './secret-files.js';
 import { issue, type Usage } from './x509.js';
 
@@ -142,7 +142,7 @@ interface Authority {
 
 /** Reads a CA's certificate and key. @throws UsageError if they are missing, do not match, or name no cluster */
 function openAuthority(directory: string, name: AuthorityName): Authority {
-  const next = `create one with railkv cert ca --dir ${shellWord(directory)}, or pass the CA's directory with --dir`;
+  const next = `pass the directory of the cluster's CAs with --dir; only if the cluster has none yet, create them with railkv cert ca --dir ${shellWord(directory)}`;
   const certificate = new X509Certificate(
     readPem(join(directory, `${name}.crt`), 'the CA certificate', next),
   );

@@ -11,9 +11,9 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { CommandFailed } from '../../../text/command-failed.js';
-import { UsageError } from '../../../text/usage-error.js';
-import { whyUnreadable } from '../../../text/why-unreadable.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { UsageError } from '../../text/usage-error.js';
+import { whyUnreadable } from '../../text/why-unreadable.js';
 
 export interface NewFile {
   readonly path: string;
