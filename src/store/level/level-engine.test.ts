@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { scanAll } from '../scan-all.js';
 import { openLevelEngine } from './level-engine.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -38,3 +39,60 @@ it('keeps the newest value of a key that is overwritten and compacted while a sn
   ]);
   await snapshot.close();
 });
+
+/** Writes the keys a0 to a9, b0 to b9 and c0 to c9 into three tables, and opens the database again so that no table is open. */
+async function threeTables() {
+  const directory = mkdtempSync(join(tmpdir(), 'railkv-level-'));
+  const writer = await openLevelEngine(directory, { create: true, compress: false });
+  for (const table of 'abc') {
+    const keys = Array.from({ length: 10 }, (_, at) => bytes(`${table}${at}`));
+    await writer.write(
+      keys.map((key) => ({ type: 'put', key, value: key })),
+      { sync: false },
+    );
+    await writer.compact({ gte: bytes('0'), lt: bytes('1') });
+  }
+  await writer.close();
+  const engine = await openLevelEngine(directory, { create: false, compress: false });
+  onTestFinished(async () => {
+    await engine.close();
+    rmSync(directory, { recursive: true });
+  });
+  const tables = readdirSync(directory)
+    .filter((name) => name.endsWith('.ldb'))
+    .sort();
+  return { engine, tables: tables.map((name) => join(directory, name)) };
+}
+
+it('reports a table that cannot be opened in every kind of read, and never skips it', async () => {
+  const {
+    engine,
+    tables: [, middle = ''],
+  } = await threeTables();
+  renameSync(middle, `${middle}.away`);
+  const unusable = expect.objectContaining({ code: 'UNUSABLE' });
+  expect(() => engine.getSync(bytes('b5'))).toThrow(unusable);
+  await expect(engine.getMany([bytes('b5')])).rejects.toEqual(unusable);
+  await expect(engine.scan({}, 12, 1_000)).rejects.toEqual(unusable);
+  await expect(engine.scan({}, 1_000, 48)).rejects.toEqual(unusable);
+  const [scanned, fetched] = [engine.snapshot(), engine.snapshot()];
+  await expect(scanned.scan({}, 12, 1_000)).rejects.toEqual(unusable);
+  await expect(fetched.getMany([bytes('b5')])).rejects.toEqual(unusable);
+  await Promise.all([scanned.close(), fetched.close()]);
+  await expect(engine.clear({})).rejects.toEqual(unusable);
+  expect(await engine.scan({ lt: bytes('a5') }, 3, 1_000)).toHaveLength(3);
+});
+
+it.each([1, 4, 30, 64, 1_000])(
+  'returns each pair once when a view is read in chunks of %d bytes',
+  async (chunkBytes) => {
+    const { engine } = await threeTables();
+    const view = engine.snapshot();
+    for (const range of [{}, { gte: bytes('a5'), lt: bytes('c2') }]) {
+      const found = [];
+      for await (const pairs of scanAll(view, range, chunkBytes)) found.push(...pairs);
+      expect(found).toEqual(await engine.scan(range, 100, 1_000));
+    }
+    await view.close();
+  },
+);

@@ -2,7 +2,8 @@
  * The engine on LevelDB (classic-level 3, LevelDB 1.20). It uses chained batches, which are five times as fast as array batches.
  *
  * In this binding LevelDB verifies no checksums and skips data that it cannot read, so the layers above add their own CRCs.
- * Corruption that it does detect, such as a table without a footer, is reported as DAMAGED.
+ * Corruption that it does detect, such as a table without a footer, is reported as DAMAGED. It maps tables into memory, so a sector
+ * that cannot be read usually ends the process with SIGBUS.
  */
 import { type FileHandle, open as openFolder, readdir } from 'node:fs/promises';
 import { Level } from 'level';
@@ -10,7 +11,8 @@ import type { BoundedRange, Engine, EngineSnapshot, Op, Pair, Range } from '../e
 import { costOf, WRITE_SLICE } from '../slices.js';
 import { StoreError } from '../store-error.js';
 import { requireReadable } from './database-files.js';
-import { type Database, LevelView } from './level-view.js';
+import { type Database, isIoError, isRefusedRead, readRange } from './level-range.js';
+import { LevelView } from './level-view.js';
 import { lostFrom } from './opened-path.js';
 import { isCausedBy, refusal, unusable } from './unusable.js';
 
@@ -85,9 +87,10 @@ function damaged(location: string, words: string, cause: unknown): StoreError {
 
 /** Classifies a failed read. Corruption and EIO mean that the data is broken. Any other I/O error may be temporary. */
 function readError(location: string, error: unknown): unknown {
-  if (!(error instanceof Error && 'code' in error)) return error;
-  if (error.code === 'LEVEL_CORRUPTION') return damaged(location, error.message, error);
-  return error.code === 'LEVEL_IO_ERROR' && !isCausedBy(error, 'EIO') ? unusable(location, error) : error;
+  if (isRefusedRead(error)) return unusable(location, error);
+  if (isIoError(error)) return Object.assign(error, { code: 'LEVEL_IO_ERROR' });
+  const isCorrupt = error instanceof Error && 'code' in error && error.code === 'LEVEL_CORRUPTION';
+  return isCorrupt ? damaged(location, error.message, error) : error;
 }
 
 async function reading<T>(location: string, read: Promise<T>): Promise<T> {
@@ -156,22 +159,15 @@ export class LevelEngine implements Engine {
     return reading(this.database.location, this.database.getMany([...keys]));
   }
 
-  async scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
-    const view = new LevelView(this.database, range);
-    try {
-      return await reading(this.database.location, view.scan(range, limit, bytesMax));
-    } finally {
-      await view.close();
-    }
+  scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
+    return reading(this.database.location, readRange(this.database, range, limit, bytesMax));
   }
 
   async clear(range: Range): Promise<void> {
     let from = range;
     for (;;) {
-      const keys = await reading(
-        this.database.location,
-        this.database.keys({ ...from, limit: CLEAR_KEYS }).all(),
-      );
+      const read = readRange(this.database, from, CLEAR_KEYS, Number.POSITIVE_INFINITY, false);
+      const keys = (await reading(this.database.location, read)).map(({ key }) => key);
       const last = keys.at(-1);
       if (last === undefined) return;
       await this.write(
@@ -187,12 +183,10 @@ export class LevelEngine implements Engine {
     const view = new LevelView(this.database);
     const scan = (range: Range, limit: number, bytesMax = Number.POSITIVE_INFINITY): Promise<Pair[]> =>
       reading(this.database.location, view.scan(range, limit, bytesMax));
-    const get = async (key: Uint8Array): Promise<Uint8Array | undefined> =>
-      (await scan({ gte: key, lt: Buffer.concat([key, Uint8Array.of(0)]) }, 1))[0]?.value;
     return {
       scan,
       keys: async (range, limit) => (await scan(range, limit)).map(({ key }) => key),
-      getMany: (keys) => Promise.all(keys.map(get)),
+      getMany: (keys) => reading(this.database.location, view.getMany(keys)),
       close: () => view.close(),
     };
   }

@@ -9,11 +9,9 @@
  * An iterator does not need its snapshot after it was created, because it keeps the memtables and table files of that moment alive.
  * A view is therefore one iterator whose snapshot is released immediately.
  */
-import type { ClassicLevel } from 'classic-level';
 import type { Pair, Range } from '../engine.js';
+import { checkStatus, type Database, NEXT_BYTES_MAX, NEXT_PAIRS_MAX } from './level-range.js';
 
-/** The class that `level` uses on Node.js. The types of `level` omit compaction and size estimates. */
-export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 type Snapshot = ReturnType<Database['snapshot']>;
 
 /**
@@ -21,41 +19,95 @@ type Snapshot = ReturnType<Database['snapshot']>;
  * first batch would fetch many pairs beyond it.
  */
 const FIRST_PAIRS = 16;
-const NEXT_PAIRS_MAX = 1_000;
-const NEXT_BYTES_MAX = 256 << 10;
 
-const FIRST_KEY = Uint8Array.of(0);
+const FIRST_KEY: Uint8Array = Uint8Array.of(0);
+/** A seek to this key ends the iterator, because the key lies outside its bounds. */
+const OUT_OF_BOUNDS: Uint8Array = new Uint8Array(0);
+
+/** What a read leaves to a read that continues it. */
+interface Cursor {
+  /** The first key of a read that continues. */
+  readonly from: Uint8Array;
+  /** The pairs that were fetched but not returned. */
+  readonly ahead: readonly [key: Uint8Array, value: Uint8Array][];
+  /** The last key that was fetched. A seek blocks the thread while it steps over deleted keys, but one to this key steps over none. */
+  readonly last: Uint8Array | undefined;
+  readonly hasEnded: boolean;
+}
 
 export class LevelView {
   readonly #iterator: ReturnType<typeof pinnedIterator>;
   /** Reads take turns, because they share the iterator. */
   #previous: Promise<unknown> = Promise.resolve();
+  #cursor: Cursor | undefined;
+  /** True if pairs were fetched since the iterator last reported its status (level-range.ts). */
+  #isUnchecked = false;
 
-  /** @param bounds the key range to which all reads of this view are limited */
-  constructor(database: Database, bounds: Range = {}) {
-    this.#iterator = pinnedIterator(database, bounds);
+  constructor(database: Database) {
+    this.#iterator = pinnedIterator(database);
   }
 
   /** See `EngineSnapshot.scan`. */
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
-    const read = this.#previous.then(() => this.#read(range, limit, bytesMax));
-    this.#previous = read.catch(() => undefined);
-    return read;
+    return this.#inTurn(() => this.#read(range, limit, bytesMax));
+  }
+
+  getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
+    return this.#inTurn(async () => {
+      const values: (Uint8Array | undefined)[] = [];
+      for (const key of keys)
+        values.push(
+          (await this.#read({ gte: key, lt: successorOf(key) }, 1, Number.POSITIVE_INFINITY))[0]?.value,
+        );
+      return values;
+    });
+  }
+
+  /** Runs a read after the earlier ones, and returns its result only if the iterator has skipped no table. */
+  #inTurn<T>(read: () => Promise<T>): Promise<T> {
+    const turn = this.#previous.then(async () => {
+      const result = await read();
+      if (this.#isUnchecked) {
+        this.#iterator.seek(OUT_OF_BOUNDS);
+        await checkStatus(this.#iterator.nextv(1));
+        this.#isUnchecked = false;
+      }
+      return result;
+    });
+    this.#previous = turn.catch(() => undefined);
+    return turn;
   }
 
   async #read({ gte, lt }: Range, limit: number, bytesMax: number): Promise<Pair[]> {
-    this.#iterator.seek(gte?.length ? gte : FIRST_KEY);
+    const from = gte?.length ? gte : FIRST_KEY;
+    const continued =
+      this.#cursor && Buffer.compare(this.#cursor.from, from) === 0 ? this.#cursor : undefined;
+    let { ahead = [], last, hasEnded = false } = continued ?? {};
     const pairs: Pair[] = [];
-    let bytes = 0;
-    for (let size = FIRST_PAIRS; pairs.length < limit && bytes < bytesMax; size *= 8) {
-      const found = await this.#iterator.nextv(Math.min(size, NEXT_PAIRS_MAX, limit - pairs.length));
-      if (found.length === 0) break;
-      for (const [key, value] of found) {
-        if (bytes >= bytesMax || (lt !== undefined && Buffer.compare(key, lt) >= 0)) return pairs;
+    let [bytes, at, size] = [0, 0, FIRST_PAIRS];
+    while (pairs.length < limit && bytes < bytesMax) {
+      const [key, value] = ahead[at] ?? [];
+      if (key !== undefined && value !== undefined) {
+        if (lt !== undefined && Buffer.compare(key, lt) >= 0) break;
         pairs.push({ key, value });
         bytes += key.length + value.length;
+        at += 1;
+        continue;
       }
+      if (hasEnded) break;
+      const isFirstFetch = size === FIRST_PAIRS;
+      if (isFirstFetch) this.#iterator.seek(last ?? from);
+      // A seek to `last` fetches that pair again.
+      at = isFirstFetch && last !== undefined ? 1 : 0;
+      this.#isUnchecked = true;
+      ahead = await this.#iterator.nextv(at + Math.min(size, NEXT_PAIRS_MAX, limit - pairs.length));
+      hasEnded = ahead.length === 0;
+      this.#isUnchecked = !hasEnded;
+      last = ahead.at(-1)?.[0];
+      size *= 8;
     }
+    const returned = pairs.at(-1)?.key;
+    this.#cursor = returned && { from: successorOf(returned), ahead: ahead.slice(at), last, hasEnded };
     return pairs;
   }
 
@@ -65,13 +117,15 @@ export class LevelView {
   }
 }
 
-function pinnedIterator(database: Database, bounds: Range) {
+const successorOf = (key: Uint8Array): Uint8Array => Buffer.concat([key, FIRST_KEY]);
+
+function pinnedIterator(database: Database) {
   const snapshot = database.snapshot();
   // The snapshot is closed right after the iterator is created, and abstract-level refuses to read through a closed snapshot. The
   // iterator therefore gets a stand-in object that skips this check.
   const standIn = Object.assign(Object.create(snapshot) as Snapshot, { ref() {}, unref() {} });
   try {
-    return database.iterator({ ...bounds, snapshot: standIn, highWaterMarkBytes: NEXT_BYTES_MAX });
+    return database.iterator({ gte: FIRST_KEY, snapshot: standIn, highWaterMarkBytes: NEXT_BYTES_MAX });
   } finally {
     void snapshot.close();
   }

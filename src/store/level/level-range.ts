@@ -1,0 +1,71 @@
+/**
+ * Reads one range of a LevelDB database, and makes sure that no table was skipped.
+ *
+ * An iterator skips a table that it cannot open, and only records the error in its status. The binding reports that status only when
+ * the iterator ends, so a read that stops earlier must end the iterator itself.
+ */
+import type { ClassicLevel } from 'classic-level';
+import type { Pair, Range } from '../engine.js';
+import { isCausedBy } from './unusable.js';
+
+/** The class that `level` uses on Node.js. The types of `level` omit compaction and size estimates. */
+export type Database = ClassicLevel<Uint8Array, Uint8Array>;
+
+export const NEXT_PAIRS_MAX = 1_000;
+export const NEXT_BYTES_MAX = 256 << 10;
+
+/** Whether LevelDB failed with an I/O error. The binding gives such an error a code only in asynchronous calls. */
+export const isIoError = (error: unknown): error is Error =>
+  error instanceof Error && error.message.startsWith('IO error:');
+
+/** Whether the operating system has refused a read of data that may be intact. */
+export const isRefusedRead = (error: unknown): boolean => isIoError(error) && !isCausedBy(error, 'EIO');
+
+/**
+ * Awaits the call that ends an iterator. It ignores corruption, because that may lie in a table beyond the rows that were wanted, and
+ * the checksums of the layers above find it otherwise.
+ */
+export async function checkStatus(ending: Promise<unknown>): Promise<void> {
+  try {
+    await ending;
+  } catch (error) {
+    if (isRefusedRead(error)) throw error;
+  }
+}
+
+/**
+ * See `Engine.scan`. The iterator's own bounds make it seek in the thread pool, because a seek steps over all deleted keys that follow.
+ * @param values If false, the values of the pairs are empty.
+ */
+export async function readRange(
+  database: Database,
+  range: Range,
+  limit: number,
+  bytesMax: number,
+  values = true,
+): Promise<Pair[]> {
+  const stop = new AbortController();
+  const highWaterMarkBytes = Math.min(bytesMax, NEXT_BYTES_MAX);
+  const iterator = database.iterator({ ...range, values, highWaterMarkBytes, signal: stop.signal });
+  try {
+    const pairs: Pair[] = [];
+    let bytes = 0;
+    while (pairs.length < limit && bytes < bytesMax) {
+      const found = await iterator.nextv(Math.min(NEXT_PAIRS_MAX, limit - pairs.length));
+      if (found.length === 0) return pairs;
+      for (const [key, value = NO_VALUE] of found) {
+        if (bytes >= bytesMax) break;
+        pairs.push({ key, value });
+        bytes += key.length + value.length;
+      }
+    }
+    // An aborted iterator ends at its next read, without any disk access. Only the binding's own method still makes that read.
+    stop.abort();
+    await checkStatus((iterator as unknown as { _nextv(size: number): Promise<unknown> })._nextv(1));
+    return pairs;
+  } finally {
+    await iterator.close();
+  }
+}
+
+const NO_VALUE = new Uint8Array(0);
