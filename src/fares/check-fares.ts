@@ -5,6 +5,7 @@
  */
 import type { CallOptions, RailkvClient, RunDetail, RunSummary } from '../client/index.js';
 import { RailkvError } from '../proto/errors.js';
+import { timedStops } from '../timetable/fares/fare-coverage.js';
 import { classKey } from './class-names.js';
 import type { PairFare, Position } from './fare-table.js';
 import type { Fares, Journey } from './fares.js';
@@ -117,7 +118,13 @@ async function* plansOf(runs: Runs, line: string, { call, nowMs }: CheckOptions)
     }
 }
 
-function* journeysOf({ run: { line, train }, stops, inventory }: RunDetail): Generator<Journey> {
+function* journeysOf({
+  run: { line, train },
+  stops: planned,
+  dayStartMs,
+  inventory,
+}: RunDetail): Generator<Journey> {
+  const stops = timedStops(planned, dayStartMs);
   const classes = inventory.map((each) => each.class);
   for (const [at, from] of stops.entries())
     for (const to of stops.slice(at + 1))

@@ -14,7 +14,7 @@ import { whyUnreadable } from '../text/why-unreadable.js';
 import { headerScore } from './fare-columns.js';
 import { fareTableOf } from './fare-files.js';
 import { FareSheet, findHeaderRow, isAmount } from './fare-sheet.js';
-import type { FareTable } from './fare-table.js';
+import type { FareTable, SoldFares } from './fare-table.js';
 import { isFeedFolder, isGtfsFile, whyNoFeed, withFeedFares } from './gtfs-fares.js';
 
 const FILE_BYTES_MAX = 64 << 20;
@@ -56,7 +56,7 @@ export interface FareFiles {
 }
 
 /** @throws FileError that names the file, the line and the cause */
-export async function loadFares(path: string): Promise<FareTable> {
+export async function loadFares(path: string, sold: SoldFares = {}): Promise<FareTable> {
   const { files, feedFolders, skipped } = fareFilesIn(path);
   const feeds = [...feedFolders];
   const notes = [...skipped];
@@ -88,7 +88,7 @@ export async function loadFares(path: string): Promise<FareTable> {
     }
   }
   const own = tables.length === 0 && feeds.length > 0 ? undefined : fareTableOf(path, tables);
-  const table = await withFeedFares(path, feeds, own);
+  const table = await withFeedFares(path, feeds, own, sold);
   return { ...table, notes: [...notes, ...table.notes] };
 }
 

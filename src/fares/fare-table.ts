@@ -5,6 +5,8 @@
  * Amounts are integers in the currency's smallest unit. Each `at` is the location of a row, such as `fares.csv:3`.
  */
 
+export type { SoldFares } from '../timetable/fares/fare-rules.js';
+
 export interface FareTable {
   /** An ISO 4217 code. */
   readonly currency: string;
@@ -15,7 +17,12 @@ export interface FareTable {
   readonly feed?: FareSource;
   /** What was left out or assumed while reading, one sentence each, starting with the file's name. */
   readonly notes: readonly string[];
+  /** True if railkv has invented the fares (see `trial-fares.ts`). */
+  readonly isTrial?: boolean;
 }
+
+/** The fares of a railway that has none. No amount is ever charged in its currency. */
+export const NO_FARES: FareTable = { currency: 'EUR', pairs: [], rates: [], positions: [], notes: [] };
 
 /** The fixed fare between two stations. */
 export interface PairFare {
@@ -61,6 +68,9 @@ export interface Position {
 export interface FareStop {
   readonly station: string;
   readonly name: string;
+  /** The scheduled times, in milliseconds since the epoch. Only the fares of a feed depend on them. */
+  readonly departureMs?: number;
+  readonly arrivalMs?: number;
 }
 
 export interface FareTrip {

@@ -3,7 +3,7 @@ import { FileError } from '../text/file-error.js';
 import { type FeedFares, readFeedFares } from '../timetable/fares/feed-fares.js';
 import { openFeed } from '../timetable/feed-source.js';
 import { TimetableError } from '../timetable/finding.js';
-import type { FareTable } from './fare-table.js';
+import type { FareTable, SoldFares } from './fare-table.js';
 
 /** The names of GTFS files that may be saved as .csv without being fare tables. In a feed's folder, every .txt file is GTFS too. */
 const GTFS_FILE =
@@ -36,11 +36,12 @@ export async function withFeedFares(
   path: string,
   feeds: readonly string[],
   table: FareTable | undefined,
+  sold: SoldFares,
 ): Promise<FareTable> {
   const notes = [...(table?.notes ?? [])];
   let found: { readonly path: string; readonly fares: FeedFares } | undefined;
   for (const feed of feeds) {
-    const fares = await readFeedFares(feed).catch((error: unknown) => {
+    const fares = await readFeedFares(feed, sold).catch((error: unknown) => {
       throw error instanceof TimetableError ? new FileError([`${feed}: ${error.message}`]) : error;
     });
     if (fares === undefined) notes.push(`${feed}: skipped, because this GTFS feed has no fares`);
@@ -49,6 +50,8 @@ export async function withFeedFares(
       throw new FileError([`${feed}: has GTFS fares, and so has ${found.path}: keep one of the two feeds`]);
   }
   if (found === undefined) {
+    if ((sold.fareProduct ?? sold.fareMedium) !== undefined)
+      notes.push(`${path}: the fare product and medium are not used, because they apply only to a GTFS feed`);
     if (table !== undefined) return { ...table, notes };
     throw new FileError([
       `${path}: the GTFS feed has no fares: add fare_attributes.txt to it, or give a table with the columns from, to, class, fare and currency`,

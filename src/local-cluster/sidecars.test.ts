@@ -24,7 +24,7 @@ function aroundOf(config: object): Sidecars {
       places: { data: directory, logOf: (id: string) => join(directory, `${id}.log`) },
     } as unknown as ClusterFile,
     main: join(directory, 'no-program.js'),
-    fares: '',
+    fareArguments: [],
     rules: '',
     freePort: () => Promise.resolve(0),
     wait: () => new Promise((resolve) => setTimeout(resolve, 10)),
@@ -89,7 +89,7 @@ it('starts although the cluster is too busy to respond, and reports that the ser
   const around = new Sidecars({
     file: {} as ClusterFile,
     main: 'main.js',
-    fares: 'fares',
+    fareArguments: [],
     rules: 'rules.yaml',
     freePort: async () => 1,
     wait: async () => {},

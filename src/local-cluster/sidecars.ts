@@ -34,8 +34,9 @@ export interface SidecarOptions {
   readonly file: ClusterFile;
   /** The path of the CLI's entry script. */
   readonly main: string;
-  /** The paths of the sample fares folder and the sample rules file. They are used unless the cluster file names others. */
-  readonly fares: string;
+  /** The options of `railkv services` that select the fares. */
+  readonly fareArguments: readonly string[];
+  /** The path of the sample rules file, which is used unless the cluster file names another. */
   readonly rules: string;
   readonly freePort: () => Promise<number>;
   readonly wait: (ms: number) => Promise<void>;
@@ -177,14 +178,14 @@ export class Sidecars implements SidecarRunner {
   }
 
   #services(clusterId: string, bank: string | undefined, log: string): NodeProcess {
-    const { file, main, fares, rules, say } = this.options;
+    const { file, main, fareArguments, rules, say } = this.options;
     const { path, config } = file;
     const set = config.services;
     const args = [
       ...['services', '--config', path, '--console'],
       ...(set?.clusterId === undefined ? ['--cluster-id', clusterId] : []),
       ...(set === undefined ? ['--client', '127.0.0.1:0', '--http', '127.0.0.1:0'] : []),
-      ...(set?.fares === undefined ? ['--fares', fares] : []),
+      ...fareArguments,
       ...(set?.rules === undefined ? ['--rules', rules] : []),
       ...(set?.barcodeKeyFrom === undefined
         ? ['--barcode-key-from', ensureBarcodeKey(join(dirname(file.places.data), 'certs'))]

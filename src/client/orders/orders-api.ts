@@ -14,6 +14,9 @@ export interface OrdersApi {
   /** Returns the fares per passenger for each trip, in the order of `trips`. Any `Offer` from a search is a valid trip. */
   fares(trips: readonly Trip[], options?: CallOptions): Promise<readonly TripFares[]>;
 
+  /** Reports whether the fares are trial fares, which railkv has invented (`railkv start --trial-fares`). */
+  hasTrialFares(options?: CallOptions): Promise<boolean>;
+
   /**
    * Returns the passenger id of each of 1 to 5 identity documents. A document has the same id in the shop, the HTTP API, the SDK and the
    * CLI, and its number is not stored. `normalizeDocument` describes which spellings count as the same number.

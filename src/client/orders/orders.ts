@@ -52,6 +52,10 @@ export class Orders implements OrdersApi {
     }
   }
 
+  async hasTrialFares(options: CallOptions = {}): Promise<boolean> {
+    return (await this.services.ask(ORDERS.fares, { journeys: [] }, options)).trial;
+  }
+
   async fares(trips: readonly Trip[], options: CallOptions = {}): Promise<readonly TripFares[]> {
     const found: TripFares[] = [];
     for (let at = 0; at < trips.length; at += TRIPS_MAX) {

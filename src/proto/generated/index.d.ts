@@ -21870,6 +21870,9 @@ export namespace railkv {
             /** FaresResponse journeys. */
             journeys: railkv.v1.JourneyFares.$Properties[];
 
+            /** FaresResponse trial. */
+            trial: boolean;
+
             /**
              * Creates a new FaresResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -21907,6 +21910,9 @@ export namespace railkv {
 
                 /** FaresResponse journeys */
                 journeys?: (railkv.v1.JourneyFares.$Properties[]|null);
+
+                /** FaresResponse trial */
+                trial?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -55695,6 +55695,7 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.FaresResponse.$Properties
              * @property {string|null} [currency] FaresResponse currency
              * @property {Array.<railkv.v1.JourneyFares.$Properties>|null} [journeys] FaresResponse journeys
+             * @property {boolean|null} [trial] FaresResponse trial
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -55744,6 +55745,14 @@ export const railkv = $root.railkv = (() => {
             FaresResponse.prototype.journeys = $util.emptyArray;
 
             /**
+             * FaresResponse trial.
+             * @member {boolean} trial
+             * @memberof railkv.v1.FaresResponse
+             * @instance
+             */
+            FaresResponse.prototype.trial = false;
+
+            /**
              * Creates a new FaresResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.FaresResponse
@@ -55780,6 +55789,8 @@ export const railkv = $root.railkv = (() => {
                 if (message.journeys != null && message.journeys.length)
                     for (let i = 0; i < message.journeys.length; ++i)
                         $root.railkv.v1.JourneyFares.encode(message.journeys[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.trial != null && message.trial !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.trial);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -55839,6 +55850,15 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.journeys && message.journeys.length))
                                 message.journeys = [];
                             message.journeys.push($root.railkv.v1.JourneyFares.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.trial = value;
+                            else
+                                delete message.trial;
                             continue;
                         }
                     }

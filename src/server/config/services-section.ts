@@ -79,6 +79,8 @@ export const servicesSchema = z.strictObject({
   cert: file('a certificate with the role service').optional(),
   key: file("the certificate's private key").optional(),
   fares: file('files with fares').optional(),
+  fareProducts: z.array(z.string().min(1)).min(1).optional(),
+  fareMedium: z.string().min(1).optional(),
   rules: file('the rules for orders').optional(),
   barcodeKeyFrom: secretSource('the private key that signs barcodes').optional(),
   passengerKeyFrom: secretSource('the secret from which passenger ids are derived').optional(),

@@ -5,7 +5,8 @@
 import { statSync } from 'node:fs';
 import { describe } from '../../env/describe.js';
 import type { Env, Logger, Timer } from '../../env/env.js';
-import { fareFilesIn, loadFares } from '../../fares/fare-folder.js';
+import { fareFilesIn } from '../../fares/fare-folder.js';
+import { type FareOrigin, loadOrigin } from '../../fares/fare-origin.js';
 import type { FareTable } from '../../fares/fare-table.js';
 import { readTextFile } from '../../text/text-file.js';
 import { DEFAULT_RULES, type Rules, readRules } from '../orders/rules.js';
@@ -14,9 +15,7 @@ import type { Fault } from '../services.js';
 
 const POLL_MS = 1_000;
 
-export interface TariffPaths {
-  /** A fare file, or a folder of them. */
-  readonly fares: string;
+export interface TariffPaths extends FareOrigin {
   /** A YAML file. If undefined, the default rules apply. */
   readonly rules: string | undefined;
   /** True if `fares` is the package's sample. */
@@ -41,8 +40,8 @@ export class TariffFiles {
       env,
       await Reloaded.open({
         name: 'fares',
-        files: () => fareFilesIn(fares).files,
-        read: () => readFares(fares, env.log),
+        files: () => (fares === undefined ? [] : fareFilesIn(fares).files),
+        read: () => readFares(paths, env.log),
       }),
       await Reloaded.open({
         name: 'rules',
@@ -86,8 +85,8 @@ export class TariffFiles {
   }
 }
 
-async function readFares(path: string, log: Logger): Promise<FareTable> {
-  const table = await loadFares(path);
+async function readFares(origin: FareOrigin, log: Logger): Promise<FareTable> {
+  const table = await loadOrigin(origin);
   if (table.notes.length > 0)
     log.warn({ notes: table.notes }, 'part of the fare files was ignored or inferred');
   return table;

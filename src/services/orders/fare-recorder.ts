@@ -5,7 +5,7 @@
 import type { CallOptions, Line, RailkvClient } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
-import type { FareTable } from '../../fares/fare-table.js';
+import { type FareTable, NO_FARES } from '../../fares/fare-table.js';
 import { coveredLines, linesInDoubt } from '../../fares/resolve-fares.js';
 import { TimetableNames } from '../../fares/timetable-names.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -82,7 +82,8 @@ export class FareRecorder {
       const withoutFares = lines
         .map(({ line }) => line)
         .filter((line) => !covered.has(line) && !inDoubt.has(line));
-      const report = { withFares: [...covered], withoutFares, othersAssumed: !this.fares.isSample };
+      const othersAssumed = !this.fares.isSample && table !== NO_FARES;
+      const report = { withFares: [...covered], withoutFares, othersAssumed };
       await this.tickets.recordFares({ report }, call);
       // This write changes the list of lines. Forget the list that was read above, so that the record is written again if a later
       // poll reads that same list.

@@ -115,6 +115,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const call = this.#call(deadlineMs);
     return {
       currency: tariff.fares.currency,
+      trial: tariff.fares.isTrial === true,
       journeys: await Promise.all(
         asked.map(async (journey) => ({ classes: await this.#classes(journey, tariff, call) })),
       ),

@@ -77,10 +77,11 @@ export class RunPlans {
 const planOf = ({ run, stops, dayStartMs, inventory, planVersion, sale }: RunDetail): Plan => ({
   run,
   version: planVersion,
-  stops: stops.map(({ station, name, departureS }, stop) => ({
+  stops: stops.map(({ station, name, arrivalS, departureS }, stop) => ({
     station,
     name,
     stop,
+    arrivalMs: dayStartMs + arrivalS * 1_000,
     departureMs: dayStartMs + departureS * 1_000,
     opensMs: (typeof sale?.opensMs === 'number' ? sale.opensMs : sale?.opensMs?.[stop]) ?? 0,
   })),

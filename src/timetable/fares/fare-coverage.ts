@@ -2,6 +2,7 @@
 import type { RunPlan } from '../../client/index.js';
 import { TimetableError } from '../finding.js';
 import type { TimetablePlan } from '../timetable-plan.js';
+import type { SoldFares } from './fare-rules.js';
 import { type FeedFares, readFeedFares } from './feed-fares.js';
 
 const EXAMPLES_MAX = 3;
@@ -12,7 +13,7 @@ export type FareCoverage =
   | ({ readonly kind: 'usable'; readonly fares: FeedFares } & JourneyCounts);
 
 interface JourneyCounts {
-  /** A journey is a pair of stops of one train, on any date. */
+  /** A journey is a pair of stops of one train. It is priced on the first date of the train. */
   readonly journeys: number;
   readonly priced: number;
   /** A few journeys without a fare, each with a different cause. */
@@ -20,9 +21,13 @@ interface JourneyCounts {
 }
 
 /** A fault in the fare files is a result and not an error, because the timetable can be sold with other fares. */
-export async function checkFeedFares(path: string, plan: TimetablePlan): Promise<FareCoverage> {
+export async function checkFeedFares(
+  path: string,
+  plan: TimetablePlan,
+  sold: SoldFares = {},
+): Promise<FareCoverage> {
   try {
-    const fares = await readFeedFares(path);
+    const fares = await readFeedFares(path, sold);
     return fares === undefined ? { kind: 'none' } : { kind: 'usable', fares, ...countJourneys(fares, plan) };
   } catch (error) {
     if (!(error instanceof TimetableError)) throw error;
@@ -34,8 +39,17 @@ export async function checkFeedFares(path: string, plan: TimetablePlan): Promise
   }
 }
 
+/** Adds the instants of the arrival and the departure to a run's stops. */
+export const timedStops = (stops: RunPlan['stops'], dayStartMs: number) =>
+  stops.map((stop) => ({
+    ...stop,
+    arrivalMs: dayStartMs + 1_000 * stop.arrivalS,
+    departureMs: dayStartMs + 1_000 * stop.departureS,
+  }));
+
 /** Yields the journeys that passengers may make on a run. The first is the longest. */
-export function* journeysOf({ run: { line, train }, stops }: RunPlan) {
+export function* journeysOf({ run: { line, train }, stops: planned, dayStartMs }: RunPlan) {
+  const stops = timedStops(planned, dayStartMs);
   for (const [at, from] of stops.entries())
     for (const to of stops.slice(at + 1).reverse())
       if (from.boarding !== 'none' && to.alighting !== 'none' && from.station !== to.station)

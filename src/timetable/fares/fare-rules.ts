@@ -16,6 +16,20 @@ export interface Leg {
   readonly to: number;
 }
 
+/** The scheduled times of a journey, in milliseconds since the epoch. A fare with a timeframe has no price without them. */
+export interface LegTimes {
+  readonly departureMs?: number | undefined;
+  readonly arrivalMs?: number | undefined;
+}
+
+/** The part of a feed's v2 fares that the railway sells. By default it sells all of them. */
+export interface SoldFares {
+  /** Values of fare_product_id. The rules of other products are ignored. */
+  readonly fareProduct?: readonly string[] | undefined;
+  /** A fare_media_id. The prices for other media are ignored. */
+  readonly fareMedium?: string | undefined;
+}
+
 export interface Price {
   /** In the currency's smallest unit. */
   readonly amount: number;
@@ -38,7 +52,7 @@ export interface FareRules {
   /** The parts of the feed's fares that are not used, one sentence each. */
   readonly leftOut: readonly string[];
   /** Returns all fares that apply to a journey. */
-  match(leg: Leg): readonly (Price | NoPrice)[];
+  match(leg: Leg, times: LegTimes): readonly (Price | NoPrice)[];
 }
 
 /** In the currency's smallest unit. The store accepts no larger amount. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { type FeedFiles, planOf, writeFeed, writeZip } from '../testing/feeds.js';
 import { checkFeedFares } from './fare-coverage.js';
+import type { SoldFares } from './fare-rules.js';
 import { readFeedFares } from './feed-fares.js';
 
 const rows = (...lines: string[]): string => `${lines.join('\n')}\n`;
@@ -39,8 +40,8 @@ const JOURNEYS = [
 ];
 
 /** Returns the amount of each of `JOURNEYS`, or why it has none. */
-async function prices(files: FeedFiles): Promise<unknown[]> {
-  const fares = await readFeedFares(writeFeed(files));
+async function prices(files: FeedFiles, sold: SoldFares = {}): Promise<unknown[]> {
+  const fares = await readFeedFares(writeFeed(files), sold);
   return JOURNEYS.map((each) => fares?.of(each)).map(
     (fare) => fare && ('why' in fare ? fare.why : fare.amount),
   );
@@ -138,13 +139,86 @@ describe('GTFS-Fares v2', () => {
     expect(leftOut).toEqual([because('1 price of rider categories'), because('v2 fares take precedence')]);
   });
 
-  it.each(['from_timeframe_group_id', 'max_distance'])(
-    'gives no price that depends on %s',
-    async (column) => {
-      const files = v2(`network_id,${column},fare_product_id`, 'fast,,low', 'slow,,low', 'slow,7,high');
-      expect(await prices(files)).toEqual([990, 990, because(`depend on ${column}`)]);
-    },
-  );
+  it.each([
+    ['from_timeframe_group_id', '7 is not in timeframes.txt'],
+    ['max_distance', 'depend on max_distance'],
+  ])('gives no price that depends on an unknown %s', async (column, why) => {
+    const files = v2(`network_id,${column},fare_product_id`, 'fast,,low', 'slow,,low', 'slow,7,high');
+    expect(await prices(files)).toEqual([990, 990, because(why)]);
+  });
+
+  const MEDIA = {
+    ...v2('network_id,fare_product_id,rule_priority', ',single,', 'slow,month,1'),
+    'fare_products.txt': rows(
+      'fare_product_id,fare_media_id,amount,currency',
+      'single,,12,EUR',
+      'single,card,11,EUR',
+      'month,paper,180,EUR',
+    ),
+  };
+
+  it.each<[SoldFares, unknown, unknown]>([
+    [{}, because('two fares apply'), 18_000],
+    [{ fareMedium: 'card' }, 1_100, NO_RULE],
+    [{ fareProduct: ['single'], fareMedium: 'paper' }, 1_200, 1_200],
+    [{ fareProduct: ['month'] }, NO_RULE, 18_000],
+  ])('charges only the fares that the railway sells: %j', async (sold, fast, slow) => {
+    expect(await prices(MEDIA, sold)).toEqual([fast, fast, slow]);
+  });
+
+  it('refuses to sell a product or a medium that the feed lacks', async () => {
+    await expect(prices(MEDIA, { fareProduct: ['day'] })).rejects.toThrow(
+      '"day": use one such as single, month',
+    );
+    await expect(prices(MEDIA, { fareMedium: 'app' })).rejects.toThrow('no fare_media_id "app"');
+    await expect(prices(v1(['a,1,EUR']), { fareMedium: 'app' })).rejects.toThrow('only GTFS-Fares v1');
+  });
+});
+
+describe('a timeframe', () => {
+  const peak = (column: string, timeframe = 'peak,07:00:00,09:00:00,work'): FeedFiles => ({
+    ...v2(`${column}_timeframe_group_id,fare_product_id,rule_priority`, ',low,', 'peak,high,1'),
+    'timeframes.txt': rows('timeframe_group_id,start_time,end_time,service_id', timeframe),
+    'calendar.txt': rows(
+      'service_id,monday,tuesday,wednesday,thursday,friday,saturday,sunday,start_date,end_date',
+      'work,1,1,1,1,1,0,0,20260101,20261231',
+    ),
+    'calendar_dates.txt': rows('service_id,date,exception_type', 'work,20261225,2', 'work,20261206,1'),
+  });
+
+  it.each([
+    ['from', '2026-12-01T06:59+01:00', 990],
+    ['from', '2026-12-01T07:00+01:00', 7_900],
+    ['from', '2026-12-01T09:00+01:00', 990],
+    ['from', '2026-07-01T07:00+02:00', 7_900],
+    ['from', '2026-12-05T08:00+01:00', 990],
+    ['from', '2026-12-06T08:00+01:00', 7_900],
+    ['from', '2026-12-25T08:00+01:00', 990],
+    ['from', '2027-01-04T08:00+01:00', 990],
+    ['to', '2026-12-01T06:30+01:00', 7_900],
+    ['to', '2026-12-01T08:30+01:00', 990],
+  ])('of the end "%s" prices an hour of travel from %s at %d', async (column, time, amount) => {
+    const fares = await readFeedFares(writeFeed(peak(column)));
+    const { from, to, ...run } = journey('west', 'ICE1', 'K', 'D');
+    const departureMs = Date.parse(time);
+    const timed = {
+      ...run,
+      from: { ...from, departureMs },
+      to: { ...to, arrivalMs: departureMs + 3_600_000 },
+    };
+    expect(fares?.of(timed)).toMatchObject({ amount });
+  });
+
+  it('gives no price to a journey without times', async () => {
+    expect(await prices(peak('from'))).toContainEqual(because('the time of the journey is unknown'));
+  });
+
+  it.each([
+    ['peak,22:00:00,02:00:00,work', 'timeframes.txt:2: BAD_VALUE: start_time and end_time'],
+    ['peak,,,wrok', 'service "wrok" is in neither'],
+  ])('written as %s makes the fares unusable', async (row, message) => {
+    await expect(prices(peak('from', row))).rejects.toThrow(message);
+  });
 });
 
 describe('the fares of a feed', () => {

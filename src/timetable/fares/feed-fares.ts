@@ -8,10 +8,15 @@ import { formatAmount } from '../../client/currency.js';
 import { plural } from '../../text/format.js';
 import { type FeedSource, openFeed } from '../feed-source.js';
 import { TimetableError } from '../finding.js';
-import type { FareRules, NoPrice, Price } from './fare-rules.js';
+import type { FareRules, LegTimes, NoPrice, Price, SoldFares } from './fare-rules.js';
 import { readFaresV1 } from './fares-v1.js';
 import { readFaresV2 } from './fares-v2.js';
 import { FeedJourneys, type Journey } from './feed-journeys.js';
+
+export type TimedJourney = Journey & {
+  readonly from: Pick<LegTimes, 'departureMs'>;
+  readonly to: Pick<LegTimes, 'arrivalMs'>;
+};
 
 export interface FeedFares {
   readonly version: 1 | 2;
@@ -21,7 +26,7 @@ export interface FeedFares {
   /** The names of the stations at which the feed's trips call. */
   readonly stations: readonly string[];
   /** Returns one passenger's fare, or why the journey has none. The result is undefined for a journey of another timetable. */
-  of(journey: Journey): Price | NoPrice | undefined;
+  of(journey: TimedJourney): Price | NoPrice | undefined;
 }
 
 /** A file whose name only resembles one of these is an error, because ignoring a misnamed fare file could change prices. */
@@ -33,6 +38,7 @@ const FARE_FILES = [
   'stop_areas.txt',
   'route_networks.txt',
   'rider_categories.txt',
+  'timeframes.txt',
 ];
 
 /**
@@ -40,13 +46,17 @@ const FARE_FILES = [
  * @returns undefined if the feed has no fares
  * @throws TimetableError if the feed or a fare file is malformed, or no price is usable
  */
-export async function readFeedFares(path: string): Promise<FeedFares | undefined> {
+export async function readFeedFares(path: string, sold: SoldFares = {}): Promise<FeedFares | undefined> {
   const feed = await openFeed(path);
   try {
     const misnamed = FARE_FILES.find((file) => feed.isMisnamed(file));
     if (misnamed !== undefined) throw new TimetableError(feed.missing(misnamed));
-    const v2 = await readFaresV2(feed);
+    const v2 = await readFaresV2(feed, sold);
     const rules = v2 ?? (await readFaresV1(feed));
+    if (rules !== undefined && v2 === undefined && (sold.fareProduct ?? sold.fareMedium) !== undefined)
+      throw new TimetableError(
+        'a fare product or medium is named, but the feed has only GTFS-Fares v1, which has neither',
+      );
     return rules === undefined ? undefined : await faresOf(feed, rules, v2 === undefined ? 1 : 2);
   } finally {
     feed.close();
@@ -75,7 +85,10 @@ async function faresOf(feed: FeedSource, rules: FareRules, version: 1 | 2): Prom
       const legs = journeys.legsOf(journey);
       if (legs.length === 0) return undefined;
       const found = legs.flatMap((leg) => {
-        const matches = rules.match(leg);
+        const matches = rules.match(leg, {
+          departureMs: journey.from.departureMs,
+          arrivalMs: journey.to.arrivalMs,
+        });
         return matches.length > 0 ? matches : [NO_RULE];
       });
       return agreedPrice(found, currency);

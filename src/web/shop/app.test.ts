@@ -4,6 +4,7 @@ import { runOf } from '../../../test/sim/split-world.js';
 import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { RailkvError, type Reason } from '../../client/index.js';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
+import { NO_FARES } from '../../fares/fare-table.js';
 import { pb } from '../../proto/index.js';
 import { apiApp } from '../api/app.js';
 import type { Identity } from '../gateway.js';
@@ -78,6 +79,12 @@ describe('the first page', () => {
     expect(alice.text).toContain('G1 Second class ¥553 Available');
   });
 
+  it('suggests no journey that has no fare', async () => {
+    sim.services.fares = NO_FARES;
+    await alice.open('/en/');
+    expect([alice.status, alice.text]).toEqual([200, expect.not.stringMatching(/VNP|No trains are on sale/)]);
+  });
+
   it('keeps its form when the cluster does not respond', async () => {
     const tickets = Object.create(sim.gateway.railkv.tickets, {
       sampleJourneys: { value: () => Promise.reject(failure('UNREACHABLE')) },
@@ -94,6 +101,17 @@ describe('the first page', () => {
     expect(page.markup.match(/ (href|src|action|data-suggest)="(?!\/rail\/|#)[^"]*"/g)).toBeNull();
     expect(page.link('中文')).toBe(`/rail${TRAINS.replace('/en/', '/zh/')}`);
   });
+});
+
+it('labels trial fares on every page with prices, in both languages', async () => {
+  expect((await alice.open(TRAINS)).text).not.toContain('Trial fares');
+  sim.services.fares = { ...sim.services.fares, isTrial: true };
+  alice = visitor();
+  const order = await buy('A1234567');
+  for (const page of ['/en/', TRAINS, (await openForm()).url, order, `${order}/refund`, '/en/orders']) {
+    expect((await alice.open(page)).text).toContain('Trial fares');
+    expect((await alice.open(page.replace('/en/', '/zh/'))).text).toContain('试用票价');
+  }
 });
 
 describe('the list of trains', () => {

@@ -15,6 +15,7 @@ import { Starters, showSearch, suggestStations } from './pages/search.js';
 import { showTrains } from './pages/trains.js';
 import { showStanding } from './pages/waiting-room.js';
 import { LANGUAGES } from './texts/language.js';
+import { TrialNotice } from './trial-notice.js';
 import { View } from './view.js';
 
 type Handler = (view: View) => Response | Promise<Response>;
@@ -30,20 +31,27 @@ export function shopApp(gateway: Gateway, sales: Sales, identity: Identity): Hon
       return await errorPage(view, error);
     }
   };
+  const trialNotice = new TrialNotice(gateway);
+  const priced =
+    (handler: Handler): Handler =>
+    async (view) => {
+      view.hasTrialFares = await trialNotice.isDue();
+      return await handler(view);
+    };
   const routes: readonly (readonly [method: string, path: string, handler: Handler])[] = [
     ['GET', '', toFirstPage],
-    ['GET', '/', (view) => showSearch(view, starters)],
+    ['GET', '/', priced((view) => showSearch(view, starters))],
     ['GET', '/stations', suggestStations],
-    ['GET', '/trains', (view) => showTrains(view, starters)],
-    ['GET', '/book/:offer', showBooking],
-    ['POST', '/book/:offer', submitBooking],
-    ['GET', '/book/:offer/queue', showStanding],
-    ['GET', '/orders', showOrders],
-    ['GET', '/orders/:id', showOrder],
-    ['POST', '/orders/:id', cancelOrder],
+    ['GET', '/trains', priced((view) => showTrains(view, starters))],
+    ['GET', '/book/:offer', priced(showBooking)],
+    ['POST', '/book/:offer', priced(submitBooking)],
+    ['GET', '/book/:offer/queue', priced(showStanding)],
+    ['GET', '/orders', priced(showOrders)],
+    ['GET', '/orders/:id', priced(showOrder)],
+    ['POST', '/orders/:id', priced(cancelOrder)],
     ['GET', '/orders/:id/pay', goToBank],
-    ['GET', '/orders/:id/refund', showRefund],
-    ['POST', '/orders/:id/refund', confirmRefund],
+    ['GET', '/orders/:id/refund', priced(showRefund)],
+    ['POST', '/orders/:id/refund', priced(confirmRefund)],
     ['GET', '/contact', showContact],
     ['POST', '/contact', saveContact],
   ];

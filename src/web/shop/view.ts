@@ -50,6 +50,8 @@ export class View {
   readonly here: string;
   /** Undefined until the session has been read. */
   isSignedIn: boolean | undefined;
+  /** True if the page has prices, and they are trial fares. */
+  hasTrialFares = false;
   #stations: ReadonlyMap<string, Station> = new Map();
 
   constructor(

@@ -7,12 +7,12 @@ import { EXIT } from '../../../proto/exit-codes.js';
 import { escapeControls } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
+import { soldFareOptions } from '../../fare-options.js';
 import { clusterOptions, parseCount } from '../../options.js';
-import { namedFares, PATH_HELP, renderNotes } from './named-fares.js';
+import { type NamedValues, namedFares, PATH_HELP, renderNotes } from './named-fares.js';
 
-interface CheckValues {
+interface CheckValues extends NamedValues {
   readonly fares?: string;
-  readonly config?: string;
   readonly limit: string;
 }
 
@@ -31,6 +31,7 @@ export function addCheck(fares: Command, cli: Cli): void {
     .argument('[path]', PATH_HELP)
     .option('--fares <path>', 'the same as the argument, spelled as in railkv services')
     .option('--limit <n>', 'maximum number of entries in each list', '50');
+  for (const option of soldFareOptions()) command.addOption(option);
   clusterOptions(command)
     .addHelpText(
       'after',
@@ -39,7 +40,7 @@ export function addCheck(fares: Command, cli: Cli): void {
     .action((path: string | undefined, values: CheckValues) =>
       cli.run(command, 'reads', async (invocation) => {
         const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
-        const table = await namedFares(path ?? values.fares, values.config);
+        const table = await namedFares(path ?? values.fares, values);
         const { tickets } = await invocation.client();
         const { call } = invocation;
         const names = await TimetableNames.lookUp(table, tickets, call);

@@ -1,43 +1,50 @@
 /** Loads the fares that a command line or the cluster file names. */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { loadFares } from '../../../fares/fare-folder.js';
-import type { FareTable } from '../../../fares/fare-table.js';
+import { type FareOrigin, loadOrigin } from '../../../fares/fare-origin.js';
+import type { FareTable, SoldFares } from '../../../fares/fare-table.js';
+import { TRIAL_FARES_TEXT } from '../../../fares/trial-fares.js';
 import { readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
 import { escapeControls } from '../../../text/escape.js';
 import { FileError } from '../../../text/file-error.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { rememberedFeed } from '../start/remembered-feed.js';
+import { ownFares } from '../start/start-fares.js';
 
 export const PATH_HELP =
   'a fare file, a GTFS feed or a folder of them (default: services.fares of the cluster file, or the fares that railkv start was given)';
 
+export interface NamedValues extends SoldFares {
+  readonly config?: string;
+}
+
 /** @throws UsageError if no fare file was given, or if they are invalid */
-export async function namedFares(path: string | undefined, config: string | undefined): Promise<FareTable> {
-  const named = path ?? configuredFares(config);
-  if (named === undefined)
+export async function namedFares(path: string | undefined, values: NamedValues): Promise<FareTable> {
+  const named = path === undefined ? configuredFares(values.config) : { fares: path };
+  if (named?.fares === undefined)
     throw new UsageError(
       'no fare file was given',
       'pass a fare file or a folder, or set services.fares in the cluster file',
     );
   try {
-    return await loadFares(named);
+    const { fareProduct = named.fareProduct, fareMedium = named.fareMedium } = values;
+    return await loadOrigin({ ...named, fareProduct, fareMedium });
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new UsageError(error.message, 'correct the file; docs/fares.md describes the formats');
   }
 }
 
-function configuredFares(option: string | undefined): string | undefined {
+function configuredFares(option: string | undefined): FareOrigin | undefined {
   if (option === undefined && !existsSync(DEFAULT_CONFIG)) return undefined;
   const { path, config, places } = readClusterFile(option);
-  const fares = config.services?.fares;
-  if (fares !== undefined) return resolve(dirname(path), fares);
-  const remembered = rememberedFeed(places.data);
-  return remembered.fares ?? remembered.feedWithFares;
+  const { fares, fareProducts, fareMedium } = config.services ?? {};
+  const own = ownFares({ fareProduct: fareProducts, fareMedium, ...rememberedFeed(places.data) });
+  return fares === undefined ? own : { ...own, fares: resolve(dirname(path), fares), isTrial: false };
 }
 
-export function renderNotes({ notes }: FareTable): string {
-  return notes.map((note) => `note: ${escapeControls(note)}\n`).join('');
+export function renderNotes({ notes, isTrial }: FareTable): string {
+  const trial = isTrial === true ? [`these are trial fares, which are invented: ${TRIAL_FARES_TEXT}`] : [];
+  return [...trial, ...notes].map((note) => `note: ${escapeControls(note)}\n`).join('');
 }

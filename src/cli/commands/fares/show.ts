@@ -4,10 +4,11 @@ import { formatAmount } from '../../../client/currency.js';
 import type { FareTable } from '../../../fares/fare-table.js';
 import { escapeControls } from '../../../text/escape.js';
 import { type Cli, examples } from '../../cli.js';
+import { soldFareOptions } from '../../fare-options.js';
 import { outputOption } from '../../options.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable, right } from '../../output/table.js';
-import { namedFares, PATH_HELP, renderNotes } from './named-fares.js';
+import { type NamedValues, namedFares, PATH_HELP, renderNotes } from './named-fares.js';
 
 /** Laying out a table is slow, and nobody reads a longer one. JSON output has no limit. */
 const ROWS_SHOWN = 1_000;
@@ -18,11 +19,12 @@ export function addShow(fares: Command, cli: Cli): void {
     .description('Show how fare files are read, without a cluster.')
     .argument('[path]', PATH_HELP)
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
+  for (const option of soldFareOptions()) command.addOption(option);
   outputOption(command)
     .addHelpText('after', examples(['railkv fares show fares.xlsx', 'railkv fares show fares/ -o json']))
-    .action((path: string | undefined, { config }: { readonly config?: string }) =>
+    .action((path: string | undefined, values: NamedValues) =>
       cli.run(command, 'reads', async ({ colours }) => {
-        const table = await namedFares(path, config);
+        const table = await namedFares(path, values);
         return {
           human: render(table, colours),
           aside: renderNotes(table),

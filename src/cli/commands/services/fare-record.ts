@@ -7,7 +7,7 @@ import { dirname, resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
 import type { Env } from '../../../env/env.js';
-import { loadFares } from '../../../fares/fare-folder.js';
+import { loadOrigin } from '../../../fares/fare-origin.js';
 import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import { FareRecorder } from '../../../services/orders/fare-recorder.js';
 import type { CliHost } from '../../host.js';
@@ -15,7 +15,7 @@ import type { CommonValues } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
 import { findSeeds } from '../../seeds.js';
 import { credentialsOfServices } from './credentials.js';
-import type { ServicesValues } from './settings.js';
+import { fareOriginOf, type ServicesValues } from './settings.js';
 
 /** The timeout of each call. The process must not wait long for a cluster that is down, because it has an error to report. */
 const TIMEOUT_MS = 3_000;
@@ -34,8 +34,9 @@ export async function recordFaresAfterFailedStart(
   const section = file?.config.services;
   const place = (path: string | undefined): string | undefined =>
     path && resolve(dirname(file?.path ?? '.'), path);
-  const { only, clusterId = section?.clusterId, fares = place(section?.fares) } = values;
-  if (fares === undefined || clusterId === undefined || only?.includes('orders') === false) return;
+  const { only, clusterId = section?.clusterId } = values;
+  const origin = fareOriginOf(values, section, place);
+  if (origin === undefined || clusterId === undefined || only?.includes('orders') === false) return;
   let client: RailkvClient | undefined;
   try {
     const { cluster, config, ca, token, cert = place(section?.cert), key = place(section?.key) } = values;
@@ -48,8 +49,8 @@ export async function recordFaresAfterFailedStart(
       ...credentialsOfServices(source, file, env).connect,
     });
     if ((await client.cluster.describe()).clusterId !== clusterId) return;
-    const table = await loadFares(fares).catch(() => undefined);
-    const recorded = { table: () => table, isSample: isSampleFares(fares, host.main) };
+    const table = await loadOrigin(origin).catch(() => undefined);
+    const recorded = { table: () => table, isSample: isSampleFares(origin.fares ?? '', host.main) };
     await new FareRecorder(client.tickets, recorded, env).record();
   } catch (error) {
     env.log.warn({ why: describe(error) }, 'recording the lines with fares failed');

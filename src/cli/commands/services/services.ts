@@ -1,7 +1,7 @@
 /** `railkv services`: runs the order, payment and notification services until the process is stopped. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { connect } from '../../../client/index.js';
 import { isLoopback, parseAddress } from '../../../edge/address.js';
 import type { Env } from '../../../env/env.js';
@@ -30,6 +30,7 @@ import { FileError } from '../../../text/file-error.js';
 import { TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
+import { soldFareOptions } from '../../fare-options.js';
 import type { Invocation } from '../../invocation.js';
 import { type CommonValues, securityOptions } from '../../options.js';
 import { packageRoot } from '../../package-root.js';
@@ -59,6 +60,13 @@ export function addServices(parent: Command, cli: Cli): void {
       'listen address for /webhooks/PROVIDER, /metrics and /healthz (default: 127.0.0.1:7402)',
     )
     .option('--fares <path>', 'ticket prices: a CSV or .xlsx file, a GTFS feed, or a folder of them')
+    .option('--no-fares', 'run the order service although no journey has a fare')
+    .addOption(
+      new Option(
+        '--trial-fares <feed>',
+        'invent fares by distance for this GTFS feed; only with the sandbox bank',
+      ).conflicts('fares'),
+    )
     .option(
       '--rules <file>',
       "payment deadline, purchase limits and refund fees (default: those of China's 12306)",
@@ -85,7 +93,7 @@ export function addServices(parent: Command, cli: Cli): void {
       'client addresses of the nodes; one reachable node is enough (env RAILKV_CLUSTER)',
     )
     .option('--config <file>', 'the cluster file (default: cluster.yaml here)');
-  for (const option of securityOptions()) command.addOption(option);
+  for (const option of [...soldFareOptions(), ...securityOptions()]) command.addOption(option);
   command
     .addHelpText(
       'after',

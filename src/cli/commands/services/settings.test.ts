@@ -76,6 +76,18 @@ describe('settings of services', () => {
     });
   });
 
+  it('allow trial fares only with the sandbox bank', () => {
+    expect(set({ trialFares: 'feed' }).tariff).toMatchObject({ fares: 'feed', isTrial: true });
+    const stripe =
+      '  payments: { provider: stripe, returnUrl: "https://shop.example/{reference}", stripe: { address: "http://127.0.0.1:1", secretKeyFrom: key, webhookSecretFrom: secret } }';
+    expect(refusal({ trialFares: 'feed' }, stripe)).toMatch(/^trial fares are only for the sandbox bank/);
+  });
+
+  it("name the part of a feed's fares that is sold", () => {
+    const { tariff } = set({ fareMedium: 'app' }, `${COMPLETE}  fareProducts: [single]\n  fareMedium: paper`);
+    expect(tariff).toMatchObject({ fareProduct: ['single'], fareMedium: 'app' });
+  });
+
   it('require only what the selected services need', () => {
     const { only, bank, tariff } = set({ only: 'notifications' }, '  clusterId: main-1');
     expect([[...only], bank, tariff]).toEqual([['notifications'], undefined, undefined]);

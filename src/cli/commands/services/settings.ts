@@ -1,6 +1,8 @@
 /** Resolves the settings of a services process. Command-line options override the `services` section of the cluster file. */
 import { dirname, resolve } from 'node:path';
 import { isWildcardHost, parseAddress } from '../../../edge/address.js';
+import type { FareOrigin } from '../../../fares/fare-origin.js';
+import type { SoldFares } from '../../../fares/fare-table.js';
 import type { BarcodeSigner } from '../../../proto/barcode.js';
 import { addressProblem } from '../../../server/config/field-schemas.js';
 import type { ConfiguredServices } from '../../../server/config/services-section.js';
@@ -17,13 +19,15 @@ import { type NotificationValues, notificationsOf } from './notification-setting
 import { providersOf, webhookListenerOf } from './payment-settings.js';
 import { readSecret, type SecretSources } from './secrets.js';
 
-export interface ServicesValues extends NotificationValues {
+export interface ServicesValues extends NotificationValues, SoldFares {
   readonly only?: string;
   readonly clusterId?: string;
   readonly client?: string;
   readonly advertise?: string;
   readonly http?: string;
-  readonly fares?: string;
+  /** False with --no-fares. */
+  readonly fares?: string | false;
+  readonly trialFares?: string;
   readonly rules?: string;
   readonly barcodeKeyFrom?: string;
   readonly bank?: string;
@@ -41,7 +45,7 @@ export interface ServicesSettings {
   /** The paths of the services' own certificate and key, if the cluster file names them. */
   readonly cert: string | undefined;
   readonly key: string | undefined;
-  readonly tariff: { readonly fares: string; readonly rules: string | undefined } | undefined;
+  readonly tariff: (FareOrigin & { readonly rules: string | undefined }) | undefined;
   readonly barcodes: BarcodeSigner | undefined;
   readonly passengerSecret: string | undefined;
   /** The name of the provider that takes new payments. */
@@ -74,7 +78,7 @@ export function settingsOf(
 ): ServicesSettings {
   const place: PathResolver = (named) => named && resolve(dirname(path), named);
   const only = onlyOf(values.only);
-  const fares = values.fares ?? place(section.fares);
+  const fares = fareOriginOf(values, section, place);
   if (only.has('orders') && fares === undefined)
     throw new UsageError(
       'the order service needs fares, and none are configured',
@@ -83,6 +87,11 @@ export function settingsOf(
   const client = listens('--client', values.client) ?? section.client;
   const charges = only.has('orders') || only.has('payments');
   const provider = section.payments?.provider ?? 'sandbox';
+  if (fares?.isTrial === true && provider !== 'sandbox')
+    throw new UsageError(
+      `trial fares are only for the sandbox bank, but the cluster file sends payments to ${provider}`,
+      'give your real fares with --fares PATH',
+    );
   const hasBank = provider === 'sandbox' || (values.bank ?? section.bank) !== undefined;
   return {
     only,
@@ -92,7 +101,7 @@ export function settingsOf(
     http: listens('--http', values.http) ?? section.http,
     cert: place(section.cert),
     key: place(section.key),
-    tariff: fares === undefined ? undefined : { fares, rules: values.rules ?? place(section.rules) },
+    tariff: fares === undefined ? undefined : { ...fares, rules: values.rules ?? place(section.rules) },
     barcodes: only.has('orders')
       ? barcodeSignerOf(values.barcodeKeyFrom, section.barcodeKeyFrom, { env, place })
       : undefined,
@@ -110,6 +119,22 @@ export function settingsOf(
     }),
     console: values.console ?? section.console,
   };
+}
+
+/** @returns undefined if neither the options nor the cluster file say which fares apply */
+export function fareOriginOf(
+  values: ServicesValues,
+  section: ConfiguredServices | undefined,
+  place: PathResolver,
+): FareOrigin | undefined {
+  if (values.trialFares !== undefined) return { fares: values.trialFares, isTrial: true };
+  if (values.fares === false) return { fares: undefined };
+  const {
+    fares = place(section?.fares),
+    fareProduct = section?.fareProducts,
+    fareMedium = section?.fareMedium,
+  } = values;
+  return fares === undefined ? undefined : { fares, fareProduct, fareMedium };
 }
 
 const PASSENGER_SECRET_LENGTH_MIN = 32;

@@ -42,7 +42,7 @@ export interface StartOptions {
   readonly restart: boolean;
   /** Whether a first start publishes the sample timetable. It never does if `timetable` has a feed. */
   readonly sample: boolean;
-  readonly timetable?: Pick<StartTimetable, 'feed' | 'remember'>;
+  readonly timetable?: Pick<StartTimetable, 'feed' | 'remember'> & Partial<Pick<StartTimetable, 'fareNotes'>>;
   readonly readyTimeoutMs: number;
 }
 
@@ -236,7 +236,7 @@ class Start {
             data: places.data,
             logs: places.logs,
             published,
-            services: services?.lines ?? [],
+            services: [...(services?.lines ?? []), ...(this.#options.timetable?.fareNotes ?? [])],
             web,
             tryNext: [
               ...prelude,

@@ -4,6 +4,7 @@
  */
 import { resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
+import type { SoldFares } from '../../../fares/fare-table.js';
 import { addDays, DAY_MS } from '../../../proto/dates.js';
 import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -33,6 +34,9 @@ export interface OwnFeedOptions {
   readonly defaultLayout: string;
   /** The fares that the user named, which replace those of the feed. */
   readonly fares: string | undefined;
+  readonly sold: SoldFares;
+  /** Whether trial fares are given as an option, remembered from an earlier start, or else could be suggested. */
+  readonly trial: 'given' | 'remembered' | 'possible' | 'impossible';
   /** The feed whose fares an earlier start charged. They stay in force if this feed has none. */
   readonly earlierFeed: string | undefined;
   readonly hasServices: boolean;
@@ -56,7 +60,9 @@ export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
   const { path, values, terminal } = options;
   const { plan, lineBy } = await readPlan(options);
   const coverage: FareCoverage =
-    options.fares === undefined ? await checkFeedFares(path, plan) : { kind: 'none' };
+    options.fares === undefined && options.trial !== 'given'
+      ? await checkFeedFares(path, plan, options.sold)
+      : { kind: 'none' };
   const pricesNothing = coverage.kind === 'unusable' || (coverage.kind === 'usable' && coverage.priced === 0);
   if (options.hasServices && pricesNothing)
     throw new UsageError(
@@ -149,13 +155,20 @@ function seatsOf(plan: TimetablePlan): string {
   return `${plural(seats, 'seat')} of ${coaches[0]?.class} class in ${plural(coaches.length, 'coach', 'coaches')}`;
 }
 
-function fareNotes(coverage: FareCoverage, { fares, earlierFeed, hasServices }: OwnFeedOptions): string[] {
+function fareNotes(
+  coverage: FareCoverage,
+  { fares, trial, earlierFeed, hasServices }: OwnFeedOptions,
+): string[] {
   if (!hasServices) return [];
   if (fares !== undefined) return [`fares: from ${fares}`];
   if (coverage.kind !== 'none') return describeFares(coverage);
+  if (trial === 'given' || trial === 'remembered') return [];
   if (earlierFeed !== undefined) return [`the feed has no fares, so those of ${earlierFeed} stay in force`];
   return [
-    'the feed has no fares, so its tickets have no price',
+    'the feed has no fares, so its tickets have no price, and the shop cannot sell them',
+    ...(trial === 'possible'
+      ? ['  to try the shop with invented fares by distance, start again with --trial-fares']
+      : []),
     `  to charge for them, add fare_attributes.txt to the feed, or ${ADD_FARE_TABLE}`,
   ];
 }

@@ -14,10 +14,15 @@ const FILE = '.feed.json';
 const path = z.string().transform((text) => resolve(text));
 const schema = z
   .object({
+    /** The path of the latest feed. */
+    feed: path,
     /** The value of --fares. */
     fares: path,
     /** The path of the latest feed that had fares. */
     feedWithFares: path,
+    trialFares: z.literal(true),
+    fareProduct: z.array(z.string()).readonly(),
+    fareMedium: z.string(),
     layout: path,
     lineBy: z.string(),
     numberBy: z.string(),
@@ -27,6 +32,9 @@ const schema = z
   .partial();
 
 export type RememberedFeed = z.output<typeof schema>;
+
+/** True if an earlier start was given a feed or fares. */
+export const hasRememberedFeed = (data: string): boolean => existsSync(join(data, FILE));
 
 /** @throws FileError if the file is invalid */
 export function rememberedFeed(data: string): RememberedFeed {

@@ -55,6 +55,8 @@ describe('the rolling window of start', () => {
       values: { from: '2026-12-01', as: '2026-11-25', days: '2' },
       defaultLayout: 'examples/layouts/one-class.yaml',
       fares: undefined,
+      sold: {},
+      trial: 'possible',
       earlierFeed: undefined,
       hasServices: false,
       terminal: options.terminal,

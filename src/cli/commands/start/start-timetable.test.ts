@@ -12,14 +12,16 @@ const FARES = {
   'fare_attributes.txt': 'fare_id,price,currency_type\nnorth,30.00,EUR\n',
   'fare_rules.txt': 'fare_id,route_id\nnorth,north\n',
 };
+const STRIPE =
+  'services: { payments: { provider: stripe, returnUrl: "https://shop.example/{reference}", stripe: { address: "http://127.0.0.1:1", secretKeyFrom: key, webhookSecretFrom: secret } } }\n';
 const SAMPLE_FARES = resolve('examples/sample-fares');
 
 /** Returns a function that prepares starts of one cluster. The fake terminal's date is 2026-11-22. */
-function starter() {
+function starter(services = '') {
   const folder = mkdtempSync(join(tmpdir(), 'railkv-start-'));
   mkdirSync(join(folder, 'data'));
   const node = "{ id: n1, peer: '127.0.0.1:7101', client: '127.0.0.1:7201', http: '127.0.0.1:7301' }";
-  const yaml = `cluster: { name: test, replicas: 1, ackQuorum: 1 }\ninsecure: true\ndataDirectory: data\nnodes: [${node}]\n`;
+  const yaml = `cluster: { name: test, replicas: 1, ackQuorum: 1 }\ninsecure: true\ndataDirectory: data\nnodes: [${node}]\n${services}`;
   writeFileSync(join(folder, 'cluster.yaml'), yaml);
   const file = readClusterFile(join(folder, 'cluster.yaml'));
   return (values: Partial<TimetableValues>) =>
@@ -39,28 +41,80 @@ const cluster = (published: RunPlan[]) =>
 describe('start --feed', () => {
   it('publishes a week with the default seats, and suggests a journey that has a fare', async () => {
     const path = writeFeed(FARES);
-    const { feed, fares } = await starter()({ feed: path, from: '2026-12-01' });
+    const { feed, fareArguments } = await starter()({ feed: path, from: '2026-12-01' });
     const published: RunPlan[] = [];
     const screen = (await feed?.publish(cluster(published)))?.join('\n');
-    expect([fares, published.length]).toEqual([path, 13]);
+    expect([fareArguments, published.length]).toEqual([['--fares', path], 13]);
     expect(screen).toContain('every train has 240 seats of second class in 4 coaches');
     expect(feed?.example).toEqual({ train: 'ICE9', from: 'H', to: 'B', date: '2026-12-06' });
   });
 
   it('says how to add fares to a feed that has none', async () => {
     const { feed } = await starter()({ feed: writeFeed({}), from: '2026-12-01' });
-    expect((await feed?.publish(cluster([])))?.join('\n')).toMatch(/has no fares.*\n.*--fares FILE/);
+    expect((await feed?.publish(cluster([])))?.join('\n')).toMatch(
+      /has no fares.*\n.*--trial-fares\n.*--fares FILE/,
+    );
   });
 
   it('charges the same fares and keeps the grouping in later starts', async () => {
     const start = starter();
-    expect((await start({})).fares).toBe(SAMPLE_FARES);
+    expect((await start({})).fareArguments).toEqual(['--fares', SAMPLE_FARES]);
     const flat = { 'fare_attributes.txt': FARES['fare_attributes.txt'] };
     const wide = writeFeed({ ...routeForEachTrain(1_001), ...flat });
     (await start({ feed: wide, from: '2026-12-01', days: '1' })).remember();
-    expect((await start({})).fares).toBe(wide);
+    expect((await start({})).fareArguments).toEqual(['--fares', wide]);
     const later = await start({ feed: writeFeed(routeForEachTrain(3)), from: '2026-12-01' });
     expect(later.feed?.lineBy).toBe('train:8');
+  });
+
+  it("never charges the sample's fares for another feed", async () => {
+    const start = starter();
+    const first = await start({ feed: writeFeed({}), from: '2026-12-01' });
+    first.remember();
+    expect([first.fareArguments, (await start({})).fareArguments]).toEqual([['--no-fares'], ['--no-fares']]);
+  });
+
+  it('labels trial fares, and keeps them until there are real ones', async () => {
+    const start = starter();
+    const [bare, newer, priced] = [writeFeed({}), writeFeed({}), writeFeed(FARES)];
+    const from = '2026-12-01';
+    const steps: [Partial<TimetableValues>, string[]][] = [
+      [{ feed: bare, from }, ['--no-fares']],
+      [{ trialFares: true }, ['--trial-fares', bare]],
+      [{}, ['--trial-fares', bare]],
+      [{ feed: newer, from }, ['--trial-fares', newer]],
+      [{ fares: SAMPLE_FARES }, ['--fares', SAMPLE_FARES]],
+      [{ trialFares: true }, ['--trial-fares', newer]],
+      [{ feed: priced, from }, ['--fares', priced]],
+      [{}, ['--fares', priced]],
+    ];
+    for (const [values, expected] of steps) {
+      const { fareArguments, fareNotes, remember } = await start(values);
+      expect([fareArguments, fareNotes.join().includes('TRIAL FARES')]).toEqual([
+        expected,
+        expected[0] === '--trial-fares',
+      ]);
+      remember();
+    }
+  });
+
+  it('refuses trial fares without a feed, and with a provider that takes real money', async () => {
+    await expect(starter()({ trialFares: true })).rejects.toThrow('no feed was given');
+    const start = starter(STRIPE);
+    await expect(start({ feed: writeFeed({}), from: '2026-12-01', trialFares: true })).rejects.toThrow(
+      'only for the sandbox bank',
+    );
+  });
+
+  it('remembers the fare product that is sold', async () => {
+    const start = starter();
+    const feed = writeFeed({
+      'fare_products.txt': 'fare_product_id,amount,currency\nsingle,12,EUR\nmonth,180,EUR\n',
+      'fare_leg_rules.txt': 'fare_product_id\nsingle\nmonth\n',
+    });
+    await expect(start({ feed, from: '2026-12-01' })).rejects.toThrow('--fare-product ID');
+    (await start({ feed, from: '2026-12-01', fareProduct: ['single'] })).remember();
+    expect((await start({})).fareArguments).toEqual(['--fares', feed, '--fare-product', 'single']);
   });
 
   const PAST = {

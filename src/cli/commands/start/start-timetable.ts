@@ -1,25 +1,28 @@
 /** Decides which timetable `railkv start` publishes and which fares it charges: the sample's, or the user's own. */
-import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { type Command, Option } from 'commander';
+import type { SoldFares } from '../../../fares/fare-table.js';
+import { TRIAL_FARES_TEXT } from '../../../fares/trial-fares.js';
 import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { soldFareOptions } from '../../fare-options.js';
 import type { Terminal } from '../../terminal.js';
 import { type FeedValues, feedOptions } from '../timetable/feed-options.js';
 import { type OwnFeed, readOwnFeed } from './own-feed.js';
-import { rememberedFeed, rememberFeed } from './remembered-feed.js';
+import { hasRememberedFeed, rememberedFeed, rememberFeed } from './remembered-feed.js';
+import { type FareValues, fareArguments, keptSettings, ownFares, usesSandboxBank } from './start-fares.js';
 
-export interface TimetableValues extends Partial<FeedValues> {
-  readonly feed?: string;
-  readonly fares?: string;
+export interface TimetableValues extends Partial<FeedValues>, FareValues, SoldFares {
   readonly services: boolean;
 }
 
 export interface StartTimetable {
   /** Undefined without --feed. */
   readonly feed: OwnFeed | undefined;
-  /** The path of the fares, which applies unless the cluster file names others. */
-  readonly fares: string;
+  /** The options of `railkv services` that select the fares. */
+  readonly fareArguments: readonly string[];
+  /** The lines for the start screen that label trial fares. */
+  readonly fareNotes: readonly string[];
   /** Stores the choices for later starts. The data directory must exist. */
   remember(): void;
 }
@@ -36,6 +39,11 @@ export function addTimetableOptions(command: Command): void {
     new Option('--fares <path>', 'charge these fares: a table, a folder of tables, or a GTFS feed').conflicts(
       'services',
     ),
+    new Option(
+      '--trial-fares',
+      'for a feed without fares: charge invented fares by distance, through the sandbox bank only',
+    ).conflicts(['fares', 'services']),
+    ...soldFareOptions(),
     ...readingOptions(),
   ];
   for (const option of options) command.addOption(option.helpGroup('Your own timetable:'));
@@ -51,9 +59,14 @@ export async function startTimetable(
   examples: string,
   terminal: Terminal,
 ): Promise<StartTimetable> {
-  const configured = file.config.services?.fares;
-  checkValues(given, file);
-  const values = { ...rememberedFeed(file.places.data), ...given };
+  const services = file.config.services;
+  const stray = readingOptions().find((option) => option.attributeName() in given);
+  if (given.feed === undefined && stray !== undefined)
+    throw new UsageError(
+      `${stray.long} applies only to a GTFS feed, but no feed was given`,
+      'add --feed PATH',
+    );
+  const values = { ...keptSettings(given, rememberedFeed(file.places.data), file), ...given };
   const feed =
     given.feed === undefined
       ? undefined
@@ -61,35 +74,44 @@ export async function startTimetable(
           path: given.feed,
           values: { ...values, from: values.from ?? 'tomorrow', days: values.days ?? '7' },
           defaultLayout: join(examples, 'layouts', 'one-class.yaml'),
-          fares: configured ?? values.fares,
+          fares: services?.fares ?? values.fares,
+          sold: {
+            fareProduct: values.fareProduct ?? services?.fareProducts,
+            fareMedium: values.fareMedium ?? services?.fareMedium,
+          },
+          trial: given.trialFares
+            ? 'given'
+            : values.trialFares
+              ? 'remembered'
+              : usesSandboxBank(file)
+                ? 'possible'
+                : 'impossible',
           earlierFeed: values.feedWithFares,
           hasServices: given.services,
           terminal,
         });
-  const feedWithFares = feed?.hasFares === true ? given.feed : values.feedWithFares;
+  // The fares of a feed end a trial that an earlier start began.
+  const saved =
+    feed?.hasFares === true ? { ...values, feedWithFares: given.feed, trialFares: undefined } : values;
+  const isSample = !hasRememberedFeed(file.places.data) && (given.feed ?? given.fares) === undefined;
+  const fares = isSample ? { fares: join(examples, 'sample-fares') } : ownFares(saved);
+  const isTrial = fares.isTrial === true && services?.fares === undefined && given.services;
+  if (isTrial && !usesSandboxBank(file))
+    throw new UsageError(
+      `trial fares are only for the sandbox bank, but ${file.config.file} sends payments to ${services?.payments?.provider}`,
+      'give your real fares with --fares PATH',
+    );
   return {
     feed,
-    fares: resolve(values.fares ?? feedWithFares ?? join(examples, 'sample-fares')),
+    fareArguments: fareArguments(fares, file),
+    fareNotes: isTrial ? TRIAL_NOTES : [],
     remember() {
-      if (given.feed === undefined && given.fares === undefined) return;
-      rememberFeed(file.places.data, { ...values, feedWithFares, lineBy: feed?.lineBy ?? values.lineBy });
+      if (!isSample) rememberFeed(file.places.data, { ...saved, lineBy: feed?.lineBy ?? values.lineBy });
     },
   };
 }
 
-function checkValues(given: TimetableValues, { config }: ClusterFile): void {
-  const stray = readingOptions().find((option) => option.attributeName() in given);
-  if (given.feed === undefined && stray !== undefined)
-    throw new UsageError(
-      `${stray.long} applies only to a GTFS feed, but no feed was given`,
-      'add --feed PATH',
-    );
-  if (given.fares === undefined) return;
-  if (config.services?.fares !== undefined)
-    throw new UsageError(
-      `--fares is given, and ${config.file} has services.fares too`,
-      'remove one of the two',
-    );
-  if (!existsSync(given.fares))
-    throw new UsageError(`there is no file or folder ${given.fares}`, 'correct the path of --fares');
-}
+const TRIAL_NOTES = [
+  `TRIAL FARES: the prices are invented (${TRIAL_FARES_TEXT})`,
+  '  later starts keep them, until you give --fares PATH or a feed that has fares',
+];

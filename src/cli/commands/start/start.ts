@@ -41,7 +41,8 @@ interface StartValues extends TimetableValues {
 const NOTES = `The first start creates the nodes' directories and publishes a sample timetable. Later starts reuse the data. If only some nodes
 have a directory, the command fails and creates nothing.
 With --feed, your own GTFS feed is published in place of the sample, and its fares are charged. Every train has 240 seats of second class
-unless you give --layout. Later starts remember the feed and its fares.
+unless you give --layout. If the feed has no fares, --trial-fares invents some, which the shop labels as such. Later starts remember
+the feed and its fares.
 Further dates of the sample or the feed are published at each start and every hour, so the same number of days stays on sale.
 Ctrl-C or SIGTERM stops all nodes cleanly. A second signal kills them, which loses nothing that was acknowledged.
 The order, payment and notification services run too, with a bank that takes no real money (.railkv/bank). Notifications to buyers
@@ -77,6 +78,7 @@ export function addStart(parent: Command, cli: Cli): void {
         [
           'railkv start',
           'railkv start --feed gtfs.zip',
+          'railkv start --feed gtfs.zip --trial-fares',
           'railkv start --secure',
           'railkv start --config big.yaml --no-sample',
         ],
@@ -124,7 +126,9 @@ export function addStart(parent: Command, cli: Cli): void {
               nowMs: () => performance.now(),
               wait,
               signals,
-              sidecars: values.services ? sidecarsOf(file, timetable.fares, host, terminal) : undefined,
+              sidecars: values.services
+                ? sidecarsOf(file, timetable.fareArguments, host, terminal)
+                : undefined,
               web: values.services && values.web ? webOf(file, host, terminal) : undefined,
             },
           );
@@ -136,9 +140,22 @@ export function addStart(parent: Command, cli: Cli): void {
     );
 }
 
-function sidecarsOf(file: ClusterFile, fares: string, { main }: CliHost, terminal: Terminal): Sidecars {
+function sidecarsOf(
+  file: ClusterFile,
+  fareArguments: readonly string[],
+  { main }: CliHost,
+  terminal: Terminal,
+): Sidecars {
   const rules = join(packageRoot(main), 'examples', 'sample-rules.yaml');
-  return new Sidecars({ file, main, fares, rules, freePort, wait, say: (text) => terminal.out(text) });
+  return new Sidecars({
+    file,
+    main,
+    fareArguments,
+    rules,
+    freePort,
+    wait,
+    say: (text) => terminal.out(text),
+  });
 }
 
 function webOf(file: ClusterFile, { main }: CliHost, terminal: Terminal): WebSidecar {

@@ -10,6 +10,9 @@ export function describeFares(coverage: FareCoverage): string[] {
   return [
     `the feed has fares in ${fares.currency} (GTFS-Fares v${fares.version}) for ${priced} of ${plural(journeys, 'journey')}, the same in every class`,
     ...examples.map((example) => `  no fare for ${example}`),
+    ...(fares.version === 2 && examples.some((example) => example.includes('two fares apply'))
+      ? ['  to choose between fares, name the ones that you sell with --fare-product ID or --fare-medium ID']
+      : []),
     ...fares.leftOut.map((part) => `  not used: ${part}`),
   ];
 }

@@ -1,6 +1,7 @@
 /** `railkv timetable import`: registers the rail lines of a GTFS feed and puts its runs (one for each train and date) on sale. */
 import type { Command } from 'commander';
 import { RailkvError } from '../../../client/index.js';
+import type { SoldFares } from '../../../fares/fare-table.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
@@ -22,6 +23,7 @@ import { readSource } from '../../../timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { type Cli, examples } from '../../cli.js';
+import { soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
@@ -35,7 +37,7 @@ import { type PublishFlags, publishOptions, publishValues, saleRules } from './p
 import { publishWithProgress } from './publish-with-progress.js';
 import { layoutFor } from './saved-layout.js';
 
-interface ImportValues extends FeedValues, PublishFlags {
+interface ImportValues extends FeedValues, PublishFlags, SoldFares {
   readonly opensDays?: string;
   readonly amend?: true;
   readonly yes?: true;
@@ -68,7 +70,7 @@ export function addImport(timetable: Command, cli: Cli): void {
     .argument('<path>', 'folder or .zip of the feed')
     .requiredOption('--from <date>', 'first service date in the feed: 2016-03-10, today, +1d')
     .option('--days <n>', 'number of service dates to import', '1');
-  for (const option of feedOptions()) command.addOption(option);
+  for (const option of [...feedOptions(), ...soldFareOptions()]) command.addOption(option);
   publishOptions(command)
     .option(
       '--opens-days <n>',
@@ -115,7 +117,7 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   const consent = consentOf(values);
   const source = sourceOptions(path, { ...values, layout: layoutFor(values, invocation) }, terminal.now());
   const plan = await readSource({ ...source, lines: values.line, railway: flags.railway });
-  const feed = { path, plan, fares: await checkFeedFares(path, plan) };
+  const feed = { path, plan, fares: await checkFeedFares(path, plan, values) };
   const { saleOf, warnings } = await saleSchedule(rules, plan, source.encoding);
   for (const warning of warnings) invocation.note(`warning: ${warning}\n`);
   const how = { ...flags, saleOf };

@@ -4,15 +4,18 @@ import { RailkvError, type SampleJourney, stationName } from '../../../client/in
 import { addDays } from '../../../proto/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { LoadCache } from '../../sales/load-cache.js';
-import type { OfferQuery } from '../../sales/sales.js';
+import type { OfferQuery, PricedOffer } from '../../sales/sales.js';
 import { type IconName, icon } from '../parts/icons.js';
 import { render } from '../parts/layout.js';
 import { type SearchErrors, STATION_LENGTH_MAX, searchForm } from '../parts/search-form.js';
-import { type Html, optional, type Shop, type View } from '../view.js';
+import type { Html, Shop, View } from '../view.js';
 
 const JOURNEYS_MS = 60_000;
+const JOURNEYS_SHOWN = 6;
+/** More journeys are examined than shown, because some may have no fare or no seat left. */
+const CANDIDATES_MAX = 24;
 
-/** Journeys that a visitor who knows no station can open with one click. */
+/** Journeys that can be bought, which a visitor who knows no station can open with one click. */
 export class Starters {
   readonly #cache: LoadCache<readonly SampleJourney[]>;
 
@@ -24,10 +27,14 @@ export class Starters {
     });
   }
 
-  /** Returns undefined if the cluster does not respond, because the search form is useful without the journeys. */
+  /**
+   * Returns an empty list if no train will run. Returns undefined if the cluster does not respond or no candidate can be bought,
+   * because the search form is useful without the journeys.
+   */
   async journeys(): Promise<readonly SampleJourney[] | undefined> {
     try {
-      return await this.#cache.get('', () => this.#load());
+      const journeys = await this.#cache.get('', () => this.#load());
+      return journeys.length === 0 ? undefined : journeys;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       return error.reason === 'RUN_NOT_FOUND' ? [] : undefined;
@@ -35,21 +42,38 @@ export class Starters {
   }
 
   async #load(): Promise<readonly SampleJourney[]> {
-    const { gateway, sales } = this.shop;
-    const journeys = await gateway.railkv.tickets.sampleJourneys();
+    const journeys = await this.shop.gateway.railkv.tickets.sampleJourneys({ limit: CANDIDATES_MAX });
     // An empty list is thrown as an error, because the cache keeps an error for only a second. Journeys then appear as soon as
     // the first trains are published.
     if (journeys.length === 0) throw new RailkvError('RUN_NOT_FOUND', 'no train will run');
-    // A sample journey has the date of its next train, which may be the last train of that day. Prefer the following day if it
-    // has trains on sale, because the visitor then sees a whole day's trains.
-    const fuller = async (journey: SampleJourney): Promise<SampleJourney> => {
-      const date = addDays(journey.date, 1);
-      const found = await optional(sales.search({ from: journey.from.code, to: journey.to.code, date }));
-      return found?.offers.some(({ sale }) => sale === 'open') ? { ...journey, date } : journey;
-    };
-    return await Promise.all(journeys.map(fuller));
+    const found: SampleJourney[] = [];
+    for (let at = 0; at < journeys.length && found.length < JOURNEYS_SHOWN; at += JOURNEYS_SHOWN) {
+      const batch = journeys.slice(at, at + JOURNEYS_SHOWN);
+      found.push(...(await Promise.all(batch.map((journey) => this.#onSale(journey)))).flat());
+    }
+    return found.slice(0, JOURNEYS_SHOWN);
+  }
+
+  /**
+   * Returns the journey on a date on which it can be bought, or nothing. A sample journey has the date of its next train, which may
+   * be the last train of that day. The following day is preferred, because the visitor then sees a whole day's trains.
+   */
+  async #onSale(journey: SampleJourney): Promise<SampleJourney[]> {
+    for (const date of [addDays(journey.date, 1), journey.date]) {
+      const { offers, pricesMissing } = await this.shop.sales.search({
+        from: journey.from.code,
+        to: journey.to.code,
+        date,
+      });
+      if (offers.some(canBeBought)) return [{ ...journey, date }];
+      if (pricesMissing) throw new RailkvError('SERVICES_AWAY', 'no order service responded');
+    }
+    return [];
   }
 }
+
+const canBeBought = ({ sale, classes }: PricedOffer): boolean =>
+  sale === 'open' && classes.some(({ price, seatsLeft }) => price !== undefined && seatsLeft > 0);
 
 export async function showSearch(view: View, starters: Starters): Promise<Response> {
   await view.visitor();

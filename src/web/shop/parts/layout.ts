@@ -31,7 +31,7 @@ ${STYLESHEETS.map((name) => html`<link rel="stylesheet" href="${view.asset(name)
 <body>
 <a class="skip" href="#content">${texts.skipToContent}</a>
 ${masthead(view)}
-<main id="content" tabindex="-1">${content}</main>
+<main id="content" tabindex="-1">${view.hasTrialFares && html`<div class="wrap trial">${notice('warn', texts.trialFares)}</div>`}${content}</main>
 <footer class="footer"><div class="wrap row spread"><b>railkv</b><span>${texts.footer}</span></div></footer>
 </body>
 </html>`;

@@ -52,6 +52,10 @@ const TEXTS = {
   findTrains: both('Find trains', '查询车票'),
   sampleJourneys: both('Or start with one of these journeys', '或从这些线路开始'),
   noTimetable: both('No trains are on sale yet. Please come back later.', '暂无车次发售，请稍后再来。'),
+  trialFares: both(
+    'Trial fares: these prices are invented, and are not the railway’s fares. No real money is taken, and the tickets are not valid for travel.',
+    '试用票价：所示价格为虚构，并非铁路的实际票价。不会收取真实款项，车票不能用于乘车。',
+  ),
   enterStation: both('Enter a city or station.', '请输入城市或车站。'),
   enterDate: both('Enter a date as year, month and day.', '请按年、月、日输入日期。'),
   sameStations: both('Choose two different stations.', '出发地和目的地不能相同。'),

@@ -1,0 +1,68 @@
+/** Decides which fares `railkv start` charges, from its options and from those that earlier starts remembered. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { FareOrigin } from '../../../fares/fare-origin.js';
+import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
+import { UsageError } from '../../../text/usage-error.js';
+import type { RememberedFeed } from './remembered-feed.js';
+
+export interface FareValues {
+  readonly feed?: string;
+  readonly fares?: string;
+  readonly trialFares?: true;
+}
+
+/**
+ * Returns the remembered settings without the fares that this start's options replace.
+ * @throws UsageError if the options contradict each other or the cluster file
+ */
+export function keptSettings(
+  given: FareValues,
+  remembered: RememberedFeed,
+  { config }: ClusterFile,
+): RememberedFeed {
+  if (given.fares === undefined && given.trialFares === undefined) return remembered;
+  if (config.services?.fares !== undefined)
+    throw new UsageError(
+      `${given.trialFares ? '--trial-fares' : '--fares'} is given, and ${config.file} has services.fares too`,
+      'remove one of the two',
+    );
+  if (given.fares !== undefined && !existsSync(given.fares))
+    throw new UsageError(`there is no file or folder ${given.fares}`, 'correct the path of --fares');
+  if (given.trialFares && (given.feed ?? remembered.feed) === undefined)
+    throw new UsageError(
+      '--trial-fares applies only to a GTFS feed, but no feed was given',
+      'add --feed PATH',
+    );
+  return { ...remembered, fares: undefined, feedWithFares: undefined, trialFares: undefined };
+}
+
+/** Returns the user's fares. They have no path if the user's feed has none, because the sample's fares fit only the sample. */
+export function ownFares({
+  fares,
+  feedWithFares,
+  trialFares,
+  feed,
+  fareProduct,
+  fareMedium,
+}: RememberedFeed): FareOrigin {
+  if (trialFares === true) return { fares: feed, isTrial: true };
+  return { fares: fares ?? feedWithFares, fareProduct, fareMedium };
+}
+
+export const usesSandboxBank = ({ config }: ClusterFile): boolean =>
+  (config.services?.payments?.provider ?? 'sandbox') === 'sandbox';
+
+/** Returns the options of `railkv services` that select these fares. Fares in the cluster file take precedence. */
+export function fareArguments(
+  { fares, isTrial, fareProduct = [], fareMedium }: FareOrigin,
+  { config }: ClusterFile,
+): string[] {
+  const origin =
+    fares === undefined ? ['--no-fares'] : [isTrial === true ? '--trial-fares' : '--fares', resolve(fares)];
+  return [
+    ...(config.services?.fares === undefined ? origin : []),
+    ...fareProduct.flatMap((id) => ['--fare-product', id]),
+    ...(fareMedium === undefined ? [] : ['--fare-medium', fareMedium]),
+  ];
+}

@@ -1,0 +1,13 @@
+/** The options with which a railway names the fares that it sells, if its GTFS feed offers several for one journey. */
+import { Option } from 'commander';
+
+const collect = (id: string, earlier: readonly string[] = []): string[] => [...earlier, id];
+
+/** Their values form a `SoldFares`. */
+export const soldFareOptions = (): Option[] => [
+  new Option(
+    '--fare-product <id>',
+    "charge only this fare_product_id of a feed's fares (repeatable)",
+  ).argParser(collect),
+  new Option('--fare-medium <id>', "charge the prices for this fare_media_id of a feed's fares"),
+];
