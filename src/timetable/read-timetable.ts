@@ -14,6 +14,7 @@ import type { TripProblem } from './calls.js';
 import { checkPeriod } from './feed-period.js';
 import { openFeed } from './feed-source.js';
 import { Findings, TimetableError } from './finding.js';
+import { groupBy } from './group-by.js';
 import type { SeatLayout } from './layout/seat-layouts.js';
 import { RefusalList } from './refusal-list.js';
 import { readAgencies, readRoutes } from './routes.js';
@@ -21,6 +22,7 @@ import { displayName, lengthProblem, limitProblem } from './run-limits.js';
 import { nameRuns } from './run-names.js';
 import { dayStartMs } from './service-day.js';
 import { type FeedStation, publishedId, readStations } from './stations.js';
+import { readInSeatTransfers, ThroughTrains } from './through-trains.js';
 import type {
   PlannedDate,
   PlannedLine,
@@ -81,6 +83,7 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
       calendar,
       stations,
       trips,
+      throughTrains: new ThroughTrains(trips, await readInSeatTransfers(feed, findings)),
       lines,
       from,
       as,
@@ -108,6 +111,7 @@ interface PlannerInput {
   /** By stop_id. */
   readonly stations: ReadonlyMap<string, FeedStation>;
   readonly trips: readonly FeedTrip[];
+  readonly throughTrains: ThroughTrains;
   /** The lines that have a route of one of the selected transport modes. */
   readonly lines: ReadonlySet<string>;
   readonly from: string;
@@ -130,7 +134,7 @@ interface Named extends Planned {
 class Planner {
   readonly #input: PlannerInput;
   readonly #refusals = new RefusalList();
-  /** The line and train number of each rejected trip, joined by a newline. */
+  /** The numbers and times of the rejected trips on each date, by which `leavesOut` recognises them. */
   readonly #leftOut = new Set<string>();
   readonly #dates: {
     feedDate: string;
@@ -158,9 +162,7 @@ class Planner {
   plan(): TimetablePlan {
     const { options, findings, timezone } = this.#input;
     const wanted = options.lines === undefined ? undefined : new Set(options.lines);
-    const sold = this.#input.trips.filter((trip) => wanted?.has(trip.route.line) ?? true);
-    for (const planned of sold.map((trip) => this.#checkTrip(trip)))
-      if (planned !== undefined) this.#place(planned);
+    this.#placeTrains(wanted);
     for (const date of this.#dates) this.#nameRunsOf(date);
     const runCount = this.#dates.reduce((sum, date) => sum + date.runs.length, 0);
     this.#reportEmptyDates(runCount);
@@ -169,12 +171,24 @@ class Planner {
     function* trips(): IterableIterator<PlannedTrip> {
       for (const { feedDate, date, dayStartMs: start, runs } of dates)
         for (const each of runs) {
-          const { id, route, repeated, sequences } = each.trip;
-          const run = { line: published(route.line), train: each.train, date };
-          yield { planned: runOf(each, run, start, timezone), id, feedDate, repeated, sequences };
+          const plan = (named: Named): PlannedRun =>
+            runOf(
+              named,
+              { line: published(named.trip.route.line), train: named.train, date },
+              start,
+              timezone,
+            );
+          const { id, number, repeated, sequences, parts } = each.trip;
+          const whole = { planned: plan(each), id, number, feedDate, repeated, sequences };
+          if (parts === undefined) yield whole;
+          for (const { trip, first } of parts ?? []) {
+            const layout = options.layouts.layoutOf(layoutKey(trip)) ?? each.layout;
+            const part = { first, alone: plan({ trip, layout, train: trip.train }), number: trip.number };
+            yield { ...whole, id: trip.id, sequences: trip.sequences, part };
+          }
         }
     }
-    return {
+    const result: TimetablePlan = {
       timezone,
       dates: dates.map(
         ({ feedDate, date, dayStartMs: start, runs }): PlannedDate => ({
@@ -193,33 +207,61 @@ class Planner {
       refusedCount: this.#refusals.count,
       findings: findings.list(),
       findingCounts: findings.counts(),
-      leavesOut: ({ line, train }) =>
-        numbersOf(train).some((number) => this.#leftOut.has(`${line}\n${number}`)),
+      stations: [...new Set(this.#input.stations.values())],
+      leavesOut: ({ run, departureMs, arrivalMs }) => {
+        const seconds = (ms: number): number => (ms - dayStartMs(run.date, timezone)) / 1_000;
+        const numbers = numbersOf(run.train).flatMap((each) => [
+          `number ${each}\n`,
+          `number ${each}\n${run.line}`,
+        ]);
+        const ends = [`from ${seconds(departureMs)}`, `to ${seconds(arrivalMs)}`];
+        return [...numbers, ...ends, ends.join(' ')].some((key) => this.#leftOut.has(`${run.date} ${key}`));
+      },
+      withAllLines: () =>
+        wanted === undefined
+          ? result
+          : new Planner({
+              ...this.#input,
+              options: { ...options, lines: undefined },
+              findings: new Findings(),
+            }).plan(),
       *runs() {
-        for (const { planned } of trips()) yield planned;
+        for (const { planned, part } of trips()) if ((part?.first ?? 0) === 0) yield planned;
       },
       trips,
       stationOf: (stopId) => this.#input.stations.get(stopId)?.code,
     };
+    return result;
+  }
+
+  /** Lists the trains of each date. A through train belongs to the line of its first part. */
+  #placeTrains(lines: ReadonlySet<string> | undefined): void {
+    const { trips, calendar, throughTrains } = this.#input;
+    const byDay = groupBy(trips, ({ service }) => calendar.daysOf(service));
+    const trains = this.#dates.map((_, day) =>
+      throughTrains.join(byDay.get(day) ?? []).filter(({ route }) => lines?.has(route.line) ?? true),
+    );
+    const daysOf = groupBy(trains.keys(), (day) => trains[day] ?? []);
+    for (const [trip, days] of [...daysOf].sort(([a], [b]) => a.fileLine - b.fileLine)) {
+      const planned = this.#checkTrip(trip, days);
+      if (planned !== undefined) for (const day of days) this.#dates[day]?.planned.push(planned);
+    }
   }
 
   /** Makes the checks that do not depend on the date, and selects the layout. @returns undefined if the trip is rejected */
-  #checkTrip(trip: FeedTrip): Planned | undefined {
-    const days = this.#input.calendar.daysOf(trip.service);
+  #checkTrip(trip: FeedTrip, days: readonly number[]): Planned | undefined {
     const refuse = (problem: TripProblem): undefined =>
-      this.#refuse(trip, problem, this.#dates[days[0] ?? 0]?.date ?? '', days.length);
+      this.#refuse(
+        trip,
+        problem,
+        days.map((day) => this.#dates[day]?.date ?? ''),
+      );
     const problem = trip.problem ?? limitProblem(trip, this.#input.options.railway);
     if (problem !== undefined) return refuse(problem);
-    const { line, id: route } = trip.route;
-    const layout = this.#input.options.layouts.layoutOf({ line, route, train: trip.train });
+    const layout = this.#input.options.layouts.layoutOf(layoutKey(trip));
     if (layout !== undefined) return { trip, layout };
-    const message = `no rule of the layout file fits train ${trip.train} of line ${line}`;
+    const message = `no rule of the layout file fits train ${trip.train} of line ${trip.route.line}`;
     return refuse({ reason: 'NO_LAYOUT', file: 'trips.txt', fileLine: trip.fileLine, message });
-  }
-
-  #place(planned: Planned): void {
-    for (const day of this.#input.calendar.daysOf(planned.trip.service))
-      this.#dates[day]?.planned.push(planned);
   }
 
   #nameRunsOf(date: { date: string; planned: Planned[]; runs: readonly Named[] }): void {
@@ -232,13 +274,13 @@ class Planner {
         fileLine: trip.fileLine,
         message,
       };
-      this.#refuse(trip, problem, date.date, 1);
+      this.#refuse(trip, problem, [date.date]);
     }
     date.planned = [];
     date.runs = named.filter(({ trip, train }) => {
       const problem = lengthProblem(trip, train);
       if (problem === undefined) this.#countLine(trip);
-      else this.#refuse(trip, problem, date.date, 1);
+      else this.#refuse(trip, problem, [date.date]);
       return problem === undefined;
     });
   }
@@ -270,14 +312,23 @@ class Planner {
       }));
   }
 
-  #refuse(trip: FeedTrip, problem: TripProblem, date: string, runs: number): undefined {
-    const { line } = trip.route;
+  #refuse(trip: FeedTrip, problem: TripProblem, dates: readonly string[]): undefined {
+    const { id, train, number, route, span, parts } = trip;
+    const { modes = ['rail'], railway } = this.#input.options;
+    const toS = parts?.at(-1)?.trip.span.toS ?? span.toS;
+    // A bus may have the number of a train, so it stands only for a run of its own line.
+    const scope = modes.includes(route.mode) ? '' : publishedId(railway)(route.line);
+    const keys = [
+      ...numbersOf(train).map((each) => `number ${each}\n${scope}`),
+      `from ${span.fromS} to ${toS}`,
+      // A faulty trip may have lost one of its ends.
+      ...(number === '' && trip.problem !== undefined ? [`from ${span.fromS}`, `to ${toS}`] : []),
+    ];
     // `#leftOut` records the trains that have no planned run. A rejected duplicate is not added, because its other trip is
     // planned.
     if (problem.reason !== 'NUMBER_TAKEN')
-      for (const number of numbersOf(trip.train))
-        this.#leftOut.add(`${publishedId(this.#input.options.railway)(line)}\n${number}`);
-    this.#refusals.add({ ...problem, line, train: trip.train, date, trip: trip.id }, runs);
+      for (const date of dates) for (const key of keys) this.#leftOut.add(`${date} ${key}`);
+    this.#refusals.add({ ...problem, line: route.line, train, date: dates[0] ?? '', trip: id }, dates.length);
   }
 
   #reportEmptyDates(runCount: number): void {
@@ -307,6 +358,8 @@ class Planner {
       );
   }
 }
+
+const layoutKey = ({ route, train }: FeedTrip) => ({ line: route.line, route: route.id, train });
 
 function datesAdvice({ first, last }: { first: string; last: string }, today: string): string {
   if (last <= today)

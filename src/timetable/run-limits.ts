@@ -3,16 +3,20 @@
  * that a feed gives directly are checked where they are read.
  */
 import { NAME_BYTES_MAX } from '../proto/placement-limits.js';
-import { STOP_TIME_S_MAX } from '../proto/run-limits.js';
+import { STOP_TIME_S_MAX, STOPS_MAX } from '../proto/run-limits.js';
 import type { TripProblem } from './calls.js';
 import { publishedId } from './stations.js';
 import type { FeedTrip } from './trips.js';
 
 /** The longest line id or train name, in characters, that the state machine accepts. */
-const NAME_LENGTH_MAX = 64;
+export const NAME_LENGTH_MAX = 64;
 
-/** Checks the prefixed line id, and the times that frequencies.txt may have shifted. */
+/** Checks the prefixed line id, the stops of a through train, and the times that frequencies.txt may have shifted. */
 export function limitProblem(trip: FeedTrip, railway: string | undefined): TripProblem | undefined {
+  if (trip.stations.length > STOPS_MAX) {
+    const message = `the through train has ${trip.stations.length} stops: a run has at most ${STOPS_MAX}`;
+    return { reason: 'TOO_MANY_STOPS', file: 'trips.txt', fileLine: trip.fileLine, message };
+  }
   if ((trip.times.at(-1) ?? 0) <= STOP_TIME_S_MAX)
     return lengthProblem(trip, publishedId(railway)(trip.route.line));
   const message = `the train ends more than ${STOP_TIME_S_MAX / 86_400} days after the start of its date`;

@@ -92,7 +92,8 @@ function disambiguatedName(
   return free ?? `${train}/${time}`;
 }
 
-function timeOf(seconds: number): string {
+/** Formats seconds since the start of the service day, such as 08:05 or 25:10:30. */
+export function timeOf(seconds: number): string {
   const parts = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60, seconds % 60];
   const text = parts.map((part) => String(part).padStart(2, '0'));
   return (parts[2] === 0 ? text.slice(0, 2) : text).join(':');

@@ -20,6 +20,8 @@ export interface FeedStation {
   readonly timezone: string;
   /** Aliases by which the station can also be found, the most useful first. */
   readonly also: readonly string[];
+  /** The ids and codes of the station and its platforms, with the railway's prefix. */
+  readonly ids: readonly string[];
   /** Explains why the station's identity or time zone is ambiguous, which rejects the trips that call there. Otherwise empty. */
   readonly unclear: string;
 }
@@ -101,6 +103,7 @@ export async function readStations(
       name,
       timezone: timezone ?? '',
       also: also.filter((text) => text !== code && text !== name).slice(0, ALTERNATIVE_NAMES_MAX),
+      ids: [...ids, ...served.map(({ id }) => id)].map(published),
       unclear:
         timezone === undefined ? `stop_timezone "${stop.timezone}" of ${name} is not a valid time zone` : '',
     };

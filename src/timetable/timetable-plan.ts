@@ -2,9 +2,10 @@
  * The options and the result of reading a timetable. The result lists the lines to register, and generates the runs lazily so
  * that they are never all in memory.
  */
-import type { LineRegistration, RunKey, RunPlan } from '../client/index.js';
+import type { LineRegistration, RunPlan, RunSummary } from '../client/index.js';
 import type { Finding, FindingCode } from './finding.js';
 import type { SeatLayouts } from './layout/seat-layouts.js';
+import type { FeedStation } from './stations.js';
 import type { Mode } from './transport-mode.js';
 
 export interface TimetableOptions {
@@ -100,12 +101,24 @@ export interface PlannedTrip {
   readonly planned: PlannedRun;
   /** The trip_id. */
   readonly id: string;
+  /** The train number of `planned`. It is empty if the feed has none, and the run is named after a trip_id. */
+  readonly number: string;
   /** The service date in the feed, YYYY-MM-DD. */
   readonly feedDate: string;
   /** True if frequencies.txt generates several runs from the trip, which differ in their first departure. */
   readonly repeated: boolean;
   /** The stop_sequence of each stop. Undefined where several rows of stop_times.txt were merged. */
   readonly sequences: readonly (number | undefined)[];
+  /** Present if the trip is one part of a through train. `planned` is then the whole train, and is shared by its parts. */
+  readonly part?: TripPart;
+}
+
+export interface TripPart {
+  /** The index in the whole train of the part's first stop. The trip's `sequences` start there. */
+  readonly first: number;
+  /** The part as a run of its own. */
+  readonly alone: PlannedRun;
+  readonly number: string;
 }
 
 export interface TimetablePlan {
@@ -122,14 +135,21 @@ export interface TimetablePlan {
   /** The first 1,000 warnings. */
   readonly findings: readonly Finding[];
   readonly findingCounts: ReadonlyMap<FindingCode, number>;
-  /** True if a train with this line and number was rejected. It may still run, so it must not be reported as cancelled. */
-  leavesOut(run: RunKey): boolean;
+  /** Every station of the feed, including those at which no planned run calls. */
+  readonly stations: readonly FeedStation[];
+  /**
+   * True if a rejected trip may be the published run, because it has the run's number, departure or arrival. That train may still
+   * run, so it must not be reported as cancelled.
+   */
+  leavesOut(run: Pick<RunSummary, 'run' | 'departureMs' | 'arrivalMs'>): boolean;
+  /** Returns the plan of all lines of the feed. It is this plan, unless the option `lines` selects some. */
+  withAllLines(): TimetablePlan;
   /**
    * Generates the runs lazily, ordered by date and then as in the feed. Every call yields the same runs. Runs with the same
    * layout share their coaches, which must not be modified.
    */
   runs(): IterableIterator<PlannedRun>;
-  /** Generates the same runs as `runs`, each with the identifiers of its GTFS trip. */
+  /** Generates the same runs as `runs`, each with the identifiers of its GTFS trip. A through train is generated once for each part. */
   trips(): IterableIterator<PlannedTrip>;
   /** Returns the code of the station to which a stop_id belongs. */
   stationOf(stopId: string): string | undefined;

@@ -24,6 +24,10 @@ export interface FeedTrip {
   route: FeedRoute;
   /** The train number that passengers know. Several trains on one day may share it. */
   train: string;
+  /** Like `train`, but empty if the feed gives no number, in which case `train` is the trip_id. */
+  number: string;
+  readonly block: string;
+  readonly headsign: string;
   readonly service: string;
   /** The stations at which the train calls, in order. */
   readonly stations: readonly FeedStation[];
@@ -38,6 +42,10 @@ export interface FeedTrip {
   readonly plainName: string;
   /** True if this is one of the trains that frequencies.txt generates from a trip. */
   readonly repeated: boolean;
+  /** The times of the trip's first and last row in stop_times.txt, in seconds, as far as they are valid. Rejected trips have them too. */
+  readonly span: { fromS: number; toS: number };
+  /** For a through train, its trips, each with the index of the station at which it starts. */
+  readonly parts?: readonly { readonly trip: FeedTrip; readonly first: number }[];
 }
 
 export interface FeedParts {
@@ -114,6 +122,10 @@ class TripReader {
         fileLine: row.line,
         route,
         train: route.number || numberOfTrip(row, numberBy),
+        number: '',
+        block: row.get('block_id'),
+        headsign: row.get('trip_headsign'),
+        span: { fromS: Number.POSITIVE_INFINITY, toS: -1 },
         service,
         stations: [],
         times: new Int32Array(0),
@@ -145,6 +157,7 @@ class TripReader {
     for (const trip of this.#trips.values()) {
       if (trip.problem !== undefined) trip.train ||= trip.id;
       if (trip.train === '' && !this.#hasShortNames) trip.train = numberOfRoute(trip.route);
+      trip.number = trip.train;
       if (trip.train === '') {
         trip.train = trip.id;
         const message = `trip ${trip.id} has no trip_short_name: its id is the train number (--number-by names another column)`;
@@ -185,6 +198,10 @@ class TripReader {
         findings.warn('UNKNOWN_TRIP', 'stop_times.txt', row.line, `trip "${id}" is not in trips.txt`);
       return;
     }
+    if (trip.problem !== undefined && !this.parts.modes.has(trip.route.mode)) return;
+    const { span } = trip;
+    span.fromS = Math.min(span.fromS, gtfsTime(row.get('departure_time')) ?? span.fromS);
+    span.toS = Math.max(span.toS, gtfsTime(row.get('arrival_time')) ?? span.toS);
     if (trip.problem !== undefined) return;
     const uses = readStopUses(row, findings);
     if (uses === undefined) return;

@@ -70,9 +70,6 @@ async function previewAmendment(
   if (isAmendedByStaff(present)) return 'both the staff and the timetable have changed it: amend it by hand';
   if (present.dayStartMs !== plan.dayStartMs || present.timezone !== plan.timezone)
     return 'the time zone of a run cannot be amended';
-  const stations = new Set(present.stops.map(({ station }) => station));
-  if (run.line !== plan.run.line && plan.stops.some(({ station }) => !stations.has(station)))
-    return `it is on sale under its former line, which may lack the new stations of ${plan.run.line}`;
   const { summary, ...fields } = differenceOf(present, plan);
   const amendment = { run, baseVersion: present.planVersion, reason: IMPORT_REASON, ...fields };
   const effects = await tickets.previewAmend(amendment);

@@ -5,10 +5,10 @@
 import type { Line, RailkvClient } from '../../client/index.js';
 import { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../../proto/placement-limits.js';
 import { UsageError } from '../../text/usage-error.js';
+import { Published } from '../match/published.js';
 import { publishedId } from '../stations.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { TRAIN_LINES_MAX, TrainLines } from '../train-lines.js';
-import { findStations, ownerOf } from './same-railway.js';
 
 /** An import creates more lines than this only if --line-by is given. */
 export const UNCONFIRMED_LINES_MAX = 1_000;
@@ -45,11 +45,12 @@ export async function exceededInCluster(
   const known = await client.tickets.lines();
   const registered = new Map(known.map(({ line, stations = 0 }) => [line, stations]));
   const earlier = new Map<string, number>();
+  const cluster = new Published(client.tickets);
   for (const { line, stations } of plan.lines) {
     const count = registered.get(line) ?? 0;
     if (count === 0 || count + stations.length <= STATIONS_PER_LINE_MAX) continue;
-    const found = await findStations(client, stations);
-    const shared = stations.filter(({ code }) => ownerOf(found, code)?.lines.includes(line)).length;
+    await cluster.lookUp(stations.map(({ code }) => code));
+    const shared = stations.filter(({ code }) => cluster.station(code)?.lines.includes(line)).length;
     earlier.set(line, count - shared);
   }
   return exceededLimits(plan, options, known, earlier);

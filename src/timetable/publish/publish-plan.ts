@@ -1,14 +1,13 @@
-/** Publishes the plan of a GTFS feed, after checking it against the cluster's limits and its other railways. */
+/** Publishes the plan of a GTFS feed, after matching it with the cluster and checking the cluster's limits. */
+import { type MatchOptions, matchFeed } from '../match/match-feed.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { exceededInCluster, type LimitOptions, refuseIfExceeded } from './line-limits.js';
 import { type PublishOptions, publishTimetable } from './publish.js';
-import { checkRailway, type RailwayOptions } from './same-railway.js';
-import { registrations } from './source.js';
 import type { Tally } from './tally.js';
 
 export interface PublishValues
   extends LimitOptions,
-    RailwayOptions,
+    MatchOptions,
     Pick<PublishOptions, 'saleOf' | 'isDryRun'> {
   /** False if the feed only adds trains, so that other trains on sale are not reported as cancelled. */
   readonly isWhole: boolean;
@@ -22,14 +21,12 @@ export async function publishPlan(
 ): Promise<Tally> {
   return await publishTimetable({
     ...env,
-    lines: registrations(plan),
-    runs: () => plan.runs(),
     saleOf: values.saleOf,
     isDryRun: values.isDryRun,
-    ...(values.isWhole && { whole: plan }),
-    check: async () => {
-      refuseIfExceeded(await exceededInCluster(env.client, plan, values));
-      return await checkRailway(env.client, plan.lines, values);
+    match: async (retry) => {
+      const feed = await matchFeed(env.client.tickets, plan, values, retry);
+      refuseIfExceeded(await retry(() => exceededInCluster(env.client, feed.timetable, values)));
+      return feed;
     },
   });
 }

@@ -6,12 +6,13 @@ import {
   planHash,
   RailkvError,
   type RunDetail,
-  type RunKey,
   type RunPlan,
   type RunSummary,
   type TicketsApi,
 } from '../../client/index.js';
-import { LINES_PER_BATCH, type PublishOptions, publicationId, publishTimetable } from './publish.js';
+import type { MatchedFeed } from '../match/match-feed.js';
+import { LINES_PER_BATCH, publicationId, publishTimetable } from './publish.js';
+import { nameOf } from './published-runs.js';
 import { refusedRuns } from './tally.js';
 
 const lineOf = (line: string) => ({ line, name: line, stations: [{ code: 'VNP', name: '北京南' }] });
@@ -25,65 +26,40 @@ const summaryOf = (plan: RunPlan) => ({
   planHash: planHash(plan),
 });
 
-/** As a list has it, with the names of its ends. */
-const listed = (plan: RunPlan, toName = plan.stops.at(-1)?.name ?? '') => ({
-  ...summaryOf(plan),
-  fromName: plan.stops[0]?.name ?? '',
-  toName,
-});
-const later = (plan: RunPlan, byMs: number): RunPlan => ({ ...plan, dayStartMs: plan.dayStartMs + byMs });
-const WHOLE: NonNullable<PublishOptions['whole']> = {
-  dates: [{ feedDate: '', date: '2026-12-01', dayStartMs: 0, runs: 1 }],
-  idleLines: [],
-  leavesOut: () => false,
-};
-
-/** Publishes the whole timetable of one line where other lines have trains already. @returns what was published, too */
-async function publishBeside(plans: readonly RunPlan[], there: readonly RunSummary[], whole = WHOLE) {
-  const published: string[] = [];
-  const { tally } = await publish(
-    ['88'],
-    plans,
-    {
-      runs: (line) => each(there.filter(({ run }) => run.line === line)),
-      run: () => Promise.resolve({ open: true } as RunDetail),
-      publish: (plan) => {
-        published.push(plan.run.train);
-        return Promise.resolve();
-      },
-    },
-    {
-      check: () =>
-        Promise.resolve({
-          lines: [...new Set(there.map(({ run }) => run.line))].filter((line) => line !== '88'),
-          names: new Map(),
-        }),
-      whole,
-    },
-  );
-  return { tally, published };
+/** The result of a matcher that pairs each plan with the run of the same key. */
+function matched(
+  lines: readonly string[],
+  plans: readonly RunPlan[],
+  there: readonly RunSummary[] = [],
+): MatchedFeed {
+  const runOf = (plan: RunPlan) => there.find(({ run }) => nameOf(run) === nameOf(plan.run));
+  return {
+    timetable: { lines: lines.map(lineOf), dates: [] } as unknown as MatchedFeed['timetable'],
+    runs: () =>
+      plans
+        .map((plan) => ({ plan, source: plan, number: '', there: runOf(plan), isForeign: false }))
+        .values(),
+    published: there,
+    missing: there.filter((run) => !plans.some((plan) => runOf(plan) === run)),
+    ambiguous: [],
+    lineIds: new Set(lines),
+  };
 }
 
 /** Publishes against `tickets`, in a time that only waiting moves. */
-async function publish(
-  lines: readonly string[],
-  plans: readonly RunPlan[],
-  tickets: Partial<TicketsApi>,
-  more?: Pick<PublishOptions, 'whole' | 'check'>,
-) {
+async function publish(lines: readonly string[], plans: readonly RunPlan[], tickets: Partial<TicketsApi>) {
+  const there: RunSummary[] = [];
+  for (const line of lines) for await (const run of tickets.runs?.(line) ?? []) there.push(run);
   let time = 0;
   const progress: number[] = [];
   const tally = await publishTimetable({
     client: fakeClient({
       tickets: {
         registerLines: (batch) => Promise.resolve({ lines: [], created: batch.length }),
-        runs: () => each([]),
         ...tickets,
       },
     }),
-    lines: lines.map(lineOf),
-    runs: () => plans,
-    ...more,
+    match: async () => matched(lines, plans, there),
     nowMs: () => time,
     wait: (ms) => {
       time += ms;
@@ -104,19 +80,6 @@ describe('an import', () => {
     expect(tally).toMatchObject({ alreadyThere: 0, otherPlan: [`jinghu G1 ${plan.run.date}`] });
     const closed = { runs: () => each([summaryOf({ ...plan, stops })]) };
     expect((await publish(['jinghu'], [{ ...plan, stops }], closed)).tally.alreadyThere).toBe(1);
-  });
-
-  it('registers the former names of stations as aliases', async () => {
-    const registered: unknown[] = [];
-    const tickets: Partial<TicketsApi> = {
-      registerLines: (batch) => {
-        registered.push(...batch.flatMap(({ stations }) => stations));
-        return Promise.resolve({ lines: [], created: 0 });
-      },
-    };
-    const check = () => Promise.resolve({ lines: [], names: new Map([['VNP', '北京永定门']]) });
-    await publish(['jinghu'], [], tickets, { check });
-    expect(registered).toEqual([{ code: 'VNP', name: '北京南', also: ['北京永定门'] }]);
   });
 
   it('registers all lines, in batches, before it publishes a run', async () => {
@@ -151,120 +114,19 @@ describe('an import', () => {
     expect(progress.at(-1)).toBe(2);
   });
 
-  it('skips a train that is published under another of its names, and no other train', async () => {
-    const there = ['4711', 'Star/old-id', '12.0'].map((train) => summaryOf(samplePlan('jinghu', train)));
-    const published: string[] = [];
-    const plans = [
-      { ...samplePlan('jinghu', '8471'), alsoCalled: ['4711'] },
-      samplePlan('jinghu', '12'),
-      samplePlan('jinghu', 'Star/new-id'),
-      { ...samplePlan('jinghu', 'Star/later'), dayStartMs: 1 },
-      { ...samplePlan('jinghu', '8472'), alsoCalled: ['4712'] },
-    ];
-    const { tally } = await publish(['jinghu'], plans, {
-      runs: () => each(there),
-      publish: (plan) => {
-        published.push(plan.run.train);
-        return Promise.resolve();
-      },
-    });
-    expect(published).toEqual(['Star/later', '8472']);
-    expect(tally).toMatchObject({ published: 2, alreadyThere: 3 });
-  });
-
-  it('treats a train with a new time and trip id as a change of the published one', async () => {
-    const [early, late] = [samplePlan('88', 'Star/t1'), samplePlan('88', 'Star/t2')].map(summaryOf);
-    const plans = [
-      later(samplePlan('88', 'Star/u1'), 300_000),
-      later(samplePlan('88', 'Star/u2'), 7_200_000),
-      later(samplePlan('88', 'Star/u3'), 9_000_000),
-    ];
-    const there = [early!, { ...late!, departureMs: late!.departureMs + 7_200_000 }];
-    const { tally, published } = await publishBeside(plans, there);
-    expect(tally.otherPlan).toEqual(['88 Star/t1 2026-12-01', '88 Star/t2 2026-12-01']);
-    expect(published).toEqual(['Star/u3']);
-  });
-
-  it('adds a train beside others of its number where the timetable only adds trains', async () => {
-    const published: string[] = [];
-    const { tally } = await publish(['jinghu'], [later(samplePlan('jinghu', 'Star'), 7_200_000)], {
-      runs: () => each(['Star/t1', 'Star/t2'].map((train) => summaryOf(samplePlan('jinghu', train)))),
-      publish: (plan) => {
-        published.push(plan.run.train);
-        return Promise.resolve();
-      },
-    });
-    expect(published).toEqual(['Star']);
-    expect(tally.otherPlan).toEqual([]);
-  });
-
-  it('tells trains of one number apart by where they go, if they run at the same times', async () => {
-    const [out, back] = ['t1', 't2'].map((id) => samplePlan('88', `Star/${id}`));
-    const turned = (plan: RunPlan): RunPlan => {
-      const [from, to] = plan.stops;
-      return {
-        ...plan,
-        stops: [
-          { ...from!, station: to!.station, name: to!.name },
-          { ...to!, station: from!.station, name: from!.name },
-        ],
-      };
-    };
-    const plans = [samplePlan('88', 'Star/u1'), turned(samplePlan('88', 'Star/u2'))];
-    const { tally, published } = await publishBeside(plans, [listed(out!), listed(turned(back!))]);
-    expect(published).toEqual([]);
-    expect(tally).toMatchObject({ alreadyThere: 2, cancelled: [] });
-  });
-
-  it("recognises a renumbered line if it has most of the old line's trains", async () => {
-    const there = [
-      ...['G1', 'G2', 'G3', 'G5', 'G6'].map((train) => listed(samplePlan('17', train))),
-      listed(samplePlan('other', 'G4'), 'Elsewhere'),
-      listed(samplePlan('other', 'G7')),
-    ];
-    const plans = [
-      samplePlan('88', 'G1'),
-      later(samplePlan('88', 'G2'), 300_000),
-      samplePlan('88', 'G4'),
-      samplePlan('88', 'G6'),
-    ];
-    // G5 is in the timetable, and cannot be published.
-    const whole = { ...WHOLE, leavesOut: ({ line, train }: RunKey) => line === '88' && train === 'G5' };
-    const { tally, published } = await publishBeside(plans, there, whole);
-    expect(tally).toMatchObject({ alreadyThere: 2, otherPlan: ['17 G2 2026-12-01'] });
-    expect(published).toEqual(['G4']);
-    expect(tally.cancelled).toMatchObject([{ line: '17', train: 'G3' }]);
-  });
-
-  it("does not claim another railway's line just because both list a through train", async () => {
-    const there = ['EC1', '2', '3'].map((train) => listed(samplePlan('harbour', train)));
-    const plans = [samplePlan('88', 'EC1'), later(samplePlan('88', '3'), 7_200_000), samplePlan('88', '4')];
-    const { tally, published } = await publishBeside(plans, [...there, listed(samplePlan('harbour', '5'))]);
-    expect(published).toEqual(['3', '4']);
-    expect(tally).toMatchObject({ alreadyThere: 1, otherPlan: [], cancelled: [] });
-  });
-
-  it('names trains on sale that the timetable does not have, on lines without any train too', async () => {
-    const [kept, gone, closed, other] = ['G1', 'G2', 'G3', 'G4'].map((train) => samplePlan('jinghu', train));
-    const idle = { ...samplePlan('huning', 'G7') };
-    const plans = { jinghu: [kept!, gone!, closed!, other!], huning: [idle] };
-    const whole = {
-      dates: [{ feedDate: '', date: '2026-12-01', dayStartMs: 0, runs: 1 }],
-      idleLines: ['huning', 'unknown'],
-      leavesOut: ({ train }: RunKey) => train === 'G4',
-    };
+  it('names trains on sale that the timetable does not have', async () => {
+    const [kept, gone, closed] = ['G1', 'G2', 'G3'].map((train) => samplePlan('jinghu', train));
+    const plans = { jinghu: [kept!, gone!, closed!], huning: [samplePlan('huning', 'G7')] };
     const there: Partial<TicketsApi> = {
-      lines: () => Promise.resolve([{ line: 'huning', name: 'huning', group: 3 }]),
       runs: (line) => each(plans[line as keyof typeof plans].map(summaryOf)),
       run: (run) => Promise.resolve({ open: run.train !== 'G3', inventory: [] } as unknown as RunDetail),
     };
-    const { tally } = await publish(['jinghu'], [kept!], there, { whole });
+    const { tally } = await publish(['jinghu', 'huning'], [kept!], there);
     expect(tally.cancelled.map(({ train }) => train)).toEqual(['G7', 'G2']);
     expect(renderTally(tally)).toContain('2 runs on sale that this timetable does not have on that date:');
     expect(unpublishedAdvice(tally).next).toContain(
       'railkv run cancel --line jinghu --train G2 --date 2026-12-01',
     );
-    expect((await publish(['jinghu'], [kept!], there)).tally.cancelled).toEqual([]);
   });
 
   it('retries through a leader failure with the same request id', async () => {
@@ -332,21 +194,16 @@ describe('an import', () => {
     expect([tally.retired, refusedRuns(tally)]).toEqual([1, 0]);
   });
 
-  it('reads a run that has no hash, lists only its date, and ignores a renamed station', async () => {
+  it('reads a run that has no hash, and ignores a renamed station', async () => {
     const plan = samplePlan('jinghu', 'G1');
     const { planHash: _, ...old } = summaryOf(plan);
-    const dates = new Set<string | undefined>();
     const tallyFor = async (there: RunPlan) => {
-      const runs: TicketsApi['runs'] = (_line, options) => {
-        dates.add(options?.date);
-        return each([old]);
-      };
+      const runs = () => each([old]);
       return (await publish(['jinghu'], [plan], { runs, run: async () => there as RunDetail })).tally;
     };
     const renamed = { ...plan, stops: plan.stops.map((stop) => ({ ...stop, name: 'Former' })) };
     expect(await tallyFor(renamed)).toMatchObject({ alreadyThere: 1 });
     expect((await tallyFor({ ...plan, coaches: [] })).otherPlan).toHaveLength(1);
-    expect([...dates]).toEqual([plan.run.date]);
   });
 
   it('lists a published run whose departure differs, without sending a publish request', async () => {
@@ -408,8 +265,7 @@ describe('an import', () => {
           },
         },
       }),
-      lines: [lineOf('jinghu')],
-      runs: () => [samplePlan('jinghu', 'G1')],
+      match: async () => matched(['jinghu'], [samplePlan('jinghu', 'G1')]),
       nowMs: () => time,
       wait: () => {
         time += 5_000;

@@ -17,11 +17,16 @@ import {
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
-import { ALTERNATIVE_NAMES_MAX } from '../../proto/station-names.js';
-import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
+import { addDays } from '../../proto/dates.js';
+import { matchesTrain } from '../../proto/train-names.js';
+import { dateIn } from '../../text/time-zones.js';
+import { groupBy } from '../group-by.js';
+import { recordAmbiguous } from '../match/ambiguity-record.js';
+import { publishedNumbers } from '../match/likeness.js';
+import type { MatchedFeed } from '../match/match-feed.js';
+import type { Retry } from '../match/published.js';
 import { compareRun, type Verdict } from './plan-difference.js';
-import { hasSameSchedule, nameOf, PublishedRuns } from './published-runs.js';
-import type { FormerNames } from './same-railway.js';
+import { hasSameSchedule, nameOf } from './published-runs.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
@@ -39,17 +44,9 @@ const STALL_REPORT_MS = 3_000;
 
 export interface PublishOptions {
   readonly client: RailkvClient;
-  readonly lines: readonly LineRegistration[];
-  /** Returns the runs to publish. It is called more than once and must yield the same runs each time. */
-  readonly runs: () => Iterable<PlannedRun>;
-  /**
-   * Present if the timetable lists every train of its lines and dates. A train that is on sale on those lines and dates but is
-   * missing from the timetable is then reported as cancelled. If absent, the timetable only adds trains.
-   */
-  readonly whole?: Pick<TimetablePlan, 'dates' | 'idleLines' | 'leavesOut'>;
-  /** Runs before anything is changed, and throws if the lines must not be registered. */
-  readonly check?: () => Promise<FormerNames>;
-  /** Returns the sale times of a run that is about to be published. */
+  /** Matches the timetable with the cluster. It runs before anything is changed, and throws if the timetable must not be published. */
+  readonly match: (retry: Retry) => Promise<MatchedFeed>;
+  /** Returns the sale times of a run that is about to be published. It gets the run in the feed's own ids. */
   readonly saleOf?: ((plan: RunPlan) => SaleTimes) | undefined;
   /** Compares only. The runs that would be published are counted as published. */
   readonly isDryRun?: boolean | undefined;
@@ -89,13 +86,18 @@ class Publication {
     const started = this.#options.nowMs();
     const stopTimer = this.#options.everySecond?.(() => this.#reportStall());
     try {
-      const former = await this.#withRetries(async () => this.#options.check?.());
-      if (this.#options.isDryRun !== true) await this.#registerLines(former?.names);
-      const own = await this.#ownLines();
-      const present = await this.#listPresent(new Set([...own, ...(former?.lines ?? [])]));
-      for (const summary of present.on(own)) this.#runsOn(summary.run.date).push(summary);
-      await this.#compareRuns(await this.#publishRuns(present));
-      await this.#findCancelled(present, own);
+      const { client, match, isDryRun = false, onProgress } = this.#options;
+      onProgress(0, 'matching the published runs');
+      const feed = await match((request) => this.#withRetries(request));
+      if (!isDryRun) await this.#registerLines(feed.timetable.lines);
+      for (const [date, runs] of groupBy(feed.published, ({ run }) => [run.date]))
+        this.#tally.days.set(date, runs);
+      for (const each of feed.ambiguous) this.#tally.ambiguous.push(each);
+      await this.#compareRuns(await this.#publishRuns(feed));
+      await this.#findCancelled(feed.missing);
+      const yesterday = addDays(dateIn('UTC', started), -1);
+      if (!isDryRun && this.#tally.left === 0)
+        await this.#withRetries(() => recordAmbiguous(client.kv, feed, yesterday));
     } finally {
       stopTimer?.();
     }
@@ -117,17 +119,9 @@ class Publication {
     return this.#options.nowMs() - this.#answeredMs > this.#giveUpAfterMs;
   }
 
-  async #registerLines(formerNames: FormerNames['names'] = new Map()): Promise<void> {
+  async #registerLines(planned: readonly LineRegistration[]): Promise<void> {
     const { client } = this.#options;
-    const lines = this.#options.lines.map((line) => ({
-      ...line,
-      stations: line.stations.map((station) => {
-        const former = formerNames.get(station.code);
-        return former === undefined
-          ? station
-          : { ...station, also: [former, ...(station.also ?? [])].slice(0, ALTERNATIVE_NAMES_MAX) };
-      }),
-    }));
+    const lines = planned.map(({ line, name, stations }) => ({ line, name, stations }));
     for (let at = 0; at < lines.length; at += LINES_PER_BATCH) {
       const batch = lines.slice(at, at + LINES_PER_BATCH);
       this.#options.onProgress(0, `registering lines ${at + 1} to ${at + batch.length}`);
@@ -137,49 +131,10 @@ class Publication {
     }
   }
 
-  /** Fetches the summaries of the runs that are already published on these lines, on the dates of the timetable. */
-  async #listPresent(lines: ReadonlySet<string>): Promise<PublishedRuns> {
-    const { client, whole } = this.#options;
-    const dates = new Set(whole?.dates.map(({ date }) => date));
-    if (whole === undefined) for (const { run } of this.#options.runs()) dates.add(run.date);
-    const present = new PublishedRuns();
-    const list = async (line: string, date: string): Promise<RunSummary[]> => {
-      const runs: RunSummary[] = [];
-      for await (const run of client.tickets.runs(line, { date, read: 'linearizable' })) runs.push(run);
-      return runs;
-    };
-    this.#options.onProgress(0, 'listing the published runs');
-    const lists = [...dates].flatMap((date) => [...lines].map((line) => ({ line, date })));
-    await inParallel(lists, LISTS_IN_FLIGHT, async ({ line, date }) => {
-      for (const summary of await this.#withRetries(() => list(line, date))) present.add(summary);
-    });
-    if (whole !== undefined && !present.isEmpty) present.compare(this.#options.runs());
-    return present;
-  }
-
-  /** Returns the lines of the timetable that the cluster has. */
-  async #ownLines(): Promise<readonly string[]> {
-    const { client, whole, isDryRun = false } = this.#options;
-    const planned = this.#options.lines.map(({ line }) => line);
-    const uncertain = [...(isDryRun ? planned : []), ...(whole?.idleLines ?? [])];
-    if (uncertain.length === 0) return planned;
-    const known = new Set((await this.#withRetries(() => client.tickets.lines())).map(({ line }) => line));
-    return [...(isDryRun ? [] : planned), ...uncertain.filter((line) => known.has(line))];
-  }
-
-  #runsOn(date: string): RunSummary[] {
-    const day = this.#tally.days.get(date) ?? [];
-    this.#tally.days.set(date, day);
-    return day;
-  }
-
   /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
-  async #findCancelled(present: PublishedRuns, lines: readonly string[]): Promise<void> {
-    const { client, whole, nowMs } = this.#options;
-    if (whole === undefined || this.#tally.left > 0) return;
-    const isLeftOut = (each: RunSummary): boolean =>
-      present.linesOf(each).some((line) => whole.leavesOut({ ...each.run, line }));
-    const missing = present.rest(lines).filter((each) => !isLeftOut(each));
+  async #findCancelled(missing: readonly RunSummary[]): Promise<void> {
+    const { client, nowMs } = this.#options;
+    if (this.#tally.left > 0) return;
     const running = missing.filter(({ cancelled, departureMs }) => !cancelled && departureMs > nowMs());
     await inParallel(running, LISTS_IN_FLIGHT, async ({ run }) => {
       const { open, inventory } = await this.#withRetries(() =>
@@ -192,17 +147,17 @@ class Publication {
   }
 
   /** Publishes the new runs. @returns the published runs whose summaries do not show whether they match the timetable */
-  async #publishRuns(present: PublishedRuns): Promise<readonly Match[]> {
+  async #publishRuns(feed: MatchedFeed): Promise<readonly Match[]> {
     const { saleOf } = this.#options;
     const unclear: Match[] = [];
     this.#answeredMs = this.#options.nowMs();
-    await inParallel(this.#options.runs(), RUNS_IN_FLIGHT, async (plan) => {
-      const there = present.find(plan);
-      if (there === undefined) await this.#publish(saleOf ? { ...plan, sale: saleOf(plan) } : plan);
+    await inParallel(feed.runs(), RUNS_IN_FLIGHT, async ({ plan, source, number, there, isForeign }) => {
+      if (there === undefined) await this.#publish(saleOf ? { ...plan, sale: saleOf(source) } : plan);
       else {
+        if (number !== '' && !publishedNumbers(there.run.train).some((each) => matchesTrain(number, each)))
+          this.#tally.renumbered.push(`${nameOf(there.run)} is ${number}`);
         // A through train can be in the feeds of two railways. If the other railway has already published it, leave it unchanged.
-        const isOwn = present.linesOf(there).includes(plan.run.line);
-        const verdict = isOwn ? compareSummary(there, plan) : 'same';
+        const verdict = isForeign ? 'same' : compareSummary(there, plan);
         if (verdict === undefined) unclear.push({ there, plan });
         else this.#count({ there, plan }, verdict);
       }

@@ -1,6 +1,5 @@
 /** Reads a feed and its seat layouts into a plan for publishing, and converts their errors into usage errors. */
 
-import type { LineRegistration } from '../../client/index.js';
 import { encodingNamed } from '../../text/encoding.js';
 import { FileError } from '../../text/file-error.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -70,8 +69,4 @@ function layoutsOf(path: string | undefined, encoding: string | undefined): Seat
     }
     throw error;
   }
-}
-
-export function registrations(plan: TimetablePlan): LineRegistration[] {
-  return plan.lines.map(({ line, name, stations }) => ({ line, name, stations }));
 }

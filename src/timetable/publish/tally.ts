@@ -1,6 +1,7 @@
 /** Counts the results of an import, with one example run for each rejection reason. */
 
 import type { RunKey, RunPlan, RunSummary } from '../../client/index.js';
+import type { Ambiguity } from '../match/match-date.js';
 
 export interface Refused {
   readonly reason: string;
@@ -32,6 +33,10 @@ export interface Tally {
   readonly days: Map<string, RunSummary[]>;
   /** Runs that are on sale or have tickets, although the timetable does not have them on their date. */
   readonly cancelled: RunKey[];
+  /** Runs that stay on sale under a number that the timetable has changed, such as `jinghu G1 2026-12-01 is G101`. */
+  readonly renumbered: string[];
+  /** Trains that were not published, because each may be a published run. Those runs are left unchanged. */
+  readonly ambiguous: Ambiguity[];
   readonly refused: Map<string, Refused>;
   /** The number of runs that remain to be published, because the cluster was unavailable for too long. */
   left: number;
@@ -52,6 +57,8 @@ export function newTally(): Tally {
     retired: 0,
     days: new Map(),
     cancelled: [],
+    renumbered: [],
+    ambiguous: [],
     refused: new Map(),
     left: 0,
     elapsedMs: 0,

@@ -64,10 +64,14 @@ export class RollingWindow {
     renameSync(`${file}.new`, file);
   }
 
-  /** Publishes the dates that were missed while the cluster was stopped. @returns a summary, or undefined if there were none */
+  /** Publishes the dates that were missed while the cluster was stopped. @returns a summary, or undefined if there is nothing to report */
   async catchUp(clusterId: string, client: RailkvClient): Promise<string | undefined> {
     const round = await this.#follower(clusterId, async () => client, sleep, 0)?.round();
-    return round === undefined || round.tally.published === 0 ? undefined : describeRound(round);
+    if (round === undefined) return undefined;
+    const { published, ambiguous, otherPlan, cancelled } = round.tally;
+    if (ambiguous.length + otherPlan.length + cancelled.length > 0)
+      return `${describeRound(round)}\n${renderFindings(round)}`.trimEnd().replaceAll('\n', '\n  ');
+    return published === 0 ? undefined : describeRound(round);
   }
 
   /** Publishes new dates every hour until `stopped` resolves. It reports each problem once, and never throws. */

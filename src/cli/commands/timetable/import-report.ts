@@ -3,6 +3,7 @@
 import type { RunKey } from '../../../client/index.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
+import { describeAmbiguity, RESOLVE_AMBIGUITY } from '../../../timetable/match/ambiguity-record.js';
 import { IMPORT_REASON } from '../../../timetable/publish/plan-difference.js';
 import { nameOf } from '../../../timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
@@ -16,8 +17,13 @@ export function tallyJson(tally: Tally) {
     alreadyThere: tally.alreadyThere,
     otherPlan: [...tally.otherPlan],
     overridden: [...tally.overridden],
+    renumbered: [...tally.renumbered],
     retired: tally.retired,
     cancelled: tally.cancelled.map((run) => ({ ...run })),
+    ambiguous: tally.ambiguous.map(({ run, candidates }) => ({
+      run: { ...run },
+      candidates: candidates.map((each) => ({ ...each })),
+    })),
     refused: refusedRuns(tally),
     refusals: [...tally.refused.values()].map((each) => ({ ...each })),
     left: tally.left,
@@ -55,6 +61,7 @@ export function renderCounts(tally: Tally): string {
     renderRefusals(tally),
     tally.retired > 0 ? `${plural(tally.retired, 'run')} retired, and not published again\n` : '',
     renderRuns('cancelled or amended by staff, and left unchanged', tally.overridden),
+    renderRuns('renumbered in the timetable, and still on sale under the published number', tally.renumbered),
   ].join('');
 }
 
@@ -62,7 +69,14 @@ export const renderDifferences = ({ otherPlan, cancelled }: Tally): string =>
   renderRuns('already published with a different plan, and left unchanged', otherPlan) +
   renderRuns('on sale that this timetable does not have on that date', cancelled.map(nameOf));
 
-export const renderTally = (tally: Tally): string => renderCounts(tally) + renderDifferences(tally);
+export const renderAmbiguous = ({ ambiguous }: Tally): string =>
+  renderRuns(
+    'not published, because the match with the published trains is ambiguous',
+    ambiguous.map(describeAmbiguity),
+  );
+
+export const renderTally = (tally: Tally): string =>
+  renderCounts(tally) + renderDifferences(tally) + renderAmbiguous(tally);
 
 const cancelRuns = (runs: readonly RunKey[]): string =>
   [
@@ -77,9 +91,9 @@ const cancelRuns = (runs: readonly RunKey[]): string =>
 
 /**
  * Returns the warnings and the next step for runs (trains on a date) that are already published with a different plan, are on sale but
- * missing from the imported timetable, or remain to be published.
+ * missing from the imported timetable, are ambiguous, or remain to be published.
  */
-export function unpublishedAdvice({ otherPlan, cancelled, left, leftBecause }: Tally): {
+export function unpublishedAdvice({ otherPlan, cancelled, ambiguous, left, leftBecause }: Tally): {
   readonly aside: string;
   readonly next?: string;
 } {
@@ -87,7 +101,11 @@ export function unpublishedAdvice({ otherPlan, cancelled, left, leftBecause }: T
     otherPlan.length > 0
       ? 'To see the differences and their effects on passengers, import with --amend --dry-run.\n'
       : '';
-  if (left === 0) return { aside: compare, ...(cancelled.length > 0 && { next: cancelRuns(cancelled) }) };
+  const steps = [
+    ...(ambiguous.length > 0 ? [RESOLVE_AMBIGUITY] : []),
+    ...(cancelled.length > 0 ? [cancelRuns(cancelled)] : []),
+  ];
+  if (left === 0) return { aside: compare, ...(steps.length > 0 && { next: steps.join('\n') }) };
   return {
     aside: `${compare}error: ${plural(left, 'run')} left: the cluster stopped responding: ${leftBecause ?? 'it is unavailable'}\n`,
     next: 'check which nodes are down (railkv status), then run the same import again: it resumes where this one stopped',

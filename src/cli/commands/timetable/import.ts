@@ -11,6 +11,8 @@ import { UsageError } from '../../../text/usage-error.js';
 import { exceededDays } from '../../../timetable/amend/cancellation-limit.js';
 import { previewChanges, type RunChanges } from '../../../timetable/amend/run-changes.js';
 import { checkFeedFares, type FareCoverage } from '../../../timetable/fares/fare-coverage.js';
+import { RESOLVE_AMBIGUITY } from '../../../timetable/match/ambiguity-record.js';
+import { matchFeed } from '../../../timetable/match/match-feed.js';
 import {
   type ExceededLimit,
   exceededInCluster,
@@ -18,7 +20,6 @@ import {
 } from '../../../timetable/publish/line-limits.js';
 import type { PublishValues } from '../../../timetable/publish/publish-plan.js';
 import { saleSchedule } from '../../../timetable/publish/sale-rules.js';
-import { checkRailway } from '../../../timetable/publish/same-railway.js';
 import { readSource } from '../../../timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
@@ -31,7 +32,7 @@ import { amendRuns, type Consent } from './amend-runs.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import { describeFares, faresJson } from './fares-report.js';
 import { type FeedValues, feedOptions, sourceOptions } from './feed-options.js';
-import { renderCounts, renderTally, tallyJson, unpublishedAdvice } from './import-report.js';
+import { renderAmbiguous, renderCounts, renderTally, tallyJson, unpublishedAdvice } from './import-report.js';
 import { nothingToPublish, outlineJson, renderOutline } from './outline.js';
 import { type PublishFlags, publishOptions, publishValues, saleRules } from './publish-options.js';
 import { publishWithProgress } from './publish-with-progress.js';
@@ -40,6 +41,7 @@ import { layoutFor } from './saved-layout.js';
 interface ImportValues extends FeedValues, PublishFlags, SoldFares {
   readonly opensDays?: string;
   readonly amend?: true;
+  readonly match?: readonly string[];
   readonly yes?: true;
   readonly confirmCancel?: string;
   readonly dryRun?: true;
@@ -54,8 +56,9 @@ interface Feed {
   readonly fares: FareCoverage;
 }
 
-const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Runs are matched by line, train and
-date. Published runs that differ from the feed or are missing from it are listed, and are changed only with --amend.
+const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Trains and stations are recognised
+even if their ids, numbers or names change. A train that may or may not be a published run is not published until --match decides it.
+Published runs that differ from the feed or are missing from it are listed, and are changed only with --amend.
 GTFS has no seat data, so seats come from a layout file. The default is the one that railkv start --feed saved for this
 cluster, or else examples/layouts/china-high-speed.yaml, which also documents the format.
 Each line is a Raft group. If the feed has a route for each train, group the trains with --line-by train:N.
@@ -79,6 +82,10 @@ export function addImport(timetable: Command, cli: Cli): void {
     .option(
       '--amend',
       'amend published runs that differ from the feed, and cancel those that it lacks; asks first',
+    )
+    .option(
+      '--match <train=published...>',
+      'decide an ambiguous train of the feed: name the published train that it is, or write TRAIN=new',
     )
     .option(
       '--yes',
@@ -120,7 +127,7 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   const feed = { path, plan, fares: await checkFeedFares(path, plan, values) };
   const { saleOf, warnings } = await saleSchedule(rules, plan, source.encoding);
   for (const warning of warnings) invocation.note(`warning: ${warning}\n`);
-  const how = { ...flags, saleOf };
+  const how = { ...flags, saleOf, decisions: decisionsOf(values.match ?? [], plan) };
   if (values.dryRun === true && consent !== undefined && plan.runCount > 0)
     return await dryRunAmend(feed, how, invocation);
   if (values.dryRun === true)
@@ -143,6 +150,24 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   return amendResult(feed, tally, past, await amendRuns(tally, consent, invocation));
 }
 
+/** @throws UsageError if a value of --match names no train of the feed */
+function decisionsOf(values: readonly string[], plan: TimetablePlan): Map<string, string | undefined> {
+  const trips = values.length === 0 ? [] : [...plan.trips()];
+  const trains = new Set(trips.flatMap(({ planned, part }) => [planned.run.train, part?.alone.run.train]));
+  return new Map(
+    values.map((value) => {
+      const at = [...value.matchAll(/=(?=.)/g)].find(({ index }) => trains.has(value.slice(0, index)))?.index;
+      if (at === undefined)
+        throw new UsageError(
+          `--match ${value} does not name a train of the feed on these dates`,
+          'write TRAIN=PUBLISHED or TRAIN=new, with the names in the list of ambiguous trains',
+        );
+      const published = value.slice(at + 1);
+      return [value.slice(0, at), published === 'new' ? undefined : published];
+    }),
+  );
+}
+
 /** @returns undefined without --amend */
 function consentOf({ amend, yes, confirmCancel }: ImportValues): Consent | undefined {
   if (amend === undefined && confirmCancel !== undefined)
@@ -159,12 +184,16 @@ function amendResult(feed: Feed, tally: Tally, past: boolean, made: RunChanges):
   // amended.
   const notCompared = tally.otherPlan.length - tally.differing.length;
   return {
-    human: renderChanges(made.changes, 'changed') + renderSkipped(made.skipped),
+    human: renderChanges(made.changes, 'changed') + renderSkipped(made.skipped) + renderAmbiguous(tally),
+    ...(tally.ambiguous.length > 0 && { next: RESOLVE_AMBIGUITY }),
     ...(notCompared > 0 && {
       next: `${plural(notCompared, 'run')} appeared with another plan meanwhile: repeat the import`,
     }),
     json: { ...tallyJson(tally), amend: changesJson(made), allInThePast: past, feed: feedJson(feed) },
-    exitCode: refusedRuns(tally) + made.skipped.length + notCompared > 0 ? EXIT.refused : EXIT.ok,
+    exitCode:
+      refusedRuns(tally) + made.skipped.length + notCompared + tally.ambiguous.length > 0
+        ? EXIT.refused
+        : EXIT.ok,
   };
 }
 
@@ -185,7 +214,9 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       `${plural(tally.published, 'run')} to publish, ${tally.alreadyThere} already there\n`,
       renderChanges(found.changes, 'to change'),
       renderSkipped(found.skipped),
+      renderAmbiguous(tally),
     ].join(''),
+    ...(tally.ambiguous.length > 0 && { next: RESOLVE_AMBIGUITY }),
     ...(exceeded.length > 0 && { aside: `warning: ${describeExceeded(exceeded)}\n` }),
     json: {
       dryRun: true,
@@ -193,6 +224,7 @@ async function dryRunAmend(feed: Feed, how: PublishValues, invocation: Invocatio
       clusterChecked: true,
       limits: [],
       amend: changesJson(found),
+      ambiguous: tallyJson(tally).ambiguous,
       feed: feedJson(feed),
     },
   };
@@ -246,8 +278,8 @@ async function checkAgainstCluster(
 ): Promise<readonly ExceededLimit[] | undefined> {
   try {
     const client = await invocation.client();
-    await checkRailway(client, plan.lines, how);
-    return await exceededInCluster(client, plan, how);
+    const { timetable } = await matchFeed(client.tickets, plan, how);
+    return await exceededInCluster(client, timetable, how);
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     invocation.note(`warning: the feed was not checked against the cluster: ${error.message}\n`);
@@ -292,5 +324,8 @@ function result(feed: Feed, tally: Tally, past: boolean): Result {
 
 function exitCodeOf(tally: Tally): ExitCode {
   if (tally.left > 0) return EXIT.unavailable;
-  return refusedRuns(tally) + tally.otherPlan.length + tally.cancelled.length > 0 ? EXIT.refused : EXIT.ok;
+  const { otherPlan, cancelled, ambiguous } = tally;
+  return refusedRuns(tally) + otherPlan.length + cancelled.length + ambiguous.length > 0
+    ? EXIT.refused
+    : EXIT.ok;
 }

@@ -2,9 +2,10 @@
 import { plural } from '../../../text/format.js';
 import { STABLE_FOR_MS } from '../../../timetable/amend/cancellation-limit.js';
 import type { Round } from '../../../timetable/follow/follower.js';
+import { RESOLVE_AMBIGUITY } from '../../../timetable/match/ambiguity-record.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
-import { renderDifferences, renderRefusals, tallyJson } from './import-report.js';
+import { renderAmbiguous, renderDifferences, renderRefusals, tallyJson } from './import-report.js';
 import { outlineJson, renderOutline } from './outline.js';
 
 export function describeRound({ plan, tally }: Round): string {
@@ -19,6 +20,7 @@ export function renderFindings({ plan, tally, warnings, amending }: Round): stri
     plan.refusedCount + plan.findings.length > 0 ? renderOutline(plan) : '',
     ...warnings.map((warning) => `warning: ${warning}\n`),
     renderRefusals(tally),
+    tally.ambiguous.length > 0 ? `${renderAmbiguous(tally)}${RESOLVE_AMBIGUITY}\n` : '',
   ];
   if (amending === undefined) {
     const differs = tally.otherPlan.length + tally.cancelled.length > 0;

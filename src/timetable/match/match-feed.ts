@@ -1,0 +1,192 @@
+/**
+ * Matches a feed with what the cluster has published, and rewrites it into the published identities: station codes, line ids and
+ * run keys. GTFS does not promise stable ids, and a train that is published twice sells each seat twice.
+ *
+ * The matcher uses only the cluster's catalogue and runs, and keeps no state. It matches the stations first, then the lines, and then
+ * the runs of each date.
+ */
+import type { RunSummary, Station } from '../../client/index.js';
+import { compareText } from '../../env/sorted.js';
+import { publishedId } from '../stations.js';
+import type { PlannedLine, PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
+import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
+import { type MatchedLines, matchLines } from './match-lines.js';
+import { StationMatcher } from './match-stations.js';
+import { refuseOtherRailway } from './other-railway.js';
+import { Published, type Retry, type Tickets } from './published.js';
+import { findWitnesses } from './witnesses.js';
+
+export interface MatchOptions extends Partial<DateOptions> {
+  /** The prefix of the railway's ids (--railway), if it has one. */
+  readonly railway?: string | undefined;
+  /** True if the user confirmed that the feed's lines and stations are the cluster's existing ones under new names (--renamed). */
+  readonly isRenamed?: boolean;
+}
+
+export interface MatchedRun {
+  /** The run with its published key and station codes. */
+  readonly plan: PlannedRun;
+  /** The same run in the feed's own ids. */
+  readonly source: PlannedRun;
+  /** The train's number in the feed, or an empty string. */
+  readonly number: string;
+  /** The published run. Undefined if the train is new. */
+  readonly there: RunSummary | undefined;
+  /** True if the run is on a line of another railway, which lists the same train. It must be left unchanged. */
+  readonly isForeign: boolean;
+}
+
+export interface MatchedFeed {
+  /** The timetable in the published identities, without the ambiguous trains. */
+  readonly timetable: TimetablePlan;
+  /** Generates the runs of `timetable`. */
+  runs(): IterableIterator<MatchedRun>;
+  /** The runs that the feed's lines have on the feed's dates. */
+  readonly published: readonly RunSummary[];
+  /** Those of `published` that the feed certainly does not have. Empty if the feed only adds trains. */
+  readonly missing: readonly RunSummary[];
+  readonly ambiguous: readonly Ambiguity[];
+  /** The ids of the feed's lines, both in the feed and in the cluster. */
+  readonly lineIds: ReadonlySet<string>;
+}
+
+/**
+ * @throws CommandFailed OTHER_RAILWAY if the feed's ids belong to another railway
+ * @throws RailkvError if a read fails
+ */
+export async function matchFeed(
+  tickets: Tickets,
+  selected: TimetablePlan,
+  { railway, isRenamed = false, isWhole = true, decisions = new Map() }: MatchOptions,
+  retry?: Retry,
+): Promise<MatchedFeed> {
+  // Lines that are not selected are matched too, because a train may have moved to or from one of them.
+  const plan = selected.withAllLines();
+  const cluster = new Published(tickets, retry);
+  const known = await cluster.lines();
+  const prefix = publishedId(railway)('');
+  const stations = new StationMatcher(plan, cluster, { prefix, isRenamed });
+  const ids = [...plan.lines.map(({ line }) => line), ...plan.idleLines];
+  const related = [...new Set([...ids, ...(known.size === 0 ? [] : await stations.lookUp())])].filter(
+    (line) => known.has(line) && line.startsWith(prefix),
+  );
+  const dates = plan.dates.map(({ date }) => date);
+  const present = await cluster.runs(related, dates);
+  const isUnchanged =
+    !stations.hasChanges &&
+    plan.lines.every(({ line, name }) => known.get(line)?.name === name && !line.endsWith(name));
+  const busy = new Set(present.map(({ run }) => run.line));
+  const elsewhen = isUnchanged ? [] : await cluster.runs(related.filter((line) => !busy.has(line)));
+  const witnesses = findWitnesses(plan, [...elsewhen, ...present]);
+  await stations.match(witnesses.all, known);
+  const lines = await matchLines(plan, known, stations, witnesses);
+  const conflicts = { stations: known.size === 0 ? [] : await stations.conflicts(), lines: lines.conflicts };
+  if (!isRenamed) refuseOtherRailway(stations, known, conflicts);
+  const registered = await stations.registrations();
+  const matcher = new DateMatcher(cluster, present, registered, lines, { isWhole, decisions });
+  const placements = await matcher.match(plan);
+  return new Rewriting(selected, plan, registered, lines, placements).result(present, matcher, isWhole);
+}
+
+class Rewriting {
+  /** The ids that the selected lines have in the feed. */
+  readonly #selected: ReadonlySet<string>;
+
+  constructor(
+    private readonly selection: TimetablePlan,
+    private readonly plan: TimetablePlan,
+    private readonly stations: ReadonlyMap<string, Station>,
+    private readonly lines: MatchedLines,
+    private readonly placements: (trip: PlannedTrip) => Placement | undefined,
+  ) {
+    this.#selected = new Set([...selection.lines.map(({ line }) => line), ...selection.idleLines]);
+  }
+
+  result(present: readonly RunSummary[], matcher: DateMatcher, isWhole: boolean): MatchedFeed {
+    const own = [...this.lines.owners].filter(([, owners]) =>
+      owners.some((line) => this.#selected.has(line)),
+    );
+    const ownIds = new Set(own.map(([line]) => line));
+    const published = present.filter(({ run }) => ownIds.has(run.line));
+    const runs = (): IterableIterator<MatchedRun> => this.#runs();
+    const trips = (): IterableIterator<{ trip: PlannedTrip }> => this.#trips();
+    const lines = this.#registrations();
+    const timetable: TimetablePlan = {
+      ...this.selection,
+      lines,
+      idleLines: [...ownIds].filter((id) => !lines.some(({ line }) => line === id)),
+      withAllLines: () => timetable,
+      *runs() {
+        for (const { plan } of runs()) yield plan;
+      },
+      *trips() {
+        for (const { trip } of trips()) yield trip;
+      },
+      stationOf: (stopId) => this.stations.get(this.plan.stationOf(stopId) ?? '')?.code,
+    };
+    return {
+      timetable,
+      runs,
+      published,
+      missing: isWhole
+        ? published.filter((run) => !matcher.accountsFor(run) && !this.plan.leavesOut(run))
+        : [],
+      ambiguous: matcher.ambiguous.filter(({ feedLine }) => this.#selected.has(feedLine)),
+      lineIds: new Set([...ownIds, ...this.#selected]),
+    };
+  }
+
+  *#runs(): IterableIterator<MatchedRun> {
+    for (const { trip, run } of this.#trips()) if ((trip.part?.first ?? 0) === 0) yield run;
+  }
+
+  *#trips(): IterableIterator<{ trip: PlannedTrip; run: MatchedRun }> {
+    let run: MatchedRun | undefined;
+    for (const trip of this.plan.trips()) {
+      const placement = this.placements(trip);
+      if (placement === undefined || !this.#selected.has(trip.planned.run.line)) continue;
+      const { part, ...whole } = trip;
+      const source = placement.isPart && part !== undefined ? part.alone : trip.planned;
+      const number = placement.isPart && part !== undefined ? part.number : trip.number;
+      const { there } = placement;
+      const isForeign = there !== undefined && !placement.isDecided && !this.lines.owners.has(there.run.line);
+      if (run?.source !== source)
+        run = { plan: this.#rewrite(source, placement), source, there, isForeign, number };
+      yield { trip: { ...(placement.isPart ? whole : trip), planned: run.plan }, run };
+    }
+  }
+
+  #rewrite(source: PlannedRun, { run, codes, dayStartMs = source.dayStartMs }: Placement): PlannedRun {
+    const shiftS = (source.dayStartMs - dayStartMs) / 1_000;
+    const stops = source.stops.map((stop) => {
+      const code = this.stations.get(stop.station)?.code ?? stop.station;
+      const times = { arrivalS: stop.arrivalS + shiftS, departureS: stop.departureS + shiftS };
+      return { ...stop, ...times, station: codes?.get(code) ?? code };
+    });
+    return { ...source, run, stops, dayStartMs };
+  }
+
+  /** A run stays on its published line, so its stations are registered there. */
+  #registrations(): PlannedLine[] {
+    const names = new Map(this.plan.lines.map(({ line, name }) => [this.lines.idOf.get(line), name]));
+    const lines = new Map<string, { stations: Map<string, Station>; runs: number }>();
+    for (const { plan, source, isForeign } of this.#runs()) {
+      if (isForeign) continue;
+      const line = lines.get(plan.run.line) ?? { stations: new Map<string, Station>(), runs: 0 };
+      lines.set(plan.run.line, line);
+      line.runs += 1;
+      for (const { station } of source.stops) {
+        const registered = this.stations.get(station);
+        if (registered !== undefined) line.stations.set(station, registered);
+      }
+    }
+    return [...lines]
+      .sort(([a], [b]) => compareText(a, b))
+      .map(([line, { stations, runs }]) => ({
+        line,
+        name: names.get(line) ?? '',
+        stations: [...stations.values()],
+        runs,
+      }));
+  }
+}
