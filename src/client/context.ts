@@ -13,8 +13,10 @@ import {
   READ_TIMEOUT_MS,
 } from './options.js';
 import { Deadline } from './retry/deadline.js';
+import { LeaderPaths } from './routing/leader-paths.js';
 import { Leaders } from './routing/leaders.js';
 import { NodeDirectory } from './routing/node-directory.js';
+import { probeNode } from './routing/node-probe.js';
 import { RouteCache } from './routing/route-cache.js';
 
 export class ClientContext {
@@ -22,6 +24,7 @@ export class ClientContext {
   readonly budget: RetryBudget;
   readonly directory: NodeDirectory;
   readonly leaders: Leaders;
+  readonly paths: LeaderPaths;
   readonly queries: Queries;
   readonly #commandTimeoutMs: number;
   readonly #readTimeoutMs: number;
@@ -36,8 +39,9 @@ export class ClientContext {
   ) {
     checkOptions(options);
     this.budget = new RetryBudget(env.clock);
-    this.directory = new NodeDirectory(env, options.seeds);
+    this.directory = new NodeDirectory(env, options.seeds, (address) => probeNode(this, address));
     this.leaders = new Leaders(this.directory, routes);
+    this.paths = new LeaderPaths(transport, env.clock, this.directory, routes);
     this.queries = new Queries(transport, env.clock, () => this.metadata);
     this.#commandTimeoutMs = options.commandTimeoutMs ?? COMMAND_TIMEOUT_MS;
     this.#readTimeoutMs = options.readTimeoutMs ?? READ_TIMEOUT_MS;

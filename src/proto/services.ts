@@ -172,6 +172,11 @@ export const OWED = {
   listOwed: method('/railkv.v1.Owed/ListOwed', pb.ListOwedRequest, pb.ListOwedResponse),
 } as const;
 
+/** Passes a call to a leader that the client cannot reach. Every node serves it. */
+export const FORWARDING = {
+  forward: method('/railkv.v1.Forwarding/Forward', pb.ForwardRequest, pb.ForwardResponse),
+} as const;
+
 export const ORDERS = {
   fares: method('/railkv.v1.Orders/Fares', pb.FaresRequest, pb.FaresResponse),
   place: method('/railkv.v1.Orders/Place', pb.PlaceRequest, pb.PlacedOrder),
@@ -256,6 +261,7 @@ export const CLIENT_SERVICES = {
   'railkv.v1.Placement': PLACEMENT,
   'railkv.v1.Admin': ADMIN,
   'railkv.v1.Owed': OWED,
+  'railkv.v1.Forwarding': FORWARDING,
 } as const;
 
 /** The gRPC services of a `railkv services` process, by full name. A process may run only some of them. */

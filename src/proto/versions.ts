@@ -10,9 +10,11 @@
  * - 1: Raft messages, heartbeats, digests and group reports.
  * - 2: statistics that nodes send to the leader of group 0 (node_report, figures), and the placement steps that this leader sends
  *   to nodes (the field `orders`, which is unrelated to ticket orders).
+ * - 3: calls that a node forwards for a client, and their results.
  */
 const PROTOCOL_MIN = 1;
-const PROTOCOL_MAX = 2;
+const PROTOCOL_MAX = 3;
+export const FORWARDING_PROTOCOL = 3;
 
 // --- log entries ---
 

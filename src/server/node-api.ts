@@ -135,6 +135,20 @@ export interface OperationsService extends ServedAll<Operations> {
   getSettings(): Promise<pb.GetSettingsResponse.$Properties>;
 }
 
+export interface ForwardingService {
+  /**
+   * Sends a call to the node that the request names, and returns that node's response.
+   * @param from The caller's address and port.
+   * @throws RailkvError The other node's error, NO_LEADER or SERVER_BUSY if the call was not sent, or UNKNOWN if it got no result.
+   */
+  forward(
+    caller: Caller,
+    from: string,
+    request: pb.ForwardRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.ForwardResponse.$Properties>;
+}
+
 export interface Services {
   readonly tickets: TicketsService;
   readonly kv: KvService;
@@ -142,4 +156,5 @@ export interface Services {
   readonly admin: AdminService;
   readonly operations: OperationsService;
   readonly owed: OutboxService;
+  readonly forwarding: ForwardingService;
 }

@@ -6,6 +6,8 @@
  * stops the transport, writes checkpoints and closes the store.
  */
 
+import type { Audit } from '../edge/identity/audit.js';
+import { rateLimitRefusals } from '../edge/identity/audit-rate-limit.js';
 import { endProcess } from '../env/end-process.js';
 import type { Env } from '../env/env.js';
 import { RailkvError } from '../proto/errors.js';
@@ -21,13 +23,17 @@ import { NodeOutboxService } from './api/outbox.js';
 import { NodePlacementService } from './api/placement.js';
 import { ResponseCache } from './api/response-cache.js';
 import { NodeTicketsService } from './api/tickets.js';
+import { ForwardedCalls } from './forwarding/forwarded-calls.js';
+import { Forwarder } from './forwarding/forwarder.js';
 import type { ClusterMemory } from './host/cluster-memory.js';
 import { firstMeta } from './host/new-group.js';
 import { NodeCore, type NodeRef } from './host/node/node-core.js';
-import { peerHandlers } from './host/node/peer-events.js';
+import { type Forwarding, peerHandlers } from './host/node/peer-events.js';
 import type { NodeConfig, Vitals } from './host/node-config.js';
 import type { Services } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
+import type { Answered } from './relay/method-shapes.js';
+import { methodsOf } from './relay/methods.js';
 import { MeteredTickets } from './traffic/metered-tickets.js';
 import { type Latencies, Traffic } from './traffic/traffic.js';
 
@@ -39,6 +45,8 @@ export interface RailNodeOptions {
   readonly storeLimits?: Partial<StoreLimits>;
   readonly vitals?: () => Vitals;
   readonly memory?: ClusterMemory;
+  /** Receives the audit records and the outcomes of the calls that peers forward, which do not pass the client listener. */
+  readonly forwarded?: { readonly audit: Audit; readonly answered: Answered };
 }
 
 /** How long a graceful stop waits for leadership transfers to complete. */
@@ -50,6 +58,7 @@ const CHECKPOINT_CONCURRENCY = 16;
 export class RailNode implements NodeRef {
   readonly #options: RailNodeOptions;
   #core: NodeCore | undefined;
+  readonly #forwarding: Forwarding;
   readonly services: Services;
   readonly commandLatency: Latencies;
 
@@ -58,6 +67,7 @@ export class RailNode implements NodeRef {
     const traffic = new Traffic(options.env.clock);
     this.commandLatency = traffic.commandMs;
     const answers = new ResponseCache(options.config.limits.answerBytesMax);
+    const forwarder = new Forwarder(this);
     this.services = {
       tickets: new MeteredTickets(new NodeTicketsService(this, answers), traffic, options.env.clock),
       kv: new NodeKvService(this),
@@ -65,7 +75,15 @@ export class RailNode implements NodeRef {
       admin: new NodeAdminService(this, options.vitals ?? (() => ({ rssBytes: 0, cpuSeconds: 0 })), traffic),
       operations: new NodeOperationsService(this),
       owed: new NodeOutboxService(this),
+      forwarding: forwarder,
     };
+    const { audit, answered } = options.forwarded ?? { audit: () => {}, answered: () => {} };
+    const calls = new ForwardedCalls(
+      this,
+      methodsOf(this.services, answered),
+      rateLimitRefusals(options.env, audit),
+    );
+    this.#forwarding = { calls, results: forwarder };
   }
 
   /**
@@ -108,7 +126,7 @@ export class RailNode implements NodeRef {
     });
     this.#core = core;
     this.#recover(core);
-    await transport.start(peerHandlers(core));
+    await transport.start(peerHandlers(core, this.#forwarding));
     core.neighbours.begin();
     core.start();
     env.log.info({ incarnation: store.incarnation, groups: core.host.size }, 'node started');

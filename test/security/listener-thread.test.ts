@@ -9,7 +9,7 @@ import { ADMIN } from '../../src/proto/services.js';
 import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
 import { CredentialFiles } from '../../src/server/main/credential-files.js';
 import { ListenerThread, type ListenerThreadParts } from '../../src/server/main/listener-thread.js';
-import type { RelayedCall, RelayedMethod } from '../../src/server/relay/relayed-calls.js';
+import type { RelayedMethod, ServedCall } from '../../src/server/relay/relayed-calls.js';
 import { until } from '../until.js';
 import { TestAuthority } from './certificates.js';
 import { attempt, CLEANUP, ca, main, refusal, token, transport, useListeners } from './listener.js';
@@ -49,7 +49,7 @@ async function listening(method: RelayedMethod) {
 }
 
 it('audits a call that the node ends after the connections were closed', async () => {
-  const open: RelayedCall[] = [];
+  const open: ServedCall[] = [];
   const { thread, lines, call } = await listening((each) => open.push(each));
   const asked = call(token(main.token('olga', 'operator')));
   await until(() => open.length > 0);

@@ -9,6 +9,7 @@ import { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
 import {
   ADMIN,
+  FORWARDING,
   KV,
   type Method,
   OWED,
@@ -18,6 +19,7 @@ import {
 } from '../../src/proto/services.js';
 import { errorFromFailure, failureFromError } from '../../src/proto/status-details.js';
 import type { Services } from '../../src/server/node-api.js';
+import { CLIENTS } from './network.js';
 import type { SimNode } from './sim-node.js';
 
 /** Subtracted from the caller's deadline, so that the node's typed error arrives before the call times out at the client. */
@@ -76,6 +78,9 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map([
   ),
   handler(PLACEMENT.setSettings, ({ operations }, request, caller, by) =>
     operations.setSettings(caller, request, by),
+  ),
+  handler(FORWARDING.forward, ({ forwarding }, request, caller, by) =>
+    forwarding.forward(caller, CLIENTS, request, by),
   ),
   handler(OWED.listOwed, ({ owed }, request, _, by) => owed.listOwed(request, by)),
   handler(ADMIN.nodeStatus, ({ admin }, request) => admin.nodeStatus(request)),

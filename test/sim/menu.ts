@@ -47,6 +47,10 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
       note: 'what was sent arrives late, as TCP repeats it, or is lost once keepalive gives the connection up; cuts tell the sender at once',
     },
     { fault: 'clients cut off from nodes; their answers lost', kinds: ['clientsCut', 'clientLoss'] },
+    {
+      fault: 'clients cut off from one leader only, so that other nodes forward their commands',
+      kinds: ['clientsCutFromLeader'],
+    },
     { fault: 'one type of message swallowed on one link', kinds: ['filter'] },
     { fault: 'connections reset in the middle of a stream', kinds: ['reset'] },
     {

@@ -55,6 +55,7 @@ export const FAULT_CLASSES = {
   routes: ['coldRoutes', 'staleRoutes'],
   silence: ['silence'],
   versions: ['upgrade'],
+  forwarding: ['clientsCutFromLeader'],
 } as const;
 
 export type FaultClass = keyof typeof FAULT_CLASSES;
@@ -116,6 +117,7 @@ const LASTS: Partial<Record<FaultKind, readonly [number, number]>> = {
   oldCopy: [500, 3_000],
   clockDrift: [5_000, 60_000],
   silence: [500, 20_000],
+  clientsCutFromLeader: [4_000, 15_000], // A client forwards only after an attempt has timed out.
 };
 const LASTS_DEFAULT = [100, 8_000] as const;
 
@@ -187,7 +189,7 @@ function canHappen(kind: FaultKind, shape: Shape, kinds: readonly FaultKind[]): 
   if (kind === 'decommission') return shape.nodes > 1;
   if (kind === 'ring') return shape.nodes >= 5;
   if (kind === 'clientsCut' || shape.nodes > 1) return true;
-  return !isOf(kind, 'partition') && !isOf(kind, 'link') && kind !== 'silence';
+  return !isOf(kind, 'partition') && !isOf(kind, 'link') && kind !== 'silence' && !isOf(kind, 'forwarding');
 }
 
 /** Drops random disk-destroying kinds until there are at most `disks` of them, because the others could never be injected. */

@@ -3,6 +3,7 @@
  * ends by a power cut, by its own decision, or gracefully.
  */
 
+import type { Audit } from '../../src/edge/identity/audit.js';
 import { endProcess } from '../../src/env/end-process.js';
 import type { Env } from '../../src/env/env.js';
 import type { Versions } from '../../src/proto/versions.js';
@@ -45,6 +46,8 @@ export class SimNode implements NodeView {
   life = 0;
   /** Called when a scheduled crash point is reached, just before the process is killed. */
   onBoundary: ((where: string) => void) | undefined;
+  /** Receives the audit records of forwarded calls. */
+  audit: Audit = () => {};
   readonly #random: SeededRandom;
   #armed: { readonly at: CodeBoundary; countdown: number } | undefined;
 
@@ -163,6 +166,7 @@ export class SimNode implements NodeView {
       disk: this.store.disk,
       transport,
       storeLimits: this.cluster.storeLimits,
+      forwarded: { audit: (line) => this.audit(line), answered: () => {} },
       memory: {
         known: (nodes) => this.#remember(nodes),
         removed: (why) => endProcess(env, why),

@@ -12,6 +12,7 @@ import type { Deadline } from '../retry/deadline.js';
 import { callWithRetries } from '../retry/retrying.js';
 import { routeFrom } from '../routing/cluster-results.js';
 import type { GroupChange, GroupChangeProgress, Route } from '../routing/cluster-types.js';
+import { type LeaderPath, servedAt } from '../routing/leader-paths.js';
 import type { Placement } from '../routing/placement.js';
 
 export interface ChangeRequest {
@@ -60,28 +61,28 @@ function callLeader(
   message: pb.ChangeGroupRequest.$Properties & { readonly group: number },
   deadline: Deadline,
 ): Promise<GroupChangeProgress> {
-  const { directory, leaders, routes, transport } = context;
+  const { directory, leaders, paths, routes } = context;
   const { group } = message;
-  const locate = async (tried: ReadonlySet<string>): Promise<string> => {
+  const locate = async (tried: ReadonlySet<string>): Promise<LeaderPath> => {
     const route = await placement.routeOf(group, deadline);
     routes.learnLeader(route);
     const members = await placement.addressesOf(route, deadline);
-    return leaders.usableAddress(group, tried) ?? directory.pickAmong(members, tried);
+    return paths.to(group, tried) ?? { address: directory.pickAmong(members, tried) };
   };
   return callWithRetries(context, deadline, {
     attemptTimeoutMs: ATTEMPT_MS,
     choose: async (tried) => {
-      const address = leaders.usableAddress(group, tried) ?? (await locate(tried));
+      const path = paths.to(group, tried) ?? (await locate(tried));
       return {
-        address,
+        address: path.address,
         send: async (attempt) => {
-          const progress = progressFrom(await transport.unary(address, ADMIN.changeGroup, message, attempt));
-          leaders.confirm(progress.route, address);
+          const progress = progressFrom(await paths.call(path, ADMIN.changeGroup, message, attempt));
+          leaders.confirm(progress.route, servedAt(path));
           return progress;
         },
         learn: (error) => {
           if (!isRetryable(error)) throw error;
-          leaders.learn(group, error, address);
+          leaders.learn(group, error, servedAt(path));
           return false;
         },
       };
@@ -95,7 +96,7 @@ function callLeader(
  */
 function isRetryable(error: unknown): boolean {
   if (!(error instanceof RailkvError)) return false;
-  return error.retry === 'elsewhere' || error.reason === 'NO_LEADER' || error.reason === 'DEADLINE_EXCEEDED';
+  return error.retry === 'elsewhere' || ['NO_LEADER', 'DEADLINE_EXCEEDED', 'UNKNOWN'].includes(error.reason);
 }
 
 function unfinished(group: number, doing: string): RailkvError {

@@ -6,12 +6,14 @@
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { TICKETS } from '../../proto/services.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
 import { abortReason, type Deadline } from '../retry/deadline.js';
 import { onAbort } from '../retry/on-abort.js';
-import { callWithRetries, type Destination, type FailedAttempt } from '../retry/retrying.js';
+import { attemptMsWithin, callWithRetries, type Destination, type FailedAttempt } from '../retry/retrying.js';
 import type { Route } from '../routing/cluster-types.js';
+import { type LeaderPath, servedAt } from '../routing/leader-paths.js';
 import type { Router } from '../routing/router.js';
 import type { Session } from '../routing/session.js';
 import { Command, type CommandIdentity } from './command.js';
@@ -56,7 +58,10 @@ export class CommandDelivery {
     const leader = route && this.context.leaders.usableAddress(route.group, NONE_TRIED);
     if (route === undefined || leader === undefined || deadline.ended)
       return this.#retryAndSettle(command, deadline);
-    const timeoutMs = Math.min(ATTEMPT_MS, deadline.remainingMs - settleMsOf(deadline));
+    const timeoutMs = Math.min(
+      attemptMsWithin(deadline, ATTEMPT_MS),
+      deadline.remainingMs - settleMsOf(deadline),
+    );
     const attempt = new DeliveryAttempt(this, command, route, leader, deadline.signal);
     return new Promise((resolve, reject) => {
       attempt.begin(timeoutMs, {
@@ -123,29 +128,65 @@ export class CommandDelivery {
 
   #send(command: Command, deadline: Deadline, first?: FailedAttempt): Promise<Answer> {
     const { key } = command.subject;
-    const { directory, leaders } = this.context;
-    const to = (route: Route, address: string) =>
-      new DeliveryAttempt(this, command, route, address, deadline.signal);
+    const { directory, paths } = this.context;
+    const to = (route: Route, path: LeaderPath): Destination<Answer> =>
+      path.forwardTo === undefined
+        ? new DeliveryAttempt(this, command, route, path.address, deadline.signal)
+        : this.#forwarded(command, route, path);
     return callWithRetries(
       this.context,
       deadline,
       {
-        attemptTimeoutMs: ATTEMPT_MS,
+        attemptTimeoutMs: attemptMsWithin(deadline, ATTEMPT_MS),
         choose: async (tried) => {
           const route = await this.router.routeFor(key, deadline);
-          const leader = leaders.usableAddress(route.group, tried);
-          if (leader !== undefined) return to(route, leader);
+          const known = paths.to(route.group, tried);
+          if (known !== undefined) return to(route, known);
           const located = await this.router.located(key, deadline);
-          const address =
-            leaders.usableAddress(located.route.group, tried) ?? directory.pick(located.addresses, tried);
-          if (address === undefined) fail('a located route has no address');
-          return to(located.route, address);
+          const path = paths.to(located.route.group, tried) ?? {
+            address: directory.pick(located.addresses, tried) ?? fail('a located route has no address'),
+          };
+          return to(located.route, path);
         },
       },
       first,
     );
   }
+
+  /** Returns an attempt that reaches the leader through another node. */
+  #forwarded(command: Command, route: Route, path: LeaderPath): Destination<Answer> {
+    return {
+      address: path.address,
+      send: async (attempt) => {
+        const request = { routed: routedOf(command, route), command: command.bytes };
+        const { answer } = await this.context.paths
+          .call(path, TICKETS.execute, request, attempt)
+          .catch((error: unknown) => {
+            if (attempt.signal?.aborted !== true) throw error;
+            throw abortedAfterSending(error);
+          });
+        if (!answer) throw new RailkvError('INTERNAL', 'the node sent an outcome without a result');
+        this.session.saw(answer.position?.group ?? route.group, answer.position?.index ?? 0);
+        return answer;
+      },
+      learn: (error) => {
+        if (error.retry === 'same-id') command.maybeDone = true;
+        return this.router.learn(error, route, servedAt(path));
+      },
+    };
+  }
 }
+
+function routedOf(
+  { maybeDone, needsRecord, buyer, declared }: Command,
+  { group, epoch }: Route,
+): pb.Routed.$Properties {
+  const routed = { group, epoch, maybeDone: maybeDone || needsRecord, buyer };
+  return declared ? Object.assign(routed, declared) : routed;
+}
+
+const abortedAfterSending = (cause: unknown): RailkvError =>
+  new RailkvError('UNKNOWN', 'the command was aborted after it was sent', { cause });
 
 /** One attempt to deliver a command over the stream to one node. */
 class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
@@ -166,10 +207,7 @@ class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
   }
 
   get routed(): pb.Routed.$Properties {
-    const { group, epoch } = this.route;
-    const { maybeDone, needsRecord, buyer, declared } = this.command;
-    const routed = { group, epoch, maybeDone: maybeDone || needsRecord, buyer };
-    return declared ? Object.assign(routed, declared) : routed;
+    return routedOf(this.command, this.route);
   }
 
   send({ timeoutMs }: Attempt): Promise<Answer> {
@@ -206,11 +244,7 @@ class DeliveryAttempt implements Destination<Answer>, CommandAttempt {
   #abort(stream: CommandStream): void {
     const reason = abortReason(this.signal);
     const notWritten = stream.withdraw(this);
-    this.failed(
-      notWritten
-        ? reason
-        : new RailkvError('UNKNOWN', 'the command was aborted after it was sent', { cause: reason }),
-    );
+    this.failed(notWritten ? reason : abortedAfterSending(reason));
   }
 }
 

@@ -5,16 +5,13 @@
 import {
   type Client,
   type ClientDuplexStream,
-  connectivityState,
   type Metadata,
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
 import { fail } from '../../env/invariant.js';
 import type { OutgoingStream } from '../client-transport.js';
-
-/** Connecting takes a few milliseconds on a local network, so a host that takes this long is presumed dead. */
-const CONNECT_MS = 2_000;
+import { CONNECT_MS, type Connection, isConnected } from './connection.js';
 
 interface Codec<Q, R> {
   readonly path: string;
@@ -32,15 +29,16 @@ interface Events<R> {
 export class BidiCall<Q, R> implements OutgoingStream<Q> {
   #call: ClientDuplexStream<Q, R> | undefined;
   #ended = false;
+  #stopWaiting: (() => void) | undefined;
 
   constructor(
-    private readonly channel: Client,
+    connection: Connection,
     private readonly codec: Codec<Q, R>,
     private readonly metadata: Metadata,
     private readonly events: Events<R>,
   ) {
     // Connect asynchronously, because no event may fire before the caller has the stream.
-    setImmediate(() => this.#connect(Date.now() + CONNECT_MS));
+    setImmediate(() => this.#connect(connection));
   }
 
   write(message: Q): boolean {
@@ -54,35 +52,22 @@ export class BidiCall<Q, R> implements OutgoingStream<Q> {
 
   cancel(): void {
     this.#ended = true;
+    this.#stopWaiting?.();
     this.#call?.cancel();
   }
 
-  /** Waits for the connection. It does not use `waitForReady`, because that keeps waiting after a connection was refused. */
-  #connect(deadline: number): void {
+  #connect(connection: Connection): void {
     if (this.#ended) return;
-    const channel = this.channel.getChannel();
-    const state = channel.getConnectivityState(true);
-    switch (state) {
-      case connectivityState.READY:
-        this.#begin();
-        return;
-      case connectivityState.IDLE:
-      case connectivityState.CONNECTING:
-        channel.watchConnectivityState(state, deadline, (late) => {
-          if (late === undefined) this.#connect(deadline);
-          else this.#end(unavailable('no connection in time'));
-        });
-        return;
-      case connectivityState.TRANSIENT_FAILURE:
-      case connectivityState.SHUTDOWN:
-        this.#end(unavailable('no connection'));
-        return;
-    }
+    this.#stopWaiting = connection.wait(CONNECT_MS, (channel) => {
+      if (channel === undefined) this.#end(unavailable('no connection in time'));
+      else if (isConnected(channel)) this.#begin(channel);
+      else this.#end(unavailable('no connection'));
+    });
   }
 
-  #begin(): void {
+  #begin(channel: Client): void {
     const { path, requestSerialize, responseDeserialize } = this.codec;
-    const call = this.channel.makeBidiStreamRequest<Q, R>(
+    const call = channel.makeBidiStreamRequest<Q, R>(
       path,
       requestSerialize,
       responseDeserialize,

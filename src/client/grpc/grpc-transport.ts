@@ -1,9 +1,16 @@
 /**
- * Implements `ClientTransport` with gRPC, using one channel per node and no retries. An address may be a DNS name. grpc-js then
+ * Implements `ClientTransport` with gRPC, using one connection per node and no retries. An address may be a DNS name. grpc-js then
  * connects to the first record that accepts, tries the next one after 250 ms, and resolves the name again if none accepts or the
  * connection closes.
  */
-import { type ChannelOptions, Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js';
+import {
+  type ChannelOptions,
+  Client,
+  type ClientReadableStream,
+  credentials,
+  Metadata,
+  type ServiceError,
+} from '@grpc/grpc-js';
 import { Slab } from '../../env/slab.js';
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import { NOTHING_READ_METADATA } from '../../proto/nothing-read.js';
@@ -22,12 +29,14 @@ import type {
   OutgoingStream,
   StreamEvents,
 } from '../client-transport.js';
+import { closedError } from '../lifetime.js';
 import type { SecurityOptions, TlsOptions } from '../options.js';
 import { abortReason } from '../retry/deadline.js';
 import { onAbort } from '../retry/on-abort.js';
 import { BidiCall } from './bidi-call.js';
 import { callFailure } from './call-failure.js';
 import { SecureChannels } from './channel-credentials.js';
+import { CONNECT_MS, Connection } from './connection.js';
 import { bypassesProxy } from './proxy.js';
 
 const CHANNEL: ChannelOptions = {
@@ -37,11 +46,16 @@ const CHANNEL: ChannelOptions = {
   'grpc.dns_min_time_between_resolutions_ms': 2_000, // Finds replaced nodes sooner than the default of 30 s.
   'grpc.initial_reconnect_backoff_ms': 50, // A restarted node is back within seconds.
   'grpc.max_reconnect_backoff_ms': 1_000,
-  'grpc.keepalive_time_ms': 10_000, // Detects a peer that vanished without closing the connection.
-  'grpc.keepalive_timeout_ms': 5_000,
+  'grpc.use_local_subchannel_pool': 1, // Otherwise a new channel would inherit the socket of one that is stuck.
+  'grpc.keepalive_time_ms': 5_000, // Detects within 9 s that a peer has vanished, or that a firewall has forgotten the connection.
+  'grpc.keepalive_timeout_ms': 4_000,
+  'grpc.keepalive_permit_without_calls': 1, // Otherwise the first call after a pause would be the one that finds out.
   'grpc.max_receive_message_length': 16 * 1_024 * 1_024, // Replica scans arrive in large chunks.
   'grpc-node.flow_control_window': 4 * 1_024 * 1_024, // Allows a full-speed scan with a few ms of latency.
 };
+
+/** The longest that any call waits for a connection. */
+const CONNECT_MS_MAX = 5_000;
 
 /** A call that is cancelled when the transport closes. */
 interface Cancellable {
@@ -55,7 +69,7 @@ export class GrpcTransport implements ClientTransport {
   #currentTls: TlsOptions | undefined;
   #secure: SecureChannels | undefined;
   readonly #token: () => string | undefined;
-  readonly #channels = new Map<string, Client>();
+  readonly #connections = new Map<string, Connection>();
   readonly #calls = new Slab<Cancellable>();
   #closed = false;
 
@@ -76,28 +90,30 @@ export class GrpcTransport implements ClientTransport {
     address: string,
     method: Method<Q, DQ, R, DR>,
     request: Q,
-    { metadata, timeoutMs, signal }: Attempt,
+    attempt: Attempt,
   ): Promise<DR> {
+    const { timeoutMs, signal } = attempt;
     return new Promise((resolve, reject) => {
       const bytes = method.requestSerialize(request); // grpc-js would report an encoding error as INTERNAL.
-      const call = this.#channel(address).makeUnaryRequest<Buffer, DR>(
-        method.path,
-        identity,
-        method.responseDeserialize,
-        bytes,
-        this.#headers(metadata),
-        { deadline: Date.now() + timeoutMs },
-        (error, response) => {
-          this.#calls.remove(place, call);
-          stopListening();
-          if (error === null && response !== undefined) resolve(response);
-          else
-            reject(signal?.aborted === true ? abortReason(signal) : this.#error(error, address, timeoutMs));
-        },
-      );
-      const stopListening = onAbort(signal, () => call.cancel());
-      const place = this.#calls.add(call);
-      if (signal?.aborted === true) call.cancel();
+      this.#whenConnected(address, attempt, reject, (channel, headers, deadline) => {
+        const call = channel.makeUnaryRequest<Buffer, DR>(
+          method.path,
+          identity,
+          method.responseDeserialize,
+          bytes,
+          headers,
+          { deadline },
+          (error, response) => {
+            this.#calls.remove(place, call);
+            stopListening();
+            if (error === null && response !== undefined) resolve(response);
+            else
+              reject(signal?.aborted === true ? abortReason(signal) : this.#error(error, address, timeoutMs));
+          },
+        );
+        const stopListening = onAbort(signal, () => call.cancel());
+        const place = this.#calls.add(call);
+      });
     });
   }
 
@@ -105,28 +121,75 @@ export class GrpcTransport implements ClientTransport {
     address: string,
     method: Method<Q, DQ, R, DR>,
     request: Q,
-    { metadata, timeoutMs, signal }: Attempt,
+    attempt: Attempt,
   ): AsyncGenerator<DR, void, undefined> {
-    const call = this.#channel(address).makeServerStreamRequest<Buffer, DR>(
-      method.path,
-      identity,
-      method.responseDeserialize,
-      method.requestSerialize(request),
-      this.#headers(metadata),
-      { deadline: Date.now() + timeoutMs },
+    const { timeoutMs, signal } = attempt;
+    const bytes = method.requestSerialize(request);
+    // The listener catches an error that precedes the iteration, and ignores the one that cancelling causes.
+    const errors: Error[] = [];
+    const call = await new Promise<ClientReadableStream<DR>>((resolve, reject) =>
+      this.#whenConnected(address, attempt, reject, (channel, headers, deadline) =>
+        resolve(
+          channel
+            .makeServerStreamRequest<Buffer, DR>(
+              method.path,
+              identity,
+              method.responseDeserialize,
+              bytes,
+              headers,
+              { deadline },
+            )
+            .on('error', (error) => errors.push(error)),
+        ),
+      ),
     );
     const stopListening = onAbort(signal, () => call.cancel());
     const place = this.#calls.add(call);
     try {
+      if (errors[0] !== undefined) throw errors[0];
       for await (const message of call) yield message as DR;
     } catch (error) {
       throw signal?.aborted === true ? abortReason(signal) : this.#error(error, address, timeoutMs);
     } finally {
       stopListening();
       this.#calls.remove(place, call);
-      call.on('error', () => {}); // Ignores the error that cancelling causes.
       call.cancel();
     }
+  }
+
+  /**
+   * Calls `start` once the address is connected or has refused the connection, and otherwise `fail`. Connecting may take half of the
+   * attempt, within the limits CONNECT_MS and CONNECT_MS_MAX, so that the caller has time left for another address.
+   * @throws RailkvError if the transport is closed or its credentials are invalid, or the reason of a signal that has aborted.
+   */
+  #whenConnected(
+    address: string,
+    { metadata, timeoutMs, signal }: Attempt,
+    fail: (error: Error) => void,
+    start: (channel: Client, headers: Metadata, deadline: number) => void,
+  ): void {
+    if (signal?.aborted === true) throw abortReason(signal);
+    const connection = this.#connection(address);
+    const headers = this.#headers(metadata);
+    const deadline = Date.now() + timeoutMs;
+    const limitMs = Math.min(timeoutMs, CONNECT_MS_MAX, Math.max(CONNECT_MS, timeoutMs / 2));
+    const stopListening = onAbort(signal, () => {
+      stopWaiting();
+      fail(abortReason(signal));
+    });
+    const stopWaiting = connection.wait(limitMs, (channel) => {
+      stopListening();
+      if (channel !== undefined) start(channel, headers, deadline);
+      else if (this.#closed) fail(closedError());
+      else
+        fail(
+          new RailkvError(
+            limitMs < timeoutMs ? 'UNREACHABLE' : 'DEADLINE_EXCEEDED',
+            `could not connect to ${address} within ${Math.round(limitMs)} ms`,
+            { metadata: NOTHING_READ_METADATA },
+          ),
+        );
+    });
   }
 
   stream<Q, DQ extends Q, R, DR extends R>(
@@ -135,17 +198,17 @@ export class GrpcTransport implements ClientTransport {
     events: StreamEvents<DR>,
     metadata: CallMetadata,
   ): OutgoingStream<Q> {
-    let channel: Client;
+    let connection: Connection;
     let headers: Metadata;
     try {
-      channel = this.#channel(address);
+      connection = this.#connection(address);
       headers = this.#headers(metadata);
     } catch (error) {
       return unopened(() =>
         events.closed(error instanceof RailkvError ? error : this.#error(error, address)),
       );
     }
-    const call = new BidiCall<Q, DR>(channel, method, headers, {
+    const call = new BidiCall<Q, DR>(connection, method, headers, {
       ...events,
       opened: () => events.opened(),
       closed: (error) => {
@@ -160,8 +223,13 @@ export class GrpcTransport implements ClientTransport {
   async close(): Promise<void> {
     this.#closed = true;
     for (const call of this.#calls) call.cancel();
-    for (const channel of this.#channels.values()) channel.close();
-    this.#channels.clear();
+    this.#closeConnections();
+  }
+
+  #closeConnections(): void {
+    const connections = [...this.#connections.values()];
+    this.#connections.clear();
+    for (const connection of connections) connection.close();
   }
 
   #headers({ caller, cluster }: CallMetadata): Metadata {
@@ -200,23 +268,25 @@ export class GrpcTransport implements ClientTransport {
     if (tls === undefined || tls === this.#currentTls) return;
     this.#secure = new SecureChannels(tls);
     this.#currentTls = tls;
-    for (const channel of this.#channels.values()) channel.close();
-    this.#channels.clear();
+    this.#closeConnections();
   }
 
-  #channel(address: string): Client {
-    if (this.#closed) throw new RailkvError('SHUTTING_DOWN', 'this client was closed; connect again');
+  #connection(address: string): Connection {
+    if (this.#closed) throw closedError();
     this.#reloadTls();
-    const known = this.#channels.get(address);
+    const known = this.#connections.get(address);
     if (known !== undefined) return known;
     const secure = this.#secure?.to(address);
-    const channel = new Client(address, secure?.credentials ?? credentials.createInsecure(), {
+    const options = {
       ...CHANNEL,
       ...secure?.options,
       'grpc.enable_http_proxy': bypassesProxy(address, process.env) ? 0 : 1,
-    });
-    this.#channels.set(address, channel);
-    return channel;
+    };
+    const connection = new Connection(
+      () => new Client(address, secure?.credentials ?? credentials.createInsecure(), options),
+    );
+    this.#connections.set(address, connection);
+    return connection;
   }
 }
 

@@ -39,6 +39,7 @@ export interface FailedAttempt {
 
 const RESOURCE_EXHAUSTED = 8;
 const TIMEOUT_FACTOR_MAX = 4;
+const ATTEMPT_MS_MIN = 2_000;
 
 /**
  * Retries a call until it succeeds.
@@ -86,6 +87,18 @@ function attemptError(error: RailkvError, address: string): RailkvError {
   return new RailkvError('UNREACHABLE', `${address} did not respond in time`, { cause: error });
 }
 
+/** Returns true if the address did not respond. A command that was already sent then fails with UNKNOWN, which has that cause. */
+const showsUnreachable = ({ reason, cause }: RailkvError): boolean =>
+  reason === 'UNREACHABLE' ||
+  (reason === 'UNKNOWN' && cause instanceof RailkvError && cause.reason === 'UNREACHABLE');
+
+/**
+ * Limits the timeout of a first attempt to half of its call, so that a node that has vanished leaves time for another. Only a call of
+ * at most ATTEMPT_MS_MIN may be used up by one attempt, because shorter attempts would fail at nodes that are merely slow.
+ */
+export const attemptMsWithin = ({ timeoutMs }: Deadline, atMostMs: number): number =>
+  Math.min(atMostMs, Math.max(ATTEMPT_MS_MIN, timeoutMs / 2));
+
 /** Tracks the rounds of one call and the backoff between them. */
 class Rounds {
   readonly #tried = new Set<string>();
@@ -128,7 +141,7 @@ class Rounds {
       this.#timeoutFactors.set(address, Math.min(TIMEOUT_FACTOR_MAX, 2 * this.timeoutFactor(address)));
     }
     const error = attemptError(thrown, address);
-    if (error.reason === 'UNREACHABLE') this.context.directory.markUnavailable(address);
+    if (showsUnreachable(error)) this.context.directory.markUnavailable(address);
     // Learn from the error even if this call is over, so that the next call does not try the same node in vain.
     const changed = await changedBeforeDeadline(this.deadline, destination.learn(error));
     this.#applyRetryPolicy(this.deadline.remainingMs > 1 ? error : thrown, address, changed);

@@ -8,7 +8,10 @@ const node = (nodeId: string) => ({ nodeId, clientAddress: `${nodeId}:1`, placem
 
 function directory(seeds: readonly string[] = ['s1:1', 's2:1']) {
   const clock = new VirtualClock();
-  return { clock, of: new NodeDirectory({ clock, random: seededRandom(1), log: silentLogger }, seeds) };
+  return {
+    clock,
+    of: new NodeDirectory({ clock, random: seededRandom(1), log: silentLogger }, seeds, async () => {}),
+  };
 }
 
 describe('a new list of nodes', () => {
@@ -62,7 +65,7 @@ describe('the address that is picked', () => {
     of.learnNodes([node('n1'), node('n2')], 1);
     of.markUnavailable('n1:1');
     await clock.advance(29_000);
-    expect(of.isUnavailable('n1:1')).toBe(false);
+    expect(of.isUnavailable('n1:1')).toBe(true);
     expect(asked(of, 8)).toEqual(new Set(['n2:1']));
     await clock.advance(2_000);
     expect(asked(of, 8)).toEqual(new Set(['n1:1', 'n2:1']));

@@ -6,12 +6,9 @@ import { fail } from '../../env/invariant.js';
 import type { LeaderHint } from '../../proto/leader-hint.js';
 import type { ClientEnv } from '../options.js';
 
-/**
- * How long an unreachable node is avoided: long enough to keep most calls away from a dead node, and short enough to notice its
- * return.
- */
+/** How long an unreachable address is avoided in any case. A node is then avoided until it has responded to a probe. */
 const UNAVAILABLE_MS = 1_000;
-/** How long an unreachable node has lower priority for calls that any node can serve. */
+/** How long a failure is remembered. Meanwhile, the address also has lower priority for calls that any node can serve. */
 const SUSPECT_MS = 30_000;
 
 export interface KnownNode {
@@ -24,6 +21,7 @@ export class NodeDirectory {
   readonly #addresses = new Map<string, string>();
   /** When each address last failed to respond, in monotonic milliseconds. */
   readonly #failedAtMs = new Map<string, number>();
+  readonly #probing = new Set<string>();
   #placement: readonly string[] = [];
   #revision = 0;
   #turn: number;
@@ -31,6 +29,8 @@ export class NodeDirectory {
   constructor(
     private readonly env: ClientEnv,
     private readonly seeds: readonly string[],
+    /** Sends a request to a node, and marks the node as available or unavailable. */
+    private readonly probe: (address: string) => Promise<unknown>,
   ) {
     // Clients that start together should not all begin with the same node.
     this.#turn = Math.floor(env.random.next() * 1_024);
@@ -102,8 +102,20 @@ export class NodeDirectory {
     this.#failedAtMs.delete(address);
   }
 
+  /**
+   * Returns true if calls should avoid the address. Asking about a node that has failed starts a probe in the background when one is
+   * due, because a call that tried the node instead would wait for its whole timeout if the node has vanished.
+   */
   isUnavailable(address: string): boolean {
-    return this.#failedWithin(address, UNAVAILABLE_MS);
+    if (!this.#failedAtMs.has(address)) return false;
+    if (this.#failedWithin(address, UNAVAILABLE_MS)) return true;
+    if (!this.#failedWithin(address, SUSPECT_MS) || ![...this.#addresses.values()].includes(address))
+      return false;
+    if (!this.#probing.has(address)) {
+      this.#probing.add(address);
+      void this.probe(address).finally(() => this.#probing.delete(address));
+    }
+    return true;
   }
 
   #failedWithin(address: string, ms: number): boolean {

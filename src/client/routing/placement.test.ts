@@ -50,7 +50,10 @@ test.each(['NO_LEADER', 'UNKNOWN'] as const)(
   },
 );
 
-test('an unresponsive leader of group 0 is forgotten even if it used up the whole timeout', async () => {
+test.each([
+  ['leaves time for another node', 5_000],
+  ['is forgotten even if it used up a short timeout', 1_000],
+])('an unresponsive leader of group 0 %s', async (_, timeoutMs) => {
   const { cluster, railkv, run } = await testClient();
   let leader = 'n1';
   let isSilent = false;
@@ -63,6 +66,8 @@ test('an unresponsive leader of group 0 is forgotten even if it used up the whol
   await run(railkv.operations.settings());
   isSilent = true;
   leader = 'n2';
-  await expect(run(railkv.operations.settings())).rejects.toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
-  expect((await run(railkv.operations.settings())).operatorsMax).toBe(7);
+  const settings = run(railkv.operations.settings({ timeoutMs }));
+  if (timeoutMs === 5_000) await settings;
+  else await expect(settings).rejects.toMatchObject({ reason: 'DEADLINE_EXCEEDED' });
+  expect((await run(railkv.operations.settings({ timeoutMs: 100 }))).operatorsMax).toBe(7);
 });

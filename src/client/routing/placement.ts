@@ -10,9 +10,10 @@ import { type Method, PLACEMENT } from '../../proto/services.js';
 import { levelFromWire } from '../../proto/versions.js';
 import type { ClientContext } from '../context.js';
 import type { Deadline } from '../retry/deadline.js';
-import { callWithRetries, isTransient } from '../retry/retrying.js';
+import { attemptMsWithin, callWithRetries, isTransient } from '../retry/retrying.js';
 import { clusterFrom, routeFrom } from './cluster-results.js';
 import type { Cluster, Route } from './cluster-types.js';
+import { servedAt } from './leader-paths.js';
 
 /** Nodes serve these reads from memory, so a node that takes longer is unhealthy. */
 const READ_ATTEMPT_MS = 1_500;
@@ -136,20 +137,20 @@ export class Placement {
     request: Q,
     deadline: Deadline,
   ): Promise<DR> {
-    const { directory, leaders, transport } = this.context;
+    const { directory, leaders, paths } = this.context;
     return callWithRetries<DR>(this.context, deadline, {
-      attemptTimeoutMs: WRITE_ATTEMPT_MS,
+      attemptTimeoutMs: attemptMsWithin(deadline, WRITE_ATTEMPT_MS),
       choose: async (tried) => {
-        const address =
-          leaders.usableAddress(PLACEMENT_GROUP, tried) ??
-          directory.pickAmong(directory.placementNodes(), tried);
+        const path = paths.to(PLACEMENT_GROUP, tried) ?? {
+          address: directory.pickAmong(directory.placementNodes(), tried),
+        };
         return {
-          address,
-          send: (attempt) => transport.unary(address, method, request, attempt),
+          address: path.address,
+          send: (attempt) => paths.call(path, method, request, attempt),
           learn: (error) => {
-            leaders.learn(PLACEMENT_GROUP, error, address);
+            leaders.learn(PLACEMENT_GROUP, error, servedAt(path));
             // This leader may be partitioned from its group, in which case it would return this error forever.
-            if (error.reason === 'ACK_QUORUM_AWAY') leaders.forget(PLACEMENT_GROUP, address);
+            if (error.reason === 'ACK_QUORUM_AWAY') leaders.forget(PLACEMENT_GROUP, servedAt(path));
             return false;
           },
         };

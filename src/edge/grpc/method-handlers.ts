@@ -12,14 +12,12 @@ import type {
 import type { Clock, Logger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import type { Caller } from '../../proto/principal.js';
-import { type Method, TICKETS } from '../../proto/services.js';
+import type { Method } from '../../proto/services.js';
 import { whyUndecodable } from '../../proto/why-undecodable.js';
 import type { Admission } from '../admission/admission.js';
 import type { Work } from '../admission/node-limit.js';
 import { failureOf } from '../failure.js';
-import { type Audit, type AuditedAct, auditedCall, auditedCommand } from '../identity/audit.js';
-import { rpcRow } from '../identity/permissions.js';
+import { type Audit, type AuditedAct, auditedRequest } from '../identity/audit.js';
 import type { CallContext, CallContexts } from './call-context.js';
 import { grpcStatus } from './call-status.js';
 import { releaseWhenClosed } from './http2-stream.js';
@@ -77,7 +75,7 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
   parts: HandlerParts,
   method: Method<Request, Decoded, Response, DecodedResponse>,
   work: Work | ((request: Decoded) => Work),
-  run: (context: CallContext, request: Decoded, encoded: Buffer) => Promise<Response>,
+  run: (context: CallContext, request: Decoded, encoded: Buffer, from: string) => Promise<Response>,
 ): handleUnaryCall<Buffer, Buffer> {
   const { clock, admission } = parts;
   return (call, respond) => {
@@ -98,14 +96,15 @@ export function unaryHandler<Request, Decoded extends Request, Response, Decoded
       parts.checkOpen();
       const context = parts.contexts.of(call);
       const request = decodeRequest(method.requestDeserialize, call.request);
-      audited = auditOf(method.path, context.caller, call.getPeer(), request);
+      const from = call.getPeer();
+      audited = auditedRequest(method.path, context.caller, from, request);
       admission.admit(
         typeof work === 'function' ? work(request) : work,
         context.caller.id,
         context.caller.role,
       );
       admitted = context.caller.id;
-      run(context, request, call.request).then((response) => {
+      run(context, request, call.request, from).then((response) => {
         let bytes: Buffer;
         try {
           bytes = method.responseSerialize(response);
@@ -143,7 +142,7 @@ export function serverStreamHandler<
         parts.checkOpen();
         const context = parts.contexts.of(call);
         const request = decodeRequest(method.requestDeserialize, call.request);
-        audited = auditOf(method.path, context.caller, call.getPeer(), request);
+        audited = auditedRequest(method.path, context.caller, call.getPeer(), request);
         parts.admission.admit(work, context.caller.id, context.caller.role);
         admitted = context.caller.id;
         const { contexts } = parts;
@@ -164,15 +163,6 @@ export function serverStreamHandler<
       }
     })();
   };
-}
-
-/** Returns the audit record for a call, or undefined if it is not audited. Calls denied by role are audited in call-context.ts. */
-function auditOf(path: string, caller: Caller, from: string, request: unknown): AuditedAct | undefined {
-  if (path === TICKETS.execute.path) {
-    const { command, routed } = request as pb.ExecuteRequest;
-    return auditedCommand(caller, from, command, routed?.buyer ?? '', routed);
-  }
-  return rpcRow(path)?.audited ? auditedCall(caller, from, path, request) : undefined;
 }
 
 /** Writes messages with backpressure. If the call is cancelled, the iteration ends early, which releases the iterator's resources. */

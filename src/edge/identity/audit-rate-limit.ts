@@ -16,7 +16,7 @@ const CALLERS_MAX = 10_000;
 
 /** Wraps `audit` so that rejections beyond a caller's rate limit are counted instead of recorded. */
 export function rateLimitRefusals({ clock, log }: Pick<Env, 'clock' | 'log'>, audit: Audit): Audit {
-  const rates = new TokenBuckets(LINES_PER_SECOND, LINES_BURST, CALLERS_MAX, clock.monotonicMs);
+  const rates = new TokenBuckets(LINES_PER_SECOND, LINES_BURST, CALLERS_MAX, () => clock.monotonicMs());
   /** For each caller, the number of rejections that were omitted since its last recorded one. */
   const leftOut = new Map<string, number>();
   return (line) => {

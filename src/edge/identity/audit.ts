@@ -6,14 +6,15 @@ import { pb } from '../../proto/index.js';
 import { lifeCycleBodyOf } from '../../proto/life-cycle-commands.js';
 import { reportOf } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
+import { TICKETS } from '../../proto/services.js';
 import { bodyField } from '../admission/command-kind.js';
-import { COMMAND_KINDS, COMMAND_ROLES, type CommandKind } from './permissions.js';
+import { COMMAND_KINDS, COMMAND_ROLES, type CommandKind, rpcRow } from './permissions.js';
 
 /** One JSON line of the audit log. Fields may be added but never renamed. docs/security.md lists them. */
 export interface AuditLine {
   readonly caller: string;
   readonly role: string;
-  /** The caller's address and port. */
+  /** The caller's address and port, followed by `through node NODE` if that node forwarded the call. */
   readonly from: string;
   /** A command, e.g. `publish`, or a method, e.g. `Admin/ChangeGroup`. */
   readonly act: string;
@@ -139,6 +140,20 @@ export const isOrderLine = ({ act, buyer, noPrice, reason, result }: AuditLine):
 export function auditedCall(caller: Caller, from: string, path: string, request: unknown): AuditedAct {
   const on = cut(JSON.stringify(request) ?? '', ON_LENGTH_MAX);
   return { caller: caller.id, role: caller.role, from, act: path.split('.').at(-1) ?? path, on };
+}
+
+/** Returns the audit record of a unary call, or undefined if it is not audited. */
+export function auditedRequest(
+  path: string,
+  caller: Caller,
+  from: string,
+  request: unknown,
+): AuditedAct | undefined {
+  if (path === TICKETS.execute.path) {
+    const { command, routed } = request as pb.ExecuteRequest;
+    return auditedCommand(caller, from, command, routed?.buyer ?? '', routed);
+  }
+  return rpcRow(path)?.audited ? auditedCall(caller, from, path, request) : undefined;
 }
 
 /** Truncates a field, because even a rejected caller controls the request and must not be able to fill the log with it. */

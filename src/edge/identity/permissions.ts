@@ -10,6 +10,7 @@ import { type CallerRole, ROLES } from '../../proto/principal.js';
 import {
   ADMIN,
   CALLS,
+  FORWARDING,
   KV,
   MONITORING,
   NOTIFICATIONS,
@@ -116,6 +117,9 @@ const RPC_ROLES = {
     follow: { roles: SERVICES },
     listOwed: { roles: SERVICES }, // It lists the orders of all buyers.
   },
+  forwarding: {
+    forward: { roles: [...SENDERS, 'reader'] }, // Both nodes check the call against the permissions of its own method.
+  },
   // The remaining methods belong to the service processes, which check order ownership themselves (acting-for.ts).
   orders: {
     fares: { roles: ALL_ROLES },
@@ -157,6 +161,7 @@ const RPC_ROLES = {
   readonly placement: Readonly<Record<keyof typeof PLACEMENT, RpcRow>>;
   readonly admin: Readonly<Record<keyof typeof ADMIN, RpcRow>>;
   readonly owed: Readonly<Record<keyof typeof OWED, RpcRow>>;
+  readonly forwarding: Readonly<Record<keyof typeof FORWARDING, RpcRow>>;
   readonly orders: Readonly<Record<keyof typeof ORDERS, RpcRow>>;
   readonly rooms: Readonly<Record<keyof typeof ROOMS, RpcRow>>;
   readonly payments: Readonly<Record<keyof typeof PAYMENTS, RpcRow>>;
@@ -230,6 +235,7 @@ const API = [
   [PLACEMENT, RPC_ROLES.placement],
   [ADMIN, RPC_ROLES.admin],
   [OWED, RPC_ROLES.owed],
+  [FORWARDING, RPC_ROLES.forwarding],
   [ORDERS, RPC_ROLES.orders],
   [ROOMS, RPC_ROLES.rooms],
   [PAYMENTS, RPC_ROLES.payments],

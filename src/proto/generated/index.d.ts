@@ -3929,6 +3929,12 @@ export namespace railkv {
             /** PeerFrame orders. */
             orders: railkv.v1.StepOrder.$Properties[];
 
+            /** PeerFrame forwardedCalls. */
+            forwardedCalls: railkv.v1.ForwardedCall.$Properties[];
+
+            /** PeerFrame forwardedResults. */
+            forwardedResults: railkv.v1.ForwardedResult.$Properties[];
+
             /**
              * Creates a new PeerFrame instance using the specified properties.
              * @param [properties] Properties to set
@@ -3991,6 +3997,12 @@ export namespace railkv {
                 /** PeerFrame orders */
                 orders?: (railkv.v1.StepOrder.$Properties[]|null);
 
+                /** PeerFrame forwardedCalls */
+                forwardedCalls?: (railkv.v1.ForwardedCall.$Properties[]|null);
+
+                /** PeerFrame forwardedResults */
+                forwardedResults?: (railkv.v1.ForwardedResult.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -4007,6 +4019,8 @@ export namespace railkv {
               nodeReport?: railkv.v1.NodeReport.$Shape|null;
               figures?: railkv.v1.GroupFigures.$Shape[]|null;
               orders?: railkv.v1.StepOrder.$Shape[]|null;
+              forwardedCalls?: railkv.v1.ForwardedCall.$Shape[]|null;
+              forwardedResults?: railkv.v1.ForwardedResult.$Shape[]|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -4715,6 +4729,326 @@ export namespace railkv {
 
             /** Shape of a PlacementDelta. */
             type $Shape = railkv.v1.PlacementDelta.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardRequest.
+         * @deprecated Use railkv.v1.ForwardRequest.$Properties instead.
+         */
+        interface IForwardRequest extends railkv.v1.ForwardRequest.$Properties {
+        }
+
+        /** Represents a ForwardRequest. */
+        class ForwardRequest {
+
+            /**
+             * Constructs a new ForwardRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ForwardRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardRequest nodeId. */
+            nodeId: string;
+
+            /** ForwardRequest method. */
+            method: string;
+
+            /** ForwardRequest request. */
+            request: Uint8Array;
+
+            /**
+             * Creates a new ForwardRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForwardRequest instance
+             */
+            static create(properties: railkv.v1.ForwardRequest.$Shape): railkv.v1.ForwardRequest & railkv.v1.ForwardRequest.$Shape;
+            static create(properties?: railkv.v1.ForwardRequest.$Properties): railkv.v1.ForwardRequest;
+
+            /**
+             * Encodes the specified ForwardRequest message. Does not implicitly {@link railkv.v1.ForwardRequest.verify|verify} messages.
+             * @param message ForwardRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ForwardRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardRequest & railkv.v1.ForwardRequest.$Shape} ForwardRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ForwardRequest & railkv.v1.ForwardRequest.$Shape;
+        }
+
+        namespace ForwardRequest {
+
+            /** Properties of a ForwardRequest. */
+            interface $Properties {
+
+                /** ForwardRequest nodeId */
+                nodeId?: (string|null);
+
+                /** ForwardRequest method */
+                method?: (string|null);
+
+                /** ForwardRequest request */
+                request?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardRequest. */
+            type $Shape = railkv.v1.ForwardRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardResponse.
+         * @deprecated Use railkv.v1.ForwardResponse.$Properties instead.
+         */
+        interface IForwardResponse extends railkv.v1.ForwardResponse.$Properties {
+        }
+
+        /** Represents a ForwardResponse. */
+        class ForwardResponse {
+
+            /**
+             * Constructs a new ForwardResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ForwardResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardResponse response. */
+            response: Uint8Array;
+
+            /**
+             * Creates a new ForwardResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForwardResponse instance
+             */
+            static create(properties: railkv.v1.ForwardResponse.$Shape): railkv.v1.ForwardResponse & railkv.v1.ForwardResponse.$Shape;
+            static create(properties?: railkv.v1.ForwardResponse.$Properties): railkv.v1.ForwardResponse;
+
+            /**
+             * Encodes the specified ForwardResponse message. Does not implicitly {@link railkv.v1.ForwardResponse.verify|verify} messages.
+             * @param message ForwardResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ForwardResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardResponse & railkv.v1.ForwardResponse.$Shape} ForwardResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ForwardResponse & railkv.v1.ForwardResponse.$Shape;
+        }
+
+        namespace ForwardResponse {
+
+            /** Properties of a ForwardResponse. */
+            interface $Properties {
+
+                /** ForwardResponse response */
+                response?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardResponse. */
+            type $Shape = railkv.v1.ForwardResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardedCall.
+         * @deprecated Use railkv.v1.ForwardedCall.$Properties instead.
+         */
+        interface IForwardedCall extends railkv.v1.ForwardedCall.$Properties {
+        }
+
+        /** Represents a ForwardedCall. */
+        class ForwardedCall {
+
+            /**
+             * Constructs a new ForwardedCall.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ForwardedCall.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardedCall id. */
+            id: number;
+
+            /** ForwardedCall asked. */
+            asked?: (railkv.v1.ForwardRequest.$Properties|null);
+
+            /** ForwardedCall caller. */
+            caller: string;
+
+            /** ForwardedCall role. */
+            role: string;
+
+            /** ForwardedCall from. */
+            from: string;
+
+            /** ForwardedCall timeoutMs. */
+            timeoutMs: number;
+
+            /**
+             * Creates a new ForwardedCall instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForwardedCall instance
+             */
+            static create(properties: railkv.v1.ForwardedCall.$Shape): railkv.v1.ForwardedCall & railkv.v1.ForwardedCall.$Shape;
+            static create(properties?: railkv.v1.ForwardedCall.$Properties): railkv.v1.ForwardedCall;
+
+            /**
+             * Encodes the specified ForwardedCall message. Does not implicitly {@link railkv.v1.ForwardedCall.verify|verify} messages.
+             * @param message ForwardedCall message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ForwardedCall.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardedCall message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardedCall & railkv.v1.ForwardedCall.$Shape} ForwardedCall
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ForwardedCall & railkv.v1.ForwardedCall.$Shape;
+        }
+
+        namespace ForwardedCall {
+
+            /** Properties of a ForwardedCall. */
+            interface $Properties {
+
+                /** ForwardedCall id */
+                id?: (number|null);
+
+                /** ForwardedCall asked */
+                asked?: (railkv.v1.ForwardRequest.$Properties|null);
+
+                /** ForwardedCall caller */
+                caller?: (string|null);
+
+                /** ForwardedCall role */
+                role?: (string|null);
+
+                /** ForwardedCall from */
+                from?: (string|null);
+
+                /** ForwardedCall timeoutMs */
+                timeoutMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardedCall. */
+            type $Shape = railkv.v1.ForwardedCall.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardedResult.
+         * @deprecated Use railkv.v1.ForwardedResult.$Properties instead.
+         */
+        interface IForwardedResult extends railkv.v1.ForwardedResult.$Properties {
+        }
+
+        /** Represents a ForwardedResult. */
+        class ForwardedResult {
+
+            /**
+             * Constructs a new ForwardedResult.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ForwardedResult.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardedResult id. */
+            id: number;
+
+            /** ForwardedResult incarnation. */
+            incarnation: number;
+
+            /** ForwardedResult response. */
+            response: Uint8Array;
+
+            /** ForwardedResult failure. */
+            failure?: (railkv.v1.Failure.$Properties|null);
+
+            /**
+             * Creates a new ForwardedResult instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForwardedResult instance
+             */
+            static create(properties: railkv.v1.ForwardedResult.$Shape): railkv.v1.ForwardedResult & railkv.v1.ForwardedResult.$Shape;
+            static create(properties?: railkv.v1.ForwardedResult.$Properties): railkv.v1.ForwardedResult;
+
+            /**
+             * Encodes the specified ForwardedResult message. Does not implicitly {@link railkv.v1.ForwardedResult.verify|verify} messages.
+             * @param message ForwardedResult message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ForwardedResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardedResult message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardedResult & railkv.v1.ForwardedResult.$Shape} ForwardedResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ForwardedResult & railkv.v1.ForwardedResult.$Shape;
+        }
+
+        namespace ForwardedResult {
+
+            /** Properties of a ForwardedResult. */
+            interface $Properties {
+
+                /** ForwardedResult id */
+                id?: (number|null);
+
+                /** ForwardedResult incarnation */
+                incarnation?: (number|null);
+
+                /** ForwardedResult response */
+                response?: (Uint8Array|null);
+
+                /** ForwardedResult failure */
+                failure?: (railkv.v1.Failure.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardedResult. */
+            type $Shape = railkv.v1.ForwardedResult.$Properties;
         }
 
         /**

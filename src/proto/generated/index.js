@@ -10092,6 +10092,8 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.NodeReport.$Properties|null} [nodeReport] PeerFrame nodeReport
              * @property {Array.<railkv.v1.GroupFigures.$Properties>|null} [figures] PeerFrame figures
              * @property {Array.<railkv.v1.StepOrder.$Properties>|null} [orders] PeerFrame orders
+             * @property {Array.<railkv.v1.ForwardedCall.$Properties>|null} [forwardedCalls] PeerFrame forwardedCalls
+             * @property {Array.<railkv.v1.ForwardedResult.$Properties>|null} [forwardedResults] PeerFrame forwardedResults
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -10116,6 +10118,8 @@ export const railkv = $root.railkv = (() => {
              *   nodeReport?: railkv.v1.NodeReport.$Shape|null;
              *   figures?: Array.<railkv.v1.GroupFigures.$Shape>|null;
              *   orders?: Array.<railkv.v1.StepOrder.$Shape>|null;
+             *   forwardedCalls?: Array.<railkv.v1.ForwardedCall.$Shape>|null;
+             *   forwardedResults?: Array.<railkv.v1.ForwardedResult.$Shape>|null;
              *   $unknowns?: Array.<Uint8Array>;
              * }} railkv.v1.PeerFrame.$Shape
              */
@@ -10136,6 +10140,8 @@ export const railkv = $root.railkv = (() => {
                 this.reports = [];
                 this.figures = [];
                 this.orders = [];
+                this.forwardedCalls = [];
+                this.forwardedResults = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -10223,6 +10229,22 @@ export const railkv = $root.railkv = (() => {
             PeerFrame.prototype.orders = $util.emptyArray;
 
             /**
+             * PeerFrame forwardedCalls.
+             * @member {Array.<railkv.v1.ForwardedCall.$Properties>} forwardedCalls
+             * @memberof railkv.v1.PeerFrame
+             * @instance
+             */
+            PeerFrame.prototype.forwardedCalls = $util.emptyArray;
+
+            /**
+             * PeerFrame forwardedResults.
+             * @member {Array.<railkv.v1.ForwardedResult.$Properties>} forwardedResults
+             * @memberof railkv.v1.PeerFrame
+             * @instance
+             */
+            PeerFrame.prototype.forwardedResults = $util.emptyArray;
+
+            /**
              * Creates a new PeerFrame instance using the specified properties.
              * @function create
              * @memberof railkv.v1.PeerFrame
@@ -10281,6 +10303,12 @@ export const railkv = $root.railkv = (() => {
                 if (message.orders != null && message.orders.length)
                     for (let i = 0; i < message.orders.length; ++i)
                         $root.railkv.v1.StepOrder.encode(message.orders[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
+                if (message.forwardedCalls != null && message.forwardedCalls.length)
+                    for (let i = 0; i < message.forwardedCalls.length; ++i)
+                        $root.railkv.v1.ForwardedCall.encode(message.forwardedCalls[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.forwardedResults != null && message.forwardedResults.length)
+                    for (let i = 0; i < message.forwardedResults.length; ++i)
+                        $root.railkv.v1.ForwardedResult.encode(message.forwardedResults[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10397,6 +10425,22 @@ export const railkv = $root.railkv = (() => {
                             if (!(message.orders && message.orders.length))
                                 message.orders = [];
                             message.orders.push($root.railkv.v1.StepOrder.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.forwardedCalls && message.forwardedCalls.length))
+                                message.forwardedCalls = [];
+                            message.forwardedCalls.push($root.railkv.v1.ForwardedCall.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.forwardedResults && message.forwardedResults.length))
+                                message.forwardedResults = [];
+                            message.forwardedResults.push($root.railkv.v1.ForwardedResult.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
                     }
@@ -12244,6 +12288,808 @@ export const railkv = $root.railkv = (() => {
             };
 
             return PlacementDelta;
+        })();
+
+        v1.ForwardRequest = (function() {
+
+            /**
+             * Properties of a ForwardRequest.
+             * @typedef {Object} railkv.v1.ForwardRequest.$Properties
+             * @property {string|null} [nodeId] ForwardRequest nodeId
+             * @property {string|null} [method] ForwardRequest method
+             * @property {Uint8Array|null} [request] ForwardRequest request
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ForwardRequest.
+             * @memberof railkv.v1
+             * @interface IForwardRequest
+             * @augments railkv.v1.ForwardRequest.$Properties
+             * @deprecated Use railkv.v1.ForwardRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ForwardRequest.
+             * @typedef {railkv.v1.ForwardRequest.$Properties} railkv.v1.ForwardRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ForwardRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a ForwardRequest.
+             * @constructor
+             * @param {railkv.v1.ForwardRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ForwardRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ForwardRequest nodeId.
+             * @member {string} nodeId
+             * @memberof railkv.v1.ForwardRequest
+             * @instance
+             */
+            ForwardRequest.prototype.nodeId = "";
+
+            /**
+             * ForwardRequest method.
+             * @member {string} method
+             * @memberof railkv.v1.ForwardRequest
+             * @instance
+             */
+            ForwardRequest.prototype.method = "";
+
+            /**
+             * ForwardRequest request.
+             * @member {Uint8Array} request
+             * @memberof railkv.v1.ForwardRequest
+             * @instance
+             */
+            ForwardRequest.prototype.request = $util.newBuffer([]);
+
+            /**
+             * Creates a new ForwardRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ForwardRequest
+             * @static
+             * @param {railkv.v1.ForwardRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ForwardRequest} ForwardRequest instance
+             * @type {{
+             *   (properties: railkv.v1.ForwardRequest.$Shape): railkv.v1.ForwardRequest & railkv.v1.ForwardRequest.$Shape;
+             *   (properties?: railkv.v1.ForwardRequest.$Properties): railkv.v1.ForwardRequest;
+             * }}
+             */
+            ForwardRequest.create = function(properties) {
+                return new ForwardRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ForwardRequest message. Does not implicitly {@link railkv.v1.ForwardRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ForwardRequest
+             * @static
+             * @param {railkv.v1.ForwardRequest.$Properties} message ForwardRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ForwardRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.nodeId);
+                if (message.method != null && message.method !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.method);
+                if (message.request != null && message.request.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.request);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ForwardRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ForwardRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardRequest & railkv.v1.ForwardRequest.$Shape} ForwardRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ForwardRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ForwardRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.method = value;
+                            else
+                                delete message.method;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.request = value;
+                            else
+                                delete message.request;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ForwardRequest;
+        })();
+
+        v1.ForwardResponse = (function() {
+
+            /**
+             * Properties of a ForwardResponse.
+             * @typedef {Object} railkv.v1.ForwardResponse.$Properties
+             * @property {Uint8Array|null} [response] ForwardResponse response
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ForwardResponse.
+             * @memberof railkv.v1
+             * @interface IForwardResponse
+             * @augments railkv.v1.ForwardResponse.$Properties
+             * @deprecated Use railkv.v1.ForwardResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ForwardResponse.
+             * @typedef {railkv.v1.ForwardResponse.$Properties} railkv.v1.ForwardResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ForwardResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a ForwardResponse.
+             * @constructor
+             * @param {railkv.v1.ForwardResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ForwardResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ForwardResponse response.
+             * @member {Uint8Array} response
+             * @memberof railkv.v1.ForwardResponse
+             * @instance
+             */
+            ForwardResponse.prototype.response = $util.newBuffer([]);
+
+            /**
+             * Creates a new ForwardResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ForwardResponse
+             * @static
+             * @param {railkv.v1.ForwardResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ForwardResponse} ForwardResponse instance
+             * @type {{
+             *   (properties: railkv.v1.ForwardResponse.$Shape): railkv.v1.ForwardResponse & railkv.v1.ForwardResponse.$Shape;
+             *   (properties?: railkv.v1.ForwardResponse.$Properties): railkv.v1.ForwardResponse;
+             * }}
+             */
+            ForwardResponse.create = function(properties) {
+                return new ForwardResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ForwardResponse message. Does not implicitly {@link railkv.v1.ForwardResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ForwardResponse
+             * @static
+             * @param {railkv.v1.ForwardResponse.$Properties} message ForwardResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ForwardResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.response != null && message.response.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.response);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ForwardResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ForwardResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardResponse & railkv.v1.ForwardResponse.$Shape} ForwardResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ForwardResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ForwardResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.response = value;
+                            else
+                                delete message.response;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ForwardResponse;
+        })();
+
+        v1.ForwardedCall = (function() {
+
+            /**
+             * Properties of a ForwardedCall.
+             * @typedef {Object} railkv.v1.ForwardedCall.$Properties
+             * @property {number|null} [id] ForwardedCall id
+             * @property {railkv.v1.ForwardRequest.$Properties|null} [asked] ForwardedCall asked
+             * @property {string|null} [caller] ForwardedCall caller
+             * @property {string|null} [role] ForwardedCall role
+             * @property {string|null} [from] ForwardedCall from
+             * @property {number|null} [timeoutMs] ForwardedCall timeoutMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ForwardedCall.
+             * @memberof railkv.v1
+             * @interface IForwardedCall
+             * @augments railkv.v1.ForwardedCall.$Properties
+             * @deprecated Use railkv.v1.ForwardedCall.$Properties instead.
+             */
+
+            /**
+             * Shape of a ForwardedCall.
+             * @typedef {railkv.v1.ForwardedCall.$Properties} railkv.v1.ForwardedCall.$Shape
+             */
+
+            /**
+             * Constructs a new ForwardedCall.
+             * @memberof railkv.v1
+             * @classdesc Represents a ForwardedCall.
+             * @constructor
+             * @param {railkv.v1.ForwardedCall.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ForwardedCall = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ForwardedCall id.
+             * @member {number} id
+             * @memberof railkv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ForwardedCall asked.
+             * @member {railkv.v1.ForwardRequest.$Properties|null|undefined} asked
+             * @memberof railkv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.asked = null;
+
+            /**
+             * ForwardedCall caller.
+             * @member {string} caller
+             * @memberof railkv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.caller = "";
+
+            /**
+             * ForwardedCall role.
+             * @member {string} role
+             * @memberof railkv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.role = "";
+
+            /**
+             * ForwardedCall from.
+             * @member {string} from
+             * @memberof railkv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.from = "";
+
+            /**
+             * ForwardedCall timeoutMs.
+             * @member {number} timeoutMs
+             * @memberof railkv.v1.ForwardedCall
+             * @instance
+             */
+            ForwardedCall.prototype.timeoutMs = 0;
+
+            /**
+             * Creates a new ForwardedCall instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ForwardedCall
+             * @static
+             * @param {railkv.v1.ForwardedCall.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ForwardedCall} ForwardedCall instance
+             * @type {{
+             *   (properties: railkv.v1.ForwardedCall.$Shape): railkv.v1.ForwardedCall & railkv.v1.ForwardedCall.$Shape;
+             *   (properties?: railkv.v1.ForwardedCall.$Properties): railkv.v1.ForwardedCall;
+             * }}
+             */
+            ForwardedCall.create = function(properties) {
+                return new ForwardedCall(properties);
+            };
+
+            /**
+             * Encodes the specified ForwardedCall message. Does not implicitly {@link railkv.v1.ForwardedCall.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ForwardedCall
+             * @static
+             * @param {railkv.v1.ForwardedCall.$Properties} message ForwardedCall message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ForwardedCall.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.id);
+                if (message.asked != null)
+                    $root.railkv.v1.ForwardRequest.encode(message.asked, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.caller != null && message.caller !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.caller);
+                if (message.role != null && message.role !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.role);
+                if (message.from != null && message.from !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.from);
+                if (message.timeoutMs != null && message.timeoutMs !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.timeoutMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ForwardedCall message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ForwardedCall
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardedCall & railkv.v1.ForwardedCall.$Shape} ForwardedCall
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ForwardedCall.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ForwardedCall();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.asked = $root.railkv.v1.ForwardRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.asked);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.caller = value;
+                            else
+                                delete message.caller;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.from = value;
+                            else
+                                delete message.from;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.timeoutMs = value;
+                            else
+                                delete message.timeoutMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ForwardedCall;
+        })();
+
+        v1.ForwardedResult = (function() {
+
+            /**
+             * Properties of a ForwardedResult.
+             * @typedef {Object} railkv.v1.ForwardedResult.$Properties
+             * @property {number|null} [id] ForwardedResult id
+             * @property {number|null} [incarnation] ForwardedResult incarnation
+             * @property {Uint8Array|null} [response] ForwardedResult response
+             * @property {railkv.v1.Failure.$Properties|null} [failure] ForwardedResult failure
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ForwardedResult.
+             * @memberof railkv.v1
+             * @interface IForwardedResult
+             * @augments railkv.v1.ForwardedResult.$Properties
+             * @deprecated Use railkv.v1.ForwardedResult.$Properties instead.
+             */
+
+            /**
+             * Shape of a ForwardedResult.
+             * @typedef {railkv.v1.ForwardedResult.$Properties} railkv.v1.ForwardedResult.$Shape
+             */
+
+            /**
+             * Constructs a new ForwardedResult.
+             * @memberof railkv.v1
+             * @classdesc Represents a ForwardedResult.
+             * @constructor
+             * @param {railkv.v1.ForwardedResult.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ForwardedResult = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ForwardedResult id.
+             * @member {number} id
+             * @memberof railkv.v1.ForwardedResult
+             * @instance
+             */
+            ForwardedResult.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ForwardedResult incarnation.
+             * @member {number} incarnation
+             * @memberof railkv.v1.ForwardedResult
+             * @instance
+             */
+            ForwardedResult.prototype.incarnation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ForwardedResult response.
+             * @member {Uint8Array} response
+             * @memberof railkv.v1.ForwardedResult
+             * @instance
+             */
+            ForwardedResult.prototype.response = $util.newBuffer([]);
+
+            /**
+             * ForwardedResult failure.
+             * @member {railkv.v1.Failure.$Properties|null|undefined} failure
+             * @memberof railkv.v1.ForwardedResult
+             * @instance
+             */
+            ForwardedResult.prototype.failure = null;
+
+            /**
+             * Creates a new ForwardedResult instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ForwardedResult
+             * @static
+             * @param {railkv.v1.ForwardedResult.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ForwardedResult} ForwardedResult instance
+             * @type {{
+             *   (properties: railkv.v1.ForwardedResult.$Shape): railkv.v1.ForwardedResult & railkv.v1.ForwardedResult.$Shape;
+             *   (properties?: railkv.v1.ForwardedResult.$Properties): railkv.v1.ForwardedResult;
+             * }}
+             */
+            ForwardedResult.create = function(properties) {
+                return new ForwardedResult(properties);
+            };
+
+            /**
+             * Encodes the specified ForwardedResult message. Does not implicitly {@link railkv.v1.ForwardedResult.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ForwardedResult
+             * @static
+             * @param {railkv.v1.ForwardedResult.$Properties} message ForwardedResult message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ForwardedResult.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.id);
+                if (message.incarnation != null && (typeof message.incarnation === "object" ? message.incarnation.low || message.incarnation.high : message.incarnation !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.incarnation);
+                if (message.response != null && message.response.length)
+                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.response);
+                if (message.failure != null)
+                    $root.railkv.v1.Failure.encode(message.failure, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ForwardedResult message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ForwardedResult
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ForwardedResult & railkv.v1.ForwardedResult.$Shape} ForwardedResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ForwardedResult.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ForwardedResult();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.incarnation = value;
+                            else
+                                delete message.incarnation;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.response = value;
+                            else
+                                delete message.response;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.railkv.v1.Failure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ForwardedResult;
         })();
 
         v1.RoomSettings = (function() {

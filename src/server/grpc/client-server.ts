@@ -7,10 +7,17 @@ import { workOf } from '../../edge/admission/command-kind.js';
 import type { Work } from '../../edge/admission/node-limit.js';
 import { BatchStreams } from '../../edge/grpc/batch-streams.js';
 import { CallListener, type CallListenerParts } from '../../edge/grpc/call-listener.js';
-import { type HandlerParts, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
-import type { pb } from '../../proto/index.js';
+import {
+  decodeRequest,
+  type HandlerParts,
+  serverStreamHandler,
+  unaryHandler,
+} from '../../edge/grpc/method-handlers.js';
+import { FORWARDABLE } from '../../proto/forwarding.js';
+import { pb } from '../../proto/index.js';
 import {
   CLIENT_SERVICES,
+  FORWARDING,
   KV,
   type Method,
   OWED,
@@ -109,7 +116,22 @@ function workOfMethod(path: string): Work {
 
 const commandWork = (request: unknown): Work => workOf((request as pb.ExecuteRequest).command);
 
+/** A forwarded call is admitted like the call that it carries. */
+function forwardedWork({ method, request }: pb.ForwardRequest): Work {
+  const path = FORWARDABLE.get(method)?.path;
+  if (path !== TICKETS.execute.path) return path === undefined ? 'query' : workOfMethod(path);
+  return commandWork(decodeRequest(TICKETS.execute.requestDeserialize, Buffer.from(request)));
+}
+
 function relayed(parts: HandlerParts, relay: Relay, given: AnyMethod): UntypedHandleCall {
+  if (given === FORWARDING.forward)
+    return unaryHandler(
+      parts,
+      withEncodedResponse(FORWARDING.forward),
+      forwardedWork,
+      (context, asked, _, from) =>
+        relay.unary(context, Buffer.from(pb.ForwardedCall.encode({ asked, from }).finish())),
+    );
   const method = withEncodedResponse(given);
   const work = workOfMethod(method.path);
   if (method.responseStream)

@@ -27,6 +27,7 @@ function services(given: Partly<Services>): Services {
     admin: part(given.admin),
     operations: part(given.operations),
     owed: part(given.owed),
+    forwarding: part(given.forwarding),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { HttpServer } from '../../edge/http/http-server.js';
+import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { VERSIONS } from '../../proto/versions.js';
@@ -16,6 +17,7 @@ import type { NodeConfig, Vitals } from '../host/node-config.js';
 import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
 import type { Services } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
+import type { Answered } from '../relay/method-shapes.js';
 import { methodsOf } from '../relay/methods.js';
 import type { Latencies } from '../traffic/traffic.js';
 import { GrpcPeerTransport } from '../transport/grpc-peer-transport.js';
@@ -70,6 +72,7 @@ export type NodeFactory = (parts: {
   readonly transport: PeerTransport;
   readonly vitals: () => Vitals;
   readonly memory: ClusterMemory;
+  readonly forwarded: { readonly audit: Audit; readonly answered: Answered };
 }) => ServedNode;
 
 export interface RunningNode {
@@ -148,7 +151,10 @@ class NodeRun {
     this.#transport = new GrpcPeerTransport({ env, address: own.peer, limits, tls: peerTls });
     const disk = new LevelDisk(options.directory);
     this.#remembered = readKnownCluster(options.directory, options.clusterId);
+    const audit: Audit = (line) => this.#auditLog.record(line);
+    const answered: Answered = (outcomes) => this.#metrics.outcomes(outcomes);
     this.#node = createNode({
+      forwarded: { audit, answered },
       config: asRemembered(nodeConfig(options), this.#remembered, options.peers),
       env,
       disk: measuredDisk(disk, nowMs, (database, rows, elapsedMs) =>
@@ -173,9 +179,9 @@ class NodeRun {
       clusterId: options.clusterId,
       clusterName: cluster.name,
       limits,
-      methods: methodsOf(this.#node.services, (outcomes) => this.#metrics.outcomes(outcomes)),
+      methods: methodsOf(this.#node.services, answered),
       credentials,
-      audit: (line) => this.#auditLog.record(line),
+      audit,
     });
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: this.#metrics.contentType, text: await this.#scrape() }),

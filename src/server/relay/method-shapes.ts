@@ -3,10 +3,10 @@
  * responses.
  */
 import { decodeRequest } from '../../edge/grpc/method-handlers.js';
-import type { pb } from '../../proto/index.js';
-import { type Method, OWED, TICKETS } from '../../proto/services.js';
-import type { OutboxService, TicketsService } from '../node-api.js';
-import type { RelayedCall, RelayedMethod } from './relayed-calls.js';
+import { pb } from '../../proto/index.js';
+import { FORWARDING, type Method, OWED, TICKETS } from '../../proto/services.js';
+import type { ForwardingService, OutboxService, TicketsService } from '../node-api.js';
+import type { RelayedMethod, ServedCall } from './relayed-calls.js';
 
 export type MethodRow = readonly [path: string, serve: RelayedMethod];
 
@@ -17,7 +17,7 @@ export const OUTCOMES_PER_MESSAGE = 1_000;
 
 export function unary<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
   method: Method<Request, Decoded, Response, DecodedResponse>,
-  run: (request: Decoded, call: RelayedCall) => Promise<Response>,
+  run: (request: Decoded, call: ServedCall) => Promise<Response>,
 ): MethodRow {
   const serve: RelayedMethod = (call, request) => {
     run(decodeRequest(method.requestDeserialize, request), call)
@@ -31,7 +31,7 @@ export function serverStream<Request, Decoded extends Request, Response, Decoded
   method: Method<Request, Decoded, Response, DecodedResponse>,
   run: (request: Decoded) => AsyncIterable<Response>,
 ): MethodRow {
-  const serve = async (call: RelayedCall, request: Buffer): Promise<void> => {
+  const serve = async (call: ServedCall, request: Buffer): Promise<void> => {
     for await (const response of run(decodeRequest(method.requestDeserialize, request))) {
       call.part(method.responseSerialize(response));
       const goesOn = await new Promise<boolean>((resolve) =>
@@ -63,6 +63,19 @@ export function commandBatch(tickets: TicketsService, answered: Answered): Metho
       }
       if (open === 0) call.done();
     });
+  };
+  return [path, serve];
+}
+
+/** Serves Forward. The listener passes the request as a ForwardedCall, in which it has added the caller's address. */
+export function forward(forwarding: ForwardingService): MethodRow {
+  const { path, responseSerialize } = FORWARDING.forward;
+  const serve: RelayedMethod = (call, request) => {
+    const { asked, from } = pb.ForwardedCall.decode(request);
+    forwarding
+      .forward(call.caller, from, asked ?? {}, call.deadlineMs)
+      .then((response) => call.done(responseSerialize(response)))
+      .catch((error: unknown) => call.fail(error));
   };
   return [path, serve];
 }

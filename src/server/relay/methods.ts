@@ -3,7 +3,15 @@ import { authoriseKey, mayUseServiceKeys } from '../../edge/identity/permissions
 import { ADMIN, KV, OWED, PLACEMENT, TICKETS, withEncodedResponse } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
 import type { Services } from '../node-api.js';
-import { type Answered, commandBatch, follow, type MethodRow, serverStream, unary } from './method-shapes.js';
+import {
+  type Answered,
+  commandBatch,
+  follow,
+  forward,
+  type MethodRow,
+  serverStream,
+  unary,
+} from './method-shapes.js';
 import type { RelayedMethod } from './relayed-calls.js';
 
 /** @returns The relayed methods, by gRPC path. */
@@ -11,6 +19,7 @@ export const methodsOf = (services: Services, answered: Answered): ReadonlyMap<s
   new Map([
     ...ofTickets(services, answered),
     ...[ofKv, ofPlacement, ofOperations, ofAdmin, ofOwed].flatMap((of) => of(services)),
+    forward(services.forwarding),
   ]);
 
 const ofTickets = ({ tickets }: Services, answered: Answered): MethodRow[] => [

@@ -8,7 +8,7 @@ import { NO_MESSAGE } from './call-messages.js';
 import { serverStream } from './method-shapes.js';
 import { methodsOf } from './methods.js';
 import { Relay } from './relay.js';
-import { type RelayedCall, type RelayedMethod, serveRelayedCalls } from './relayed-calls.js';
+import { type RelayedMethod, type ServedCall, serveRelayedCalls } from './relayed-calls.js';
 import { mailboxes } from './testing.js';
 
 const CONTEXT = { path: 'the one', caller: { id: 'alice', role: 'buyer' }, deadlineMs: 7 } as const;
@@ -42,7 +42,7 @@ it('passes on a RailkvError in full, and hides the details of an internal error'
 });
 
 it('never delivers messages of an ended call to a later call with the same id', async () => {
-  const calls: RelayedCall[] = [];
+  const calls: ServedCall[] = [];
   const relay = relayOf((call) => {
     calls.push(call);
     call.listen({ more: (request) => call.done(request), cancel: () => call.done() });

@@ -11,8 +11,11 @@ import { type CallToListener, type CallToNode, NO_MESSAGE } from './call-message
 import type { Mailbox, Write } from './mailbox.js';
 import type { OpenStream } from './relay.js';
 
+/** A call as its method sees it. */
+export type ServedCall = Pick<RelayedCall, 'caller' | 'deadlineMs' | 'listen' | 'part' | 'done' | 'fail'>;
+
 /** Serves one call. If it throws, the call fails with that error. */
-export type RelayedMethod = (call: RelayedCall, request: Buffer) => void;
+export type RelayedMethod = (call: ServedCall, request: Buffer) => void;
 
 interface Calls {
   readonly write: Write<CallToListener>;
@@ -44,7 +47,7 @@ export function serveRelayedCalls(
 }
 
 /** One call in progress. Responses after its end are dropped, because its id may already belong to another caller's call. */
-export class RelayedCall {
+class RelayedCall {
   #isOpen = true;
 
   constructor(

@@ -2,7 +2,7 @@
  * Implements PeerTransport over gRPC. It has one listener for all peers and one outgoing stream of frames per peer. Snapshots and
  * placement data are pulled over a second connection.
  */
-import type { Client } from '@grpc/grpc-js';
+import { type Client, connectivityState } from '@grpc/grpc-js';
 import { someCaRemoved } from '../../edge/grpc/authorities.js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -117,7 +117,11 @@ export class GrpcPeerTransport implements PeerTransport {
     request: pb.PullSnapshotRequest.$Properties,
   ): AsyncIterable<pb.SnapshotChunk.$Properties> {
     const { client, hello } = this.#puller(node);
-    yield* pullSnapshot(client, hello, request, this.parts.env.clock, this.#distrusted.signal);
+    try {
+      yield* pullSnapshot(client, hello, request, this.parts.env.clock, this.#distrusted.signal);
+    } finally {
+      this.#dropUnlessConnected(node, client);
+    }
   }
 
   async pullPlacement(
@@ -125,7 +129,22 @@ export class GrpcPeerTransport implements PeerTransport {
     request: pb.PullPlacementRequest.$Properties,
   ): Promise<pb.PlacementDelta.$Properties> {
     const { client, hello } = this.#puller(node);
-    return await pullPlacement(client, hello, request, this.parts.env.clock);
+    try {
+      return await pullPlacement(client, hello, request, this.parts.env.clock);
+    } finally {
+      this.#dropUnlessConnected(node, client);
+    }
+  }
+
+  /**
+   * Makes the next pull open a new connection if this one ended without any. TCP retransmits with exponential backoff, so a
+   * connection attempt that began during an outage could otherwise block pulls for a minute after it.
+   */
+  #dropUnlessConnected(node: string, client: Client): void {
+    if (this.#pullClients.get(node)?.client !== client) return;
+    if (client.getChannel().getConnectivityState(false) === connectivityState.READY) return;
+    client.close();
+    this.#pullClients.delete(node);
   }
 
   figures(): PeerStats[] {

@@ -100,3 +100,16 @@ export const clientsCut: Begin = (context) => {
   });
   return cutAll(context, directions, `clients and ${cut.join(' ')}${way === 0 ? ': answers are lost' : ''}`);
 };
+
+/** The leader keeps its group, so the clients' commands reach it only through other nodes. */
+export const clientsCutFromLeader: Begin = (context) => {
+  const leader = pickLeader(context);
+  if (leader === undefined) return undefined;
+  const losesOnlyAnswers = context.random.chance(0.3);
+  const directions: Direction[] = losesOnlyAnswers ? [[leader.id, CLIENTS]] : bothWays(leader.id, CLIENTS);
+  return cutAll(
+    context,
+    directions,
+    `clients and ${leader.id}${losesOnlyAnswers ? ': answers are lost' : ''}`,
+  );
+};

@@ -15,7 +15,13 @@ import { decodeMessage } from '../replica/raft-codec.js';
 import { replaceLeadersOn, wakeGroupsOf, wakeUnder } from '../replica/waking.js';
 import type { NodeCore } from './node-core.js';
 
-export function peerHandlers(core: NodeCore): PeerHandlers {
+/** The two ends of the calls that nodes forward for clients (server/forwarding). */
+export interface Forwarding {
+  readonly calls: { take(fromNode: string, incarnation: number, call: pb.ForwardedCall.$Properties): void };
+  readonly results: { take(fromNode: string, result: pb.ForwardedResult.$Properties): void };
+}
+
+export function peerHandlers(core: NodeCore, forwarding: Forwarding): PeerHandlers {
   const { config, store, neighbours } = core;
   const [life, ...pastLives] = store.identity.lives;
   /** The message with which each peer last rejected this node's Hello. */
@@ -39,7 +45,7 @@ export function peerHandlers(core: NodeCore): PeerHandlers {
       wasRefused(core, byNode, refusal, isNews);
     },
     ended: (node) => peerEnded(core, node),
-    frame: (fromNode, incarnation, frame) => takeFrame(core, fromNode, incarnation, frame),
+    frame: (fromNode, incarnation, frame) => takeFrame(core, forwarding, fromNode, incarnation, frame),
     pullSnapshot: (request) => core.exports.serve(request),
     pullPlacement: async (request) => core.view.delta(request.sinceRevision ?? 0),
   };
@@ -71,6 +77,7 @@ function wasRefused(
 /** @param incarnation identifies the process that sent the frame. It increases each time the sender's node starts. */
 function takeFrame(
   core: NodeCore,
+  { calls, results }: Forwarding,
   fromNode: string,
   incarnation: number,
   frame: pb.PeerFrame.$Properties,
@@ -108,6 +115,8 @@ function takeFrame(
   if (frame.nodeReport || frame.figures?.length || frame.reports?.length)
     core.receivedReports.take(fromNode, frame);
   if (frame.orders && frame.orders.length > 0) core.orders.take(frame.orders);
+  for (const call of frame.forwardedCalls ?? []) calls.take(fromNode, incarnation, call);
+  for (const result of frame.forwardedResults ?? []) results.take(fromNode, result);
 }
 
 /** Frames are ignored if their node was removed, or was declared lost in a recovery. */

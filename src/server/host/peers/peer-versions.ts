@@ -10,7 +10,7 @@
 import { endProcess } from '../../../env/end-process.js';
 import type { Env } from '../../../env/env.js';
 import type { pb } from '../../../proto/index.js';
-import { levelFromWire } from '../../../proto/versions.js';
+import { FORWARDING_PROTOCOL, levelFromWire } from '../../../proto/versions.js';
 import type { ReportedVersion } from '../../../shard/cluster-level.js';
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { HelloRefusal, PeerTransport } from '../../peer-transport.js';
@@ -73,9 +73,12 @@ export class PeerVersions {
 
   /** Sends a frame without the fields that the peer's version does not know. @returns the same as `PeerTransport.send` */
   send(node: string, frame: pb.PeerFrame.$Properties): boolean {
-    if (this.protocolWith(node) >= 2) return this.transport.send(node, frame);
-    const { nodeReport: _report, figures: _figures, orders: _orders, ...first } = frame;
-    return Object.keys(first).length > 0 && this.transport.send(node, first);
+    const protocol = this.protocolWith(node);
+    if (protocol >= FORWARDING_PROTOCOL) return this.transport.send(node, frame);
+    const { forwardedCalls: _calls, forwardedResults: _results, ...second } = frame;
+    const { nodeReport: _report, figures: _figures, orders: _orders, ...first } = second;
+    const known = protocol >= 2 ? second : first;
+    return Object.keys(known).length > 0 && this.transport.send(node, known);
   }
 
   /** Ends the process if the cluster's level is higher than this version supports. Called when the state of group 0 changes. */

@@ -1,0 +1,118 @@
+/**
+ * Serves the calls that peers forward for their clients (forwarder.ts). Such a call does not pass this node's client listener, so
+ * it is authorised, limited and audited here. It then runs the same method as a call that arrives directly.
+ *
+ * The caller's identity is taken from the peer, which authenticated the caller. Only the peer listener delivers forwarded calls, so
+ * a client cannot name an identity.
+ */
+import { failureOf } from '../../edge/failure.js';
+import { type Audit, type AuditedAct, auditedRequest, resultOf } from '../../edge/identity/audit.js';
+import { authoriseCall } from '../../edge/identity/permissions.js';
+import { RailkvError } from '../../proto/errors.js';
+import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
+import { pb } from '../../proto/index.js';
+import { CALLER_SHAPE, isRole } from '../../proto/principal.js';
+import { TICKETS } from '../../proto/services.js';
+import { whyUndecodable } from '../../proto/why-undecodable.js';
+import type { NodeRef } from '../host/node/node-core.js';
+import type { RelayedMethod } from '../relay/relayed-calls.js';
+
+/** The most forwarded calls in progress, from all peers together. The peers' admission control has already counted each of them. */
+const IN_PROGRESS_MAX = 4_096;
+
+type Result = Pick<pb.ForwardedResult.$Properties, 'response' | 'failure'>;
+
+export class ForwardedCalls {
+  /** The latest call of each peer. */
+  readonly #latest = new Map<string, { readonly incarnation: number; readonly id: number }>();
+  #inProgress = 0;
+
+  /** @param methods The node's methods, by gRPC path. */
+  constructor(
+    private readonly node: NodeRef,
+    private readonly methods: ReadonlyMap<string, RelayedMethod>,
+    private readonly audit: Audit,
+  ) {}
+
+  /**
+   * Serves a call, unless it is not newer than the peer's latest. A duplicate must not run, because the client may have received a
+   * refusal for the original.
+   */
+  take(peer: string, incarnation: number, call: pb.ForwardedCall.$Properties): void {
+    const id = call.id ?? 0;
+    const latest = this.#latest.get(peer);
+    if (latest?.incarnation === incarnation && id <= latest.id) return;
+    this.#latest.set(peer, { incarnation, id });
+    this.#inProgress += 1;
+    this.#serve(peer, call, (result) => {
+      this.#inProgress -= 1;
+      this.node.core.versions.send(peer, { forwardedResults: [{ id, incarnation, ...result }] });
+    });
+  }
+
+  #serve(peer: string, call: pb.ForwardedCall.$Properties, respond: (result: Result) => void): void {
+    const { env } = this.node.core;
+    const { asked, caller: id, role } = call;
+    const method = FORWARDABLE.get(asked?.method ?? '');
+    let audited: AuditedAct | undefined;
+    const fail = (error: unknown): void => {
+      const failure = failureOf(error, env.log, { peer, path: method?.path });
+      if (audited) this.audit({ ...audited, result: resultOf({ failure }) });
+      respond({ failure });
+    };
+    const done = (response: Buffer = Buffer.alloc(0)): void => {
+      if (response.length > FORWARDED_BYTES_MAX) {
+        fail(
+          new RailkvError(
+            'UNKNOWN',
+            `the response has ${response.length} bytes, too many to be forwarded: call the leader directly`,
+          ),
+        );
+        return;
+      }
+      const isCommand = method?.path === TICKETS.execute.path;
+      if (audited)
+        this.audit({ ...audited, result: isCommand ? resultOf(pb.Outcome.decode(response)) : 'DONE' });
+      respond({ response });
+    };
+    try {
+      const serve = method && this.methods.get(method.path);
+      if (!method || !serve || !isRole(role) || !id || !CALLER_SHAPE.test(id))
+        throw new RailkvError(
+          'INVALID_REQUEST',
+          `node ${peer} forwarded a call whose method or caller this node does not know`,
+        );
+      const caller = { id, role };
+      const request = Buffer.from(asked?.request ?? []);
+      audited = auditedRequest(
+        method.path,
+        caller,
+        `${call.from} through node ${peer}`,
+        decoded(method.requestDeserialize, request),
+      );
+      authoriseCall(role, method.path);
+      if (this.#inProgress > IN_PROGRESS_MAX)
+        throw new RailkvError(
+          'SERVER_BUSY',
+          'the leader has too many forwarded calls in progress: wait, then retry',
+          { retryAfterMs: 200 },
+        );
+      const deadlineMs = env.clock.wallMs() + (call.timeoutMs ?? 0);
+      serve({ caller, deadlineMs, done, fail, part() {}, listen() {} }, request);
+    } catch (error) {
+      fail(error);
+    }
+  }
+}
+
+/** @throws RailkvError INVALID_REQUEST */
+function decoded(decode: (bytes: Buffer) => unknown, bytes: Buffer): unknown {
+  try {
+    return decode(bytes);
+  } catch (error) {
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      whyUndecodable(error, 'the forwarded request is not valid for its method'),
+    );
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * Forwards the calls of clients that cannot reach a leader, over the peer connection. forwarded-calls.ts serves them at the leader.
+ *
+ * A call is sent once and never repeated, because only its client can retry safely. A call that was not sent fails with an error
+ * that proves that it did not run. A call that was sent and gets no result fails with UNKNOWN, because it may have run.
+ */
+import { authoriseCall } from '../../edge/identity/permissions.js';
+import type { Timer } from '../../env/env.js';
+import { RailkvError } from '../../proto/errors.js';
+import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
+import type { pb } from '../../proto/index.js';
+import type { Caller } from '../../proto/principal.js';
+import { errorFromFailure } from '../../proto/status-details.js';
+import { FORWARDING_PROTOCOL } from '../../proto/versions.js';
+import { monotonicDeadline } from '../api/call-deadline.js';
+import type { NodeRef } from '../host/node/node-core.js';
+import type { ForwardingService } from '../node-api.js';
+
+/** The limits of the calls that wait for their results. They keep forwarded calls from delaying Raft messages for long. */
+export const CALLS_MAX = 1_024;
+const BYTES_MAX = 4 * 2 ** 20;
+/** How often the waiting calls are checked for a deadline that has passed or a leader that is gone. */
+const CHECK_MS = 50;
+
+interface Waiting {
+  readonly node: string;
+  /** The incarnation of the process to which the call was sent. */
+  readonly incarnation: number;
+  readonly bytes: number;
+  /** In monotonic milliseconds. */
+  readonly deadlineMs: number;
+  readonly resolve: (response: pb.ForwardResponse.$Properties) => void;
+  readonly reject: (error: RailkvError) => void;
+}
+
+export class Forwarder implements ForwardingService {
+  readonly #waiting = new Map<number, Waiting>();
+  #bytes = 0;
+  #lastId = 0;
+  #timer: Timer | undefined;
+
+  constructor(private readonly node: NodeRef) {}
+
+  async forward(
+    caller: Caller,
+    from: string,
+    asked: pb.ForwardRequest.$Properties,
+    wallDeadlineMs: number,
+  ): Promise<pb.ForwardResponse.$Properties> {
+    const { env, liveness, versions } = this.node.core;
+    const node = asked.nodeId ?? '';
+    const bytes = asked.request?.length ?? 0;
+    this.#check(caller, asked.method ?? '', node, bytes);
+    const deadlineMs = monotonicDeadline(env.clock, wallDeadlineMs);
+    const timeoutMs = Math.max(1, Math.floor(deadlineMs - env.clock.monotonicMs()));
+    this.#lastId += 1;
+    const id = this.#lastId;
+    const call = { id, asked, caller: caller.id, role: caller.role, from, timeoutMs };
+    if (!versions.send(node, { forwardedCalls: [call] }))
+      throw this.#notSent(node, 'it has no connection to that node');
+    return await new Promise((resolve, reject) => {
+      this.#waiting.set(id, {
+        node,
+        incarnation: liveness.incarnation(node),
+        bytes,
+        deadlineMs,
+        resolve,
+        reject,
+      });
+      this.#bytes += bytes;
+      this.#checkLater();
+    });
+  }
+
+  /** Completes a call with the result that a peer sent. A result for a call that has ended, or for an earlier process, is dropped. */
+  take(fromNode: string, { id, incarnation, response, failure }: pb.ForwardedResult.$Properties): void {
+    const waiting = this.#waiting.get(id ?? 0);
+    if (waiting?.node !== fromNode || incarnation !== this.node.core.store.incarnation) return;
+    this.#remove(id ?? 0, waiting);
+    if (failure) waiting.reject(errorFromFailure(failure));
+    else waiting.resolve({ response: Buffer.from(response ?? []) });
+  }
+
+  /** @throws RailkvError INVALID_REQUEST, PERMISSION_DENIED, NO_LEADER or SERVER_BUSY. */
+  #check({ role }: Caller, name: string, node: string, bytes: number): void {
+    const { liveness, versions } = this.node.core;
+    const method = FORWARDABLE.get(name);
+    if (method === undefined)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `the method "${name.slice(0, 64)}" cannot be forwarded: forward only methods that need a leader, such as Tickets/Execute`,
+      );
+    authoriseCall(role, method.path);
+    if (!liveness.isReachable(node)) throw this.#notSent(node, 'that node does not respond');
+    if (versions.protocolWith(node) < FORWARDING_PROTOCOL)
+      throw this.#notSent(node, 'that node accepts no forwarded calls from it');
+    if (bytes > FORWARDED_BYTES_MAX)
+      throw this.#notSent(node, `the request has ${bytes} bytes, and the limit is ${FORWARDED_BYTES_MAX}`);
+    if (this.#waiting.size >= CALLS_MAX || this.#bytes + bytes > BYTES_MAX)
+      throw new RailkvError('SERVER_BUSY', 'this node is forwarding too many calls: wait, then retry', {
+        retryAfterMs: 200,
+      });
+  }
+
+  #notSent(node: string, why: string): RailkvError {
+    return new RailkvError(
+      'NO_LEADER',
+      `node ${this.node.core.config.nodeId} cannot forward the call to node ${node.slice(0, 64)}, because ${why}: nothing was done`,
+    );
+  }
+
+  #checkLater(): void {
+    this.#timer ??= this.node.core.env.clock.after(CHECK_MS, () => {
+      this.#timer = undefined;
+      this.#endLost();
+      if (this.#waiting.size > 0) this.#checkLater();
+    });
+  }
+
+  /** A call to a node that is gone ends before its deadline, so that the client finds the next leader sooner. */
+  #endLost(): void {
+    const { env, liveness } = this.node.core;
+    const nowMs = env.clock.monotonicMs();
+    for (const [id, waiting] of this.#waiting) {
+      const { node, incarnation, deadlineMs } = waiting;
+      if (nowMs < deadlineMs && liveness.isReachable(node) && liveness.incarnation(node) === incarnation)
+        continue;
+      this.#remove(id, waiting);
+      waiting.reject(
+        new RailkvError('UNKNOWN', `the call was forwarded to node ${node}, which did not respond`),
+      );
+    }
+  }
+
+  #remove(id: number, { bytes }: Waiting): void {
+    this.#waiting.delete(id);
+    this.#bytes -= bytes;
+  }
+}
