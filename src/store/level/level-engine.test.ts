@@ -75,10 +75,12 @@ it('reports a table that cannot be opened in every kind of read, and never skips
   await expect(engine.getMany([bytes('b5')])).rejects.toEqual(unusable);
   await expect(engine.scan({}, 12, 1_000)).rejects.toEqual(unusable);
   await expect(engine.scan({}, 1_000, 48)).rejects.toEqual(unusable);
-  const [scanned, fetched] = [engine.snapshot(), engine.snapshot()];
+  const [current, scanned, fetched] = [engine.snapshot(), engine.snapshot(), engine.snapshot()];
+  await expect(current.scan({}, 12, 1_000)).rejects.toEqual(unusable);
+  await engine.write([{ type: 'del', key: bytes('z') }], { sync: false });
   await expect(scanned.scan({}, 12, 1_000)).rejects.toEqual(unusable);
   await expect(fetched.getMany([bytes('b5')])).rejects.toEqual(unusable);
-  await Promise.all([scanned.close(), fetched.close()]);
+  await Promise.all([current.close(), scanned.close(), fetched.close()]);
   await expect(engine.clear({})).rejects.toEqual(unusable);
   expect(await engine.scan({ lt: bytes('a5') }, 3, 1_000)).toHaveLength(3);
 });
@@ -90,7 +92,10 @@ it.each([1, 4, 30, 64, 1_000])(
     const view = engine.snapshot();
     for (const range of [{}, { gte: bytes('a5'), lt: bytes('c2') }]) {
       const found = [];
-      for await (const pairs of scanAll(view, range, chunkBytes)) found.push(...pairs);
+      for await (const pairs of scanAll(view, range, chunkBytes)) {
+        found.push(...pairs);
+        await engine.write([{ type: 'del', key: bytes('z') }], { sync: false });
+      }
       expect(found).toEqual(await engine.scan(range, 100, 1_000));
     }
     await view.close();

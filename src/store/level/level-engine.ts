@@ -102,6 +102,9 @@ async function reading<T>(location: string, read: Promise<T>): Promise<T> {
 }
 
 export class LevelEngine implements Engine {
+  /** The number of writes that were passed to LevelDB, and the number that have ended. */
+  readonly #writes = { begun: 0, ended: 0 };
+
   constructor(
     private readonly database: Database,
     private readonly folder: FileHandle,
@@ -144,7 +147,12 @@ export class LevelEngine implements Engine {
       left = WRITE_SLICE;
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await batch.write({ sync: options.sync });
+    this.#writes.begun += 1;
+    try {
+      await batch.write({ sync: options.sync });
+    } finally {
+      this.#writes.ended += 1;
+    }
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
@@ -180,7 +188,8 @@ export class LevelEngine implements Engine {
   }
 
   snapshot(): EngineSnapshot {
-    const view = new LevelView(this.database);
+    const { ended } = this.#writes;
+    const view = new LevelView(this.database, () => this.#writes.begun === ended);
     const scan = (range: Range, limit: number, bytesMax = Number.POSITIVE_INFINITY): Promise<Pair[]> =>
       reading(this.database.location, view.scan(range, limit, bytesMax));
     return {

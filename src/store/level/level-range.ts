@@ -4,15 +4,18 @@
  * An iterator skips a table that it cannot open, and only records the error in its status. The binding reports that status only when
  * the iterator ends, so a read that stops earlier must end the iterator itself.
  */
-import type { ClassicLevel } from 'classic-level';
+import type { ClassicLevel, IteratorOptions } from 'classic-level';
 import type { Pair, Range } from '../engine.js';
 import { isCausedBy } from './unusable.js';
 
 /** The class that `level` uses on Node.js. The types of `level` omit compaction and size estimates. */
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
+type Snapshot = ReturnType<Database['snapshot']>;
+
 export const NEXT_PAIRS_MAX = 1_000;
-export const NEXT_BYTES_MAX = 256 << 10;
+const NEXT_BYTES_MAX = 256 << 10;
+const NO_VALUE = new Uint8Array(0);
 
 /** Whether LevelDB failed with an I/O error. The binding gives such an error a code only in asynchronous calls. */
 export const isIoError = (error: unknown): error is Error =>
@@ -46,7 +49,7 @@ export async function readRange(
 ): Promise<Pair[]> {
   const stop = new AbortController();
   const highWaterMarkBytes = Math.min(bytesMax, NEXT_BYTES_MAX);
-  const iterator = database.iterator({ ...range, values, highWaterMarkBytes, signal: stop.signal });
+  const iterator = pinnedIterator(database, { ...range, values, highWaterMarkBytes, signal: stop.signal });
   try {
     const pairs: Pair[] = [];
     let bytes = 0;
@@ -68,4 +71,15 @@ export async function readRange(
   }
 }
 
-const NO_VALUE = new Uint8Array(0);
+/** Creates an iterator that holds no LevelDB snapshot open, for the reason that level-view.ts gives. */
+export function pinnedIterator(database: Database, options: IteratorOptions<Uint8Array, Uint8Array>) {
+  const snapshot = database.snapshot();
+  // The snapshot is closed right after the iterator is created, and abstract-level refuses to read through a closed snapshot. The
+  // iterator therefore gets a stand-in object that skips this check.
+  const standIn = Object.assign(Object.create(snapshot) as Snapshot, { ref() {}, unref() {} });
+  try {
+    return database.iterator({ highWaterMarkBytes: NEXT_BYTES_MAX, ...options, snapshot: standIn });
+  } finally {
+    void snapshot.close();
+  }
+}

@@ -10,9 +10,7 @@
  * A view is therefore one iterator whose snapshot is released immediately.
  */
 import type { Pair, Range } from '../engine.js';
-import { checkStatus, type Database, NEXT_BYTES_MAX, NEXT_PAIRS_MAX } from './level-range.js';
-
-type Snapshot = ReturnType<Database['snapshot']>;
+import { checkStatus, type Database, NEXT_PAIRS_MAX, pinnedIterator, readRange } from './level-range.js';
 
 /**
  * A read fetches few pairs first and then larger batches. The iterator does not know where the read's range ends, so a large
@@ -43,13 +41,24 @@ export class LevelView {
   /** True if pairs were fetched since the iterator last reported its status (level-range.ts). */
   #isUnchecked = false;
 
-  constructor(database: Database) {
-    this.#iterator = pinnedIterator(database);
+  /** @param isCurrent Returns true only if the database has certainly not changed since this view was created. */
+  constructor(
+    private readonly database: Database,
+    private readonly isCurrent: () => boolean,
+  ) {
+    this.#iterator = pinnedIterator(database, { gte: FIRST_KEY });
   }
 
   /** See `EngineSnapshot.scan`. */
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]> {
-    return this.#inTurn(() => this.#read(range, limit, bytesMax));
+    return this.#inTurn(async () => {
+      if (!this.isCurrent()) return await this.#read(range, limit, bytesMax);
+      // A new iterator sees the same data, and does not block the thread while it seeks.
+      const pairs = await readRange(this.database, range, limit, bytesMax);
+      const last = pairs.at(-1)?.key;
+      this.#cursor = last && { from: successorOf(last), ahead: [], last, hasEnded: false };
+      return pairs;
+    });
   }
 
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]> {
@@ -118,15 +127,3 @@ export class LevelView {
 }
 
 const successorOf = (key: Uint8Array): Uint8Array => Buffer.concat([key, FIRST_KEY]);
-
-function pinnedIterator(database: Database) {
-  const snapshot = database.snapshot();
-  // The snapshot is closed right after the iterator is created, and abstract-level refuses to read through a closed snapshot. The
-  // iterator therefore gets a stand-in object that skips this check.
-  const standIn = Object.assign(Object.create(snapshot) as Snapshot, { ref() {}, unref() {} });
-  try {
-    return database.iterator({ gte: FIRST_KEY, snapshot: standIn, highWaterMarkBytes: NEXT_BYTES_MAX });
-  } finally {
-    void snapshot.close();
-  }
-}
