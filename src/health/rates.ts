@@ -13,7 +13,9 @@ export interface Sample {
 
 export interface NodeRates {
   readonly nodeId: string;
+  /** Orders that were paid, or sold without a payment. */
   readonly ordersPerSecond: number;
+  readonly heldPerSecond: number;
   readonly refusedPerSecond: number;
   readonly queriesPerSecond: number;
   /** In milliseconds, or undefined if there were no requests. */
@@ -77,6 +79,7 @@ export function ratesBetween(before: Sample, now: Sample): Rates {
     silent: now.silent,
     all: {
       ordersPerSecond: sum((span) => span.orders / span.seconds),
+      heldPerSecond: sum((span) => span.held / span.seconds),
       refusedPerSecond: sum((span) => span.refused / span.seconds),
       queriesPerSecond: sum((span) => span.queries / span.seconds),
       commandP50: quantile(commandLatency, 0.5),
@@ -99,6 +102,7 @@ interface Span {
   readonly now: NodeTraffic;
   readonly seconds: number;
   readonly orders: number;
+  readonly held: number;
   readonly refused: number;
   readonly queries: number;
   readonly cpu: number;
@@ -124,6 +128,7 @@ function spanOf(before: NodeTraffic | undefined, now: NodeTraffic): Span {
     now,
     seconds,
     orders: since(now.orders, from?.orders),
+    held: since(now.ordersHeld ?? 0, from?.ordersHeld),
     refused: refusals.reduce((total, { perSecond }) => total + perSecond * seconds, 0),
     queries: since(now.queries, from?.queries),
     cpu: since(now.cpuSeconds, from?.cpuSeconds),
@@ -137,6 +142,7 @@ function ratesOf(span: Span): Omit<NodeRates, 'nodeId'> {
   const { now, seconds } = span;
   return {
     ordersPerSecond: span.orders / seconds,
+    heldPerSecond: span.held / seconds,
     refusedPerSecond: span.refused / seconds,
     queriesPerSecond: span.queries / seconds,
     commandP50: quantile(span.commandLatency, 0.5),

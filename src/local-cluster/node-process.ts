@@ -81,6 +81,8 @@ function openLog(path: string): number {
 }
 
 export function describeExit(exit: NodeExit): string {
+  if (exit.signal === 'SIGBUS')
+    return 'was killed by SIGBUS, which usually means that the disk could not read one of its files (check dmesg)';
   if (exit.signal !== null) return `was killed by ${exit.signal}`;
   return exit.code === null ? 'could not be started' : `exited with code ${exit.code}`;
 }

@@ -35,6 +35,7 @@ import type { PeerTransport } from './peer-transport.js';
 import type { Answered } from './relay/method-shapes.js';
 import { methodsOf } from './relay/methods.js';
 import { MeteredTickets } from './traffic/metered-tickets.js';
+import type { OrderCounts } from './traffic/order-counts.js';
 import { type Latencies, Traffic } from './traffic/traffic.js';
 
 export interface RailNodeOptions {
@@ -47,6 +48,8 @@ export interface RailNodeOptions {
   readonly memory?: ClusterMemory;
   /** Receives the audit records and the outcomes of the calls that peers forward, which do not pass the client listener. */
   readonly forwarded?: { readonly audit: Audit; readonly answered: Answered };
+  /** Called when the scrubber begins to read a group. */
+  readonly onScrub?: (group: number) => void;
 }
 
 /** How long a graceful stop waits for leadership transfers to complete. */
@@ -110,7 +113,7 @@ export class RailNode implements NodeRef {
 
   /** @throws StoreError If the data directory belongs to another node, is corrupt or is in use. The message names the remedy. */
   async start(): Promise<void> {
-    const { config, env, disk, transport, storeLimits, memory } = this.#options;
+    const { config, env, disk, transport, storeLimits, memory, onScrub } = this.#options;
     const store = await NodeStore.open(disk, {
       cluster: config.clusterId,
       node: config.nodeId,
@@ -122,6 +125,7 @@ export class RailNode implements NodeRef {
       env,
       store,
       transport,
+      onScrub,
       memory: memory ?? { known() {}, removed: (why) => endProcess(env, why) },
     });
     this.#core = core;
@@ -165,6 +169,10 @@ export class RailNode implements NodeRef {
 
   figures(): Partial<ReturnType<NodeCore['figures']>> {
     return this.#core?.figures() ?? {};
+  }
+
+  get orderCounts(): OrderCounts | undefined {
+    return this.#core?.orderCounts;
   }
 
   async status(groups = false): Promise<pb.NodeStatusResponse.$Properties> {

@@ -126,6 +126,25 @@ describe('an order', () => {
     }
   });
 
+  it('counts once as held and once as sold, whatever is repeated', async () => {
+    const nodes = ['n1', 'n2', 'n3'];
+    const counted = (state: string): number =>
+      nodes.reduce((sum, id) => sum + (cluster.node(id).running.core.orderCounts.byState.get(state) ?? 0), 0);
+    const reference = await bought('k1', ['ann', 'bob']);
+    await done(shop.place('k1', { passengers: [{ passengerId: 'ann' }, { passengerId: 'bob' }] }));
+    const { payment } = await done(shop.payments.begin(ALICE, { reference }));
+    const paid = { payment: payment ?? '', amount: 110_600, currency: 'CNY' };
+    await done(shop.railkv.ledger.paid(reference, paid, { buyer: 'alice' }));
+    await done(shop.refund(reference, (await done(shop.quote(reference, ['ann']))).back ?? 0, ['ann']));
+    await done(shop.place('k2', { holdMs: 1_000 }));
+    await done(new Promise<void>((resolve) => shop.clock.after(5_000, resolve)));
+    expect(['held', 'sold', 'expired', 'refunded'].map(counted)).toEqual([2, 1, 1, 0]);
+    const traffic = await done(
+      Promise.all(nodes.map((id) => cluster.node(id).services.admin.nodeTraffic({}))),
+    );
+    expect(traffic).toContainEqual(expect.objectContaining({ ordersHeld: 2, orders: 1, tickets: 2 }));
+  });
+
   it('cannot be paid until it is in its buyer’s list, and is listed when its payment begins', async () => {
     const cut = await OrderServices.start(cluster, shop, (railkv) => ({
       ...railkv,

@@ -212,6 +212,7 @@ export function nodeTrafficFrom(traffic: pb.NodeTrafficResponse): NodeTraffic {
     incarnation: traffic.incarnation,
     monotonicMs: traffic.monotonicMs,
     outcomes: { ...traffic.outcomes },
+    ...(traffic.ordersHeld > 0 && { ordersHeld: traffic.ordersHeld }),
     orders: traffic.orders,
     tickets: traffic.tickets,
     queries: traffic.queries,

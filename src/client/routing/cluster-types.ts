@@ -421,7 +421,9 @@ export interface NodeTraffic {
   readonly monotonicMs: number;
   /** Command counts, keyed by `DONE` or by the reason of the rejection. */
   readonly outcomes: Readonly<Record<string, number>>;
-  /** The number of orders that were sold or held, not counting retries. */
+  /** The number of holds that were placed. It is absent if the node has not counted any. */
+  readonly ordersHeld?: number;
+  /** The number of orders that were sold, by a payment or without one. */
   readonly orders: number;
   /** The number of tickets in those orders. */
   readonly tickets: number;

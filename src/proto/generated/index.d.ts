@@ -2018,6 +2018,9 @@ export namespace railkv {
             /** NodeTrafficResponse cpuSeconds. */
             cpuSeconds: number;
 
+            /** NodeTrafficResponse ordersHeld. */
+            ordersHeld: number;
+
             /**
              * Creates a new NodeTrafficResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -2103,6 +2106,9 @@ export namespace railkv {
 
                 /** NodeTrafficResponse cpuSeconds */
                 cpuSeconds?: (number|null);
+
+                /** NodeTrafficResponse ordersHeld */
+                ordersHeld?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

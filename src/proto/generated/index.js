@@ -5071,6 +5071,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [behindMost] NodeTrafficResponse behindMost
              * @property {number|null} [rssBytes] NodeTrafficResponse rssBytes
              * @property {number|null} [cpuSeconds] NodeTrafficResponse cpuSeconds
+             * @property {number|null} [ordersHeld] NodeTrafficResponse ordersHeld
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -5253,6 +5254,14 @@ export const railkv = $root.railkv = (() => {
             NodeTrafficResponse.prototype.cpuSeconds = 0;
 
             /**
+             * NodeTrafficResponse ordersHeld.
+             * @member {number} ordersHeld
+             * @memberof railkv.v1.NodeTrafficResponse
+             * @instance
+             */
+            NodeTrafficResponse.prototype.ordersHeld = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new NodeTrafficResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.NodeTrafficResponse
@@ -5324,6 +5333,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.rssBytes);
                 if (message.cpuSeconds != null && !$Object.is(message.cpuSeconds, 0))
                     writer.uint32(/* id 18, wireType 1 =*/145).double(message.cpuSeconds);
+                if (message.ordersHeld != null && (typeof message.ordersHeld === "object" ? message.ordersHeld.low || message.ordersHeld.high : message.ordersHeld !== 0))
+                    writer.uint32(/* id 30, wireType 0 =*/240).uint64(message.ordersHeld);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5562,6 +5573,15 @@ export const railkv = $root.railkv = (() => {
                                 message.cpuSeconds = value;
                             else
                                 delete message.cpuSeconds;
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.ordersHeld = value;
+                            else
+                                delete message.ordersHeld;
                             continue;
                         }
                     }

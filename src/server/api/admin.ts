@@ -159,6 +159,9 @@ export class NodeAdminService implements AdminService {
     }
     return {
       ...this.traffic.figures(),
+      orders: core.orderCounts.byState.get('sold') ?? 0,
+      tickets: core.orderCounts.ticketsSold,
+      ordersHeld: core.orderCounts.byState.get('held') ?? 0,
       nodeId: core.config.nodeId,
       incarnation: core.store.incarnation,
       groupsLed,

@@ -74,7 +74,8 @@ describe('the http listener', () => {
       'railkv_commands_total{outcome="DONE"} 2',
       'railkv_commands_total{outcome="SOLD_OUT"} 1',
       'railkv_commands_total{outcome="UNKNOWN"} 1',
-      'railkv_orders_total{state="sold"} 1',
+      'railkv_orders_total{state="held"} 0',
+      'railkv_orders_total{state="sold"} 0',
       'railkv_written_rows_total{database="log"} 40',
       'railkv_groups_led 3',
     ])

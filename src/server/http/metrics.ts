@@ -5,6 +5,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import type { pb } from '../../proto/index.js';
 import type { NodeStats } from '../host/node/node-stats.js';
+import { OrderCounts } from '../traffic/order-counts.js';
 import { LATENCY_BOUNDS_MS, type Latencies } from '../traffic/traffic.js';
 
 /** The values that are read during a scrape. An absent field is not exported. */
@@ -141,9 +142,9 @@ export class NodeMetrics {
   readonly #writeSeconds: Histogram<'database'>;
   readonly #writtenOps: Counter<'database'>;
   readonly #commands = new Map<string, number>();
-  readonly #orders = new Map<string, number>();
 
-  constructor() {
+  /** @param orderCounts Returns undefined until the node has started. */
+  constructor(orderCounts: () => OrderCounts | undefined = () => undefined) {
     const registers = [this.#registry];
     collectDefaultMetrics({
       register: this.#registry,
@@ -167,13 +168,13 @@ export class NodeMetrics {
       'railkv_commands_total',
       'Completed commands, by outcome (DONE, or the reason of the rejection or failure)',
       'outcome',
-      this.#commands,
+      () => this.#commands,
     );
     this.#exportCounts(
       'railkv_orders_total',
-      'Orders returned by successful commands, excluding repeated requests, by order state',
+      'Orders that have entered each state in the groups that this node led',
       'state',
-      this.#orders,
+      () => (orderCounts() ?? new OrderCounts()).byState,
     );
   }
 
@@ -184,10 +185,8 @@ export class NodeMetrics {
 
   /** Counts the outcomes of unary and streamed commands. */
   outcomes(outcomes: readonly pb.Outcome.$Properties[]): void {
-    for (const { answer, failure } of outcomes) {
+    for (const { answer, failure } of outcomes)
       add(this.#commands, failure?.reason ?? answer?.refusal?.reason ?? DONE);
-      if (answer?.order?.state && !answer.repeated && !answer.refusal) add(this.#orders, answer.order.state);
-    }
   }
 
   syncedWrite(database: string, rows: number, elapsedMs: number): void {
@@ -203,7 +202,7 @@ export class NodeMetrics {
     return `${await this.#registry.metrics()}\n${figuresText(figures)}${commandLatency ? latencyText(commandLatency) : ''}`;
   }
 
-  #exportCounts(name: string, help: string, label: string, counts: ReadonlyMap<string, number>): void {
+  #exportCounts(name: string, help: string, label: string, counts: () => ReadonlyMap<string, number>): void {
     new Counter({
       name,
       help,
@@ -211,7 +210,7 @@ export class NodeMetrics {
       registers: [this.#registry],
       collect() {
         this.reset();
-        for (const [value, count] of counts) this.inc({ [label]: value }, count);
+        for (const [value, count] of counts()) this.inc({ [label]: value }, count);
       },
     });
   }

@@ -19,6 +19,7 @@ import type { Services } from '../node-api.js';
 import type { PeerTransport } from '../peer-transport.js';
 import type { Answered } from '../relay/method-shapes.js';
 import { methodsOf } from '../relay/methods.js';
+import type { OrderCounts } from '../traffic/order-counts.js';
 import type { Latencies } from '../traffic/traffic.js';
 import { GrpcPeerTransport } from '../transport/grpc-peer-transport.js';
 import { AuditLog } from './audit-log.js';
@@ -30,6 +31,7 @@ import { measuredDisk } from './measured-disk.js';
 import { certificateProblem, labelProblem } from './own-entry.js';
 import { processMemory } from './process-memory.js';
 import { realEnv } from './real-env.js';
+import { ScrubNote } from './scrub-note.js';
 import { NodeStartError } from './start-error.js';
 import { threadPoolProblem } from './thread-pool.js';
 
@@ -54,6 +56,7 @@ export interface RunOptions {
 export interface ServedNode {
   readonly services: Services;
   readonly commandLatency?: Latencies;
+  readonly orderCounts?: OrderCounts | undefined;
   /** Opens the store and starts the transport. */
   start(): Promise<void>;
   /** Stops accepting commands, and transfers the leadership of its groups to other nodes. */
@@ -66,6 +69,7 @@ export interface ServedNode {
 }
 
 export type NodeFactory = (parts: {
+  readonly onScrub: (group: number) => void;
   readonly config: NodeConfig;
   readonly env: Env;
   readonly disk: Disk;
@@ -118,6 +122,7 @@ function ownNode({ config, nodeId, environment }: RunOptions): ConfiguredNode {
 class NodeRun {
   readonly #credentials: CredentialFiles | undefined;
   readonly #auditLog: AuditLog;
+  readonly #scrubNote: ScrubNote;
   readonly #metrics: NodeMetrics;
   readonly #transport: GrpcPeerTransport;
   readonly #node: ServedNode;
@@ -145,7 +150,8 @@ class NodeRun {
       security && new CredentialFiles(env, credentialsOfNode(options.config, security, own.id));
     this.#auditLog = new AuditLog(env, options.directory, own.id);
     const nowMs = env.clock.monotonicMs;
-    this.#metrics = new NodeMetrics();
+    this.#metrics = new NodeMetrics(() => this.#node.orderCounts);
+    this.#scrubNote = new ScrubNote(options.directory);
     const credentials = this.#credentials;
     const peerTls = credentials && { source: credentials.peer, cluster: cluster.name };
     this.#transport = new GrpcPeerTransport({ env, address: own.peer, limits, tls: peerTls });
@@ -161,6 +167,7 @@ class NodeRun {
         this.#metrics.syncedWrite(database, rows, elapsedMs),
       ),
       transport: this.#transport,
+      onScrub: (group) => this.#scrubNote.write(group),
       vitals: () => ({ ...processVitals(), ...certificateEnd(credentials) }),
       memory: {
         known: (nodes, revision) => {
@@ -199,6 +206,7 @@ class NodeRun {
     this.#warn(warning);
     this.#nodeStarted = true;
     await this.#node.start();
+    await this.#scrubNote.open(this.env.log);
     const client = await this.#clients.listen(this.own.client);
     const peer = this.#transport.address ?? this.own.peer;
     this.#credentials?.start();
@@ -245,6 +253,7 @@ class NodeRun {
     this.#credentials?.stop();
     await Promise.all([this.#nodeStarted && this.#node.handOver(), this.#clients.drain()]);
     if (this.#nodeStarted) await this.#node.stop();
+    await this.#scrubNote.remove();
     await this.#clients.exit();
     await this.#auditLog.close();
     await this.#transport.stop();

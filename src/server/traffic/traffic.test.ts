@@ -40,7 +40,7 @@ function service() {
 }
 
 describe('traffic of a node', () => {
-  it('counts outcomes, new orders and their tickets, and how long they took', () => {
+  it('counts outcomes, and how long they took', () => {
     const clock = clockAt();
     const traffic = new Traffic(clock);
     const { tickets, replies } = service();
@@ -55,8 +55,6 @@ describe('traffic of a node', () => {
     ]);
     const figures = traffic.figures();
     expect(figures).toMatchObject({
-      orders: 1,
-      tickets: 2,
       outcomes: { DONE: 2, SOLD_OUT: 1, SERVER_BUSY: 1 },
     });
     const bucket = (figures.commandLatency ?? []).indexOf(4);

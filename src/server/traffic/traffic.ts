@@ -47,8 +47,6 @@ export class Traffic {
   readonly #lines = new HeavyHitters(NAMES_KEPT);
   readonly #trains = new HeavyHitters(NAMES_KEPT);
   readonly #callers = new HeavyHitters(NAMES_KEPT);
-  #sales = 0;
-  #tickets = 0;
   #queries = 0;
   #queriesFailed = 0;
   #tillSample = 1;
@@ -73,10 +71,6 @@ export class Traffic {
     for (const { answer, failure } of outcomes) {
       const reason = failure?.reason ?? answer?.refusal?.reason ?? DONE;
       this.#outcomes.set(reason, (this.#outcomes.get(reason) ?? 0) + 1);
-      if (answer?.order == null || answer.refusal || answer.repeated) continue;
-      if (answer.order.state !== 'sold' && answer.order.state !== 'held') continue;
-      this.#sales += 1;
-      this.#tickets += answer.order.tickets?.length ?? 0;
     }
   }
 
@@ -96,8 +90,6 @@ export class Traffic {
     return {
       monotonicMs: Math.round(nowMs),
       outcomes: Object.fromEntries([...this.#outcomes].sort(([a], [b]) => (a < b ? -1 : 1))),
-      orders: this.#sales,
-      tickets: this.#tickets,
       queries: this.#queries,
       queriesFailed: this.#queriesFailed,
       commandLatency: this.commandMs.counts.slice(),

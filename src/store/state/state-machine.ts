@@ -14,6 +14,8 @@ export interface ApplyContext {
   readonly needsAnswers?: boolean;
   /** True if `doDeferredWork` will be called soon, so that `apply` may defer work that the answers do not depend on. */
   readonly defersWork?: boolean;
+  /** Called when an order enters a state, for metrics. No row depends on it. */
+  readonly countOrder?: ((state: string, tickets: number) => void) | undefined;
 }
 
 /** A group's key range and epoch. Commands are checked against them again when they are applied. */

@@ -140,6 +140,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       sharesRows: entry.format >= SHARED_ROWS_ENTRY_FORMAT,
       refusesDepartedHolds: entry.format >= TERMS_ENTRY_FORMAT,
       needsAnswers: context.needsAnswers ?? true,
+      countOrder: context.countOrder,
     };
     if (!ahead) doDueWork(at); // skipped if the time was set back, because `missing` may not have opened the runs now due
     const answers = entry.commands.map((command) => applyCommand(at, command));

@@ -32,7 +32,7 @@ describe('the overview', () => {
     const text = textOf(await (await started()).page('/'));
     expect(text).toContain('nothing needs attention');
     expect(text).toContain('Nodes up 3 of 3 Groups with a leader 4 of 4');
-    expect(text).toMatch(/Sales read \d s ago 30.0 orders\/s/);
+    expect(text).toMatch(/Sales read \d s ago 30.0 paid\/s 0\S* held\/s/);
     expect(text).toMatch(/Refusals by reason read \d s ago SOLD_OUT 6.0\/s/);
   });
 

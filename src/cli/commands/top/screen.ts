@@ -23,7 +23,8 @@ export function renderTop(
   const { all } = rates;
   const trend = (of: (each: Rates) => number): string => sparkline(history.slice(-HISTORY).map(of));
   const figures: [string, string, string][] = [
-    ['sales/s', formatRate(all.ordersPerSecond), trend((each) => each.all.ordersPerSecond)],
+    ['held/s', formatRate(all.heldPerSecond), trend((each) => each.all.heldPerSecond)],
+    ['paid/s', formatRate(all.ordersPerSecond), trend((each) => each.all.ordersPerSecond)],
     ['refused/s', formatRate(all.refusedPerSecond), trend((each) => each.all.refusedPerSecond)],
     ['queries/s', formatRate(all.queriesPerSecond), trend((each) => each.all.queriesPerSecond)],
     ['p99', formatLatency(all.commandP99), trend((each) => each.all.commandP99 ?? 0)],

@@ -40,6 +40,7 @@ describe('rates between two samples', () => {
       monotonicMs: 12_000,
       outcomes: { DONE: 300, SOLD_OUT: 14, SERVER_BUSY: 6 },
       orders: 290,
+      ordersHeld: 240,
       queries: 150,
       cpuSeconds: 2,
       commandLatency: [0, 98, 0, 2],
@@ -47,6 +48,7 @@ describe('rates between two samples', () => {
     const { nodes, all, refusals } = ratesBetween(lookOf(traffic('n1')), lookOf(later));
     expect(nodes[0]).toMatchObject({
       ordersPerSecond: 100,
+      heldPerSecond: 120,
       refusedPerSecond: 5,
       queriesPerSecond: 50,
       cpu: 0.5,

@@ -2,12 +2,14 @@
  * Creates the parts of a running node in dependency order. Each part receives this object and looks up the other parts through
  * it. The core exists while the store is open. node.ts starts and stops it, and the API reads from it.
  */
+
 import type { Env } from '../../../env/env.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { PlacementView } from '../../../shard/placement-view.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import { RowCache } from '../../../store/state/row-cache.js';
 import type { PeerTransport } from '../../peer-transport.js';
+import { OrderCounts } from '../../traffic/order-counts.js';
 import type { ClusterMemory } from '../cluster-memory.js';
 import { Gates } from '../commands/gates.js';
 import { HoldDeadlines } from '../commands/hold-deadlines.js';
@@ -46,6 +48,7 @@ export interface NodeCoreParts {
   readonly store: NodeStore;
   readonly transport: PeerTransport;
   readonly memory: ClusterMemory;
+  readonly onScrub?: ((group: GroupId) => void) | undefined;
 }
 
 /** The API's reference to a node. The core is not available until the node has started. */
@@ -60,6 +63,7 @@ export class NodeCore implements NodeComponents {
   readonly store: NodeStore;
   readonly cache: RowCache;
   readonly cachePressure: CachePressure;
+  readonly orderCounts = new OrderCounts();
   stopping = false;
   /** This node's copy of the state of group 0. The placement agent keeps it up to date. */
   view = new PlacementView();
@@ -100,7 +104,7 @@ export class NodeCore implements NodeComponents {
   readonly #startedMs: number;
   readonly #ticker: NodeTicker;
 
-  constructor({ config, env, store, transport, memory }: NodeCoreParts) {
+  constructor({ config, env, store, transport, memory, onScrub }: NodeCoreParts) {
     this.config = config;
     this.env = env;
     this.store = store;
@@ -118,7 +122,7 @@ export class NodeCore implements NodeComponents {
     this.keyMigration = new KeyMigration(this);
     this.outbox = new OutboxDispatcher(this);
 
-    this.checkpoints = new Checkpoints(this);
+    this.checkpoints = new Checkpoints(this, onScrub);
     this.exports = new SnapshotExports(this, this.checkpoints);
     this.installs = new SnapshotInstalls(this, store, transport);
     this.digests = new Digests(this, this.versions);

@@ -179,6 +179,7 @@ export class Applier<Answer> {
         term,
         needsAnswers,
         defersWork: needsAnswers && this.isLong(data),
+        countOrder: this.replica.isLeader && term === this.replica.term ? node.orderCounts.count : undefined,
       };
       const answers = machine.apply(context, data);
       if (machine.splitOrdered !== undefined) {

@@ -44,7 +44,11 @@ export class Checkpoints {
   /** For truncation by age: each replica's applied index, and the monotonic time at which it was recorded. See `LOG_AGE_MS`. */
   readonly #marks = new WeakMap<HostedReplica, { readonly index: LogIndex; readonly atMs: number }>();
 
-  constructor(private readonly node: Pick<NodeView, 'env' | 'config' | 'host'>) {}
+  /** @param onScrub Called when the scrubber begins to read a group. */
+  constructor(
+    private readonly node: Pick<NodeView, 'env' | 'config' | 'host'>,
+    private readonly onScrub?: (group: GroupId) => void,
+  ) {}
 
   /** The number of checkpoints since the process started. */
   made = 0;
@@ -219,6 +223,7 @@ export class Checkpoints {
     if (this.#scrub === undefined || this.#scrub.replica.closed) {
       const next = this.#nextToScrub();
       if (next === undefined) return;
+      this.onScrub?.(next.group);
       this.#scrub = { replica: next, steps: next.state.scrub() };
     }
     const { replica, steps } = this.#scrub;

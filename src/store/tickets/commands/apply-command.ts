@@ -86,6 +86,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     sharesRows,
     refusesDepartedHolds,
     needsAnswers,
+    countOrder,
   } = at;
   // Copied field by field, because an object spread here took a quarter of the time of applying a purchase.
   const applying: ApplyingCommand = {
@@ -98,6 +99,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
     sharesRows,
     refusesDepartedHolds,
     needsAnswers,
+    countOrder,
     caller,
     requestId,
     notAfterMs,

@@ -1,5 +1,6 @@
 /** The context in which a command is applied: its sender, the effective time and the log position. */
 
+import type { ApplyContext } from '../../state/state-machine.js';
 import type { EntryEvents } from '../entry-events.js';
 import type { CommandHash } from '../requests/command-hash.js';
 import type { TicketState } from '../ticket-state.js';
@@ -20,6 +21,7 @@ export interface Applying {
   readonly refusesDepartedHolds: boolean;
   /** Whether a caller on this node waits for the answers. */
   readonly needsAnswers: boolean;
+  readonly countOrder: ApplyContext['countOrder'];
 }
 
 /** The context of one command whose fields, key range and request id have been checked. */

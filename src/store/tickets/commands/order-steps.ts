@@ -12,8 +12,10 @@ import {
   HELD,
   isLive,
   type Order,
+  orderState,
   REFUNDED,
   SOLD,
+  TICKET_WORDS,
   type TicketStatus,
 } from '../orders/order.js';
 import { type ChangeKind, recordChange, startHistory } from '../orders/order-history.js';
@@ -47,14 +49,16 @@ export function applyStep(
 ): void {
   const { order } = record.outcome;
   const { tickets, money, change } = step;
-  const wasHeld = order.states[0] === HELD;
+  const before = orderState(order);
   if (tickets === SOLD) run.confirm(record);
   else if (tickets !== undefined) run.end(record, details.tickets ?? order.states.keys(), tickets);
   if (money !== undefined) moveMoney(order, money, at.nowMs);
   if (money === CLOSING) run.noteHold(record);
   changed(at, run, record, change, details);
-  if (wasHeld) at.state.noteDue(run);
+  if (before === HELD) at.state.noteDue(run);
   if (tickets === undefined) return;
+  const after = orderState(order);
+  if (after !== before) at.countOrder?.(TICKET_WORDS[after], order.states.length);
   const passengers = details.tickets?.map((ticket) => order.passengers[ticket]!);
   at.events?.add(eventOf(tickets), run, record.caller, record.requestId, passengers);
 }

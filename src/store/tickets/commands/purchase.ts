@@ -71,6 +71,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   if (holdMs > 0) at.state.noteDue(run);
   const kind = holdMs > 0 ? pb.EventKind.EVENT_KIND_HELD : pb.EventKind.EVENT_KIND_SOLD;
   at.events?.add(kind, run, caller, requestId);
+  at.countOrder?.(holdMs > 0 ? 'held' : 'sold', passengers.length);
   return at.needsAnswers ? { order: describeOrder(run, requestId, order, plan, 'bought') } : NO_DETAILS;
 }
 

@@ -26,7 +26,10 @@ export const CHARTS = {
   sales: {
     title: 'Sales',
     unit: '/s',
-    series: [{ name: 'sales', label: 'orders/s', of: (all) => all.ordersPerSecond }],
+    series: [
+      { name: 'sales', label: 'paid/s', of: (all) => all.ordersPerSecond },
+      { name: 'held', label: 'held/s', of: (all) => all.heldPerSecond },
+    ],
   },
   refusals: {
     title: 'Refusals',

@@ -1,0 +1,22 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { silentLogger } from '../../env/env.js';
+import { ScrubNote } from './scrub-note.js';
+
+it('names the group that the scrubber was reading after a crash, and leaves nothing after a clean stop', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'railkv-scrub-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const log = { ...silentLogger, info: vi.fn() };
+  const [crashed, next] = [new ScrubNote(directory), new ScrubNote(directory)];
+  await crashed.open(log);
+  for (const group of [120, 7]) {
+    crashed.write(group);
+    await vi.waitFor(() => expect(Number(readFileSync(join(directory, 'scrubbing'), 'utf8'))).toBe(group));
+  }
+  await next.open(log);
+  expect(log.info.mock.calls.map(([facts]) => facts)).toEqual([{ scrubbedGroup: 7 }]);
+  await Promise.all([crashed.remove(), next.remove()]);
+  expect(readdirSync(directory)).toEqual([]);
+});
