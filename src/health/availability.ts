@@ -19,6 +19,7 @@ export interface Availability {
 const STOPPING: Readonly<Record<string, string>> = {
   'no-order-service': 'no order service is connected',
   'no-payment-service': 'no payment service is connected',
+  'restore-stops-sales': 'the payments have not been reconciled since the restore',
   'timetable-ended': 'every published train has departed',
   'no-fares': 'no train on sale has a fare',
   'nothing-on-sale': 'nothing is on sale',

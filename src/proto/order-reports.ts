@@ -18,3 +18,6 @@ export function reportOf(command: pb.Command.$Properties): Report | undefined {
   const { openPayment, paid, unpaid, moneyBack, told } = command;
   return openPayment ?? paid ?? unpaid ?? moneyBack ?? told ?? undefined;
 }
+
+/** The maximum length of the note with which an operator closes a failed refund or a payment difference. */
+export const NOTE_LENGTH_MAX = 200;

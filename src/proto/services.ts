@@ -211,6 +211,18 @@ export const PAYMENTS = {
     pb.ReconcileProgress,
     'serverStream',
   ),
+  listDifferences: method(
+    '/railkv.v1.Payments/ListDifferences',
+    pb.ListDifferencesRequest,
+    pb.ListDifferencesResponse,
+  ),
+  closeDifference: method(
+    '/railkv.v1.Payments/CloseDifference',
+    pb.CloseDifferenceRequest,
+    pb.CloseDifferenceResponse,
+  ),
+  closeRefunds: method('/railkv.v1.Payments/CloseRefunds', pb.CloseRefundsRequest, pb.PlacedOrder),
+  resumeSales: method('/railkv.v1.Payments/ResumeSales', pb.ResumeSalesRequest, pb.ResumeSalesResponse),
 } as const;
 
 export const NOTIFICATIONS = {

@@ -109,6 +109,13 @@ export class Contacts {
     throw new UnreadableContact(buyer);
   }
 
+  /** Whether the buyer has an e-mail address or a webhook that is not disabled. */
+  async isReachable(buyer: string): Promise<boolean> {
+    const kept = await this.kv.get(contactKey(buyer), { read: 'linearizable' });
+    const { email, webhook, goneMs } = (kept && read(kept.value)) ?? {};
+    return email !== undefined || (webhook !== undefined && goneMs === undefined);
+  }
+
   /**
    * Changes the buyer's contact atomically. An update that removes both addresses and names no language deletes the contact.
    * @returns The new contact. It includes the secret only if this call created or changed it, because a secret is shown only

@@ -42,6 +42,8 @@ export interface TakesWebhooks {
 export interface ChecksPrices {
   /** Returns why the provider that takes new payments cannot charge in this currency, or this amount if one is given. */
   priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined;
+  /** @throws RailkvError SALE_CLOSED while the payments of a restored cluster have yet to be reconciled */
+  checkSalesOpen(): Promise<void>;
 }
 
 /** The background work of a service, such as consuming the outbox. */
@@ -72,6 +74,11 @@ export const FAULT_KINDS = [
   'passenger-key-differs',
   'provider-unreachable',
   'provider-refuses',
+  'restore-stops-sales',
+  'restore-unreconciled',
+  'payments-differ',
+  'chargeback',
+  'reconciliation-stalled',
   'queue-unreachable',
   'queue-refuses',
   'room-stalled',

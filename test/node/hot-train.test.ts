@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
 import { Contacts } from '../../src/services/contacts.js';
 import type { Channel } from '../../src/services/notifications/channel.js';
+import type { Message } from '../../src/services/notifications/message.js';
 import { Notifications } from '../../src/services/notifications/notifications.js';
 import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
@@ -19,7 +20,7 @@ it('buyers are notified once or the duplicate is counted, and an order whose mes
   const way: Channel = {
     name: 'webhook',
     receiver: (contact) => contact?.webhook,
-    send: async ({ id, order: { reference } }) => {
+    send: async ({ id, order: { reference } }: Message) => {
       if (reference === poisonous) throw new Error('it has no words');
       heard.set(reference, [...(heard.get(reference) ?? []), id]);
       return undefined;

@@ -6,13 +6,17 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Following, Order, OwedOrder, RailkvClient } from '../../src/client/index.js';
 import type { Clock } from '../../src/env/env.js';
+import { lossNotices } from '../../src/services/loss-notices.js';
+import { DifferenceBook } from '../../src/services/payments/difference-book.js';
 import type { Payments } from '../../src/services/payments/payments.js';
 import type { ProviderPayment } from '../../src/services/payments/provider.js';
 import { Reconciliation } from '../../src/services/payments/reconciliation.js';
+import { Takeover } from '../../src/services/payments/takeover.js';
 import { disagreements } from '../../src/services/payments/testing/books-agree.js';
 import { CRASH_TABLE, type CrashName } from '../../src/services/payments/testing/crash-table.js';
 import { CrashingService } from '../../src/services/payments/testing/crashing-service.js';
 import { RIGS, type Rig } from '../../src/services/payments/testing/fakes/provider-rigs.js';
+import { keysInMemory } from '../../src/services/payments/testing/keys-in-memory.js';
 import type { Cluster } from '../sim/cluster.js';
 import { RealCalls } from '../sim/real-calls.js';
 import { apply, planned } from '../sim/recover.js';
@@ -127,8 +131,19 @@ class Passage {
   async compare(): Promise<void> {
     for (const { id } of payments(this.reference)) {
       const payment = (await bank.provider.get(id))!;
+      const kv = keysInMemory();
+      const parts = {
+        book: new DifferenceBook(kv),
+        notices: lossNotices(kv),
+        takeover: new Takeover(kv, { own: 'main', formerly: [] }, clock),
+        hasContact: async () => true,
+        clock,
+      };
       await this.ask((service) =>
-        new Reconciliation(service, service.providerOf(id), clock).compare(payment, 'all'),
+        new Reconciliation({ ...parts, payments: service, provider: service.providerOf(id) }).compare(
+          payment,
+          'all',
+        ),
       );
     }
   }

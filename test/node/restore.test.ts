@@ -2,6 +2,7 @@
 import { afterEach, expect, it } from 'vitest';
 import type { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
+import { restoreKey } from '../../src/proto/restore-record.js';
 import { replicaId } from '../../src/raft/ids.js';
 import {
   groupsOfRows,
@@ -83,9 +84,10 @@ async function restore(files: ReadonlyMap<number, Buffer>): Promise<{ next: Clus
     metas.push(await metaOf(group, bytes, (chunk) => group === 0 && takePlacementRows(rows, chunk)));
   expect(groupsOfRows(rows).map(({ group }) => group)).toEqual([...files.keys()]);
 
+  const savedMs = cluster.nodes[0]!.clock.wallMs();
   const next = new Cluster({ seed: 4, nodes: 5 });
   restored = next;
-  const plan = planRestore(next.nodes[0]!.config, metas, rows);
+  const plan = planRestore(next.nodes[0]!.config, metas, rows, { savedMs, restoredMs: savedMs });
   expect(plan.recoveryEpoch).toBe(1);
   // Empty the plan's list of groups to show that it is not searched for each replica, which would take quadratic time.
   const unlisted = { ...plan, groups: [] };
@@ -109,7 +111,7 @@ async function restore(files: ReadonlyMap<number, Buffer>): Promise<{ next: Clus
   return { next, metas };
 }
 
-it('a new cluster has the plain keys of every group that they were split into', async () => {
+it('a new cluster has the plain keys of every group that they were split into, and the record of its restore', async () => {
   cluster = await Cluster.start({ seed: 3 });
   const writer = await connect(cluster, 'writer');
   const keys = [...'abcxyz'];
@@ -127,7 +129,13 @@ it('a new cluster has the plain keys of every group that they were split into', 
       found.push(Buffer.from(value).toString());
   };
   await next.finish(scan());
-  expect(found.join('')).toBe('abcdwxyz');
+  expect(found.filter((value) => value.length === 1).join('')).toBe('abcdwxyz');
+  const { clusterId } = next.nodes[0]!.config;
+  const record = await next.finish(kv.get(restoreKey(clusterId), { read: 'linearizable' }));
+  expect(JSON.parse(Buffer.from(record?.value ?? []).toString())).toMatchObject({
+    from: cluster.nodes[0]!.config.clusterId,
+    addresses: { length: cluster.nodes.length },
+  });
 });
 
 it('a new cluster has every sale acknowledged before the save, keeps selling, and sells no seat twice', async () => {

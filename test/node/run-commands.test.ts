@@ -9,6 +9,7 @@ import { EXIT } from '../../src/proto/exit-codes.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { Contacts } from '../../src/services/contacts.js';
 import type { Channel } from '../../src/services/notifications/channel.js';
+import type { Message } from '../../src/services/notifications/message.js';
 import { Notifications } from '../../src/services/notifications/notifications.js';
 import { Payments } from '../../src/services/payments/payments.js';
 import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
@@ -127,7 +128,8 @@ describe('run cancel', () => {
     const channel: Channel = {
       name: 'webhook',
       receiver: () => 'https://shop.invalid',
-      send: async ({ order, kind, change }) => void sent.push(`${order.reference} ${kind} ${change.amount}`),
+      send: async ({ order, kind, change }: Message) =>
+        void sent.push(`${order.reference} ${kind} ${change.amount}`),
     };
     const contacts = new Contacts(client.kv, env, new WebhookAddresses());
     new Notifications({ railkv: client, contacts, ways: [channel], env }).start();

@@ -52,7 +52,12 @@ export function historyJson({ money, changes }: Order, timezone: string): { read
         fares: money.fares,
         state: money.state,
         paid: money.paid,
-        debts: money.debts.map(({ amount, state, failure }) => ({ amount, state, failure: failure ?? null })),
+        debts: money.debts.map(({ amount, state, failure, note }) => ({
+          amount,
+          state,
+          failure: failure ?? null,
+          ...(note && { note }),
+        })),
       },
     }),
     ...(changes && {

@@ -146,10 +146,11 @@ export const priceOf = ({ money }: Order): number =>
 const DEBTS = { owed: 'pending', back: 'sent', failed: 'not sent yet' } as const;
 
 function debts({ money }: Order): readonly string[] {
-  return (money?.debts ?? []).map(
-    ({ amount, currency = money?.currency ?? '', state, failure }) =>
-      `${formatAmount(amount, currency)} ${DEBTS[state]}${failure === undefined ? '' : `: ${failure}`}`,
-  );
+  return (money?.debts ?? []).map(({ amount, currency = money?.currency ?? '', state, failure, note }) => {
+    const [what, why] =
+      state === 'failed' && note !== undefined ? ['settled by the railway', note] : [DEBTS[state], failure];
+    return `${formatAmount(amount, currency)} ${what}${why === undefined ? '' : `: ${why}`}`;
+  });
 }
 
 function stateText(state: Order['state'], colours: Colours): string {

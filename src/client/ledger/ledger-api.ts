@@ -113,6 +113,8 @@ export interface RefundResult {
   readonly refund?: string;
   /** Why the refund failed. Omit it if the refund succeeded. */
   readonly failure?: string;
+  /** Closes a failed refund instead of recording a result: how it was settled, in at most 200 characters. It needs cluster level 18. */
+  readonly note?: string;
 }
 
 /** The result of notifying a buyer. */

@@ -94,14 +94,23 @@ export class Ledger implements LedgerApi {
     );
   }
 
-  recordRefund(
+  async recordRefund(
     reference: string,
-    { debt, refund = '', failure = '' }: RefundResult,
+    { debt, refund = '', failure = '', note }: RefundResult,
     options: OrderOptions = {},
   ): Promise<Order> {
-    return this.orders.change(
+    // An older node would ignore the note, and record the refund as paid out.
+    if (note)
+      await this.placement.requireLevel(
+        LEVEL_OF.corrections,
+        'a failed refund is closed',
+        this.context.readDeadline(options),
+      );
+    return await this.orders.change(
       reference,
-      (order) => ({ moneyBack: { order, debt: numberOf(debt, 'debt'), refund, failure } }),
+      (order) => ({
+        moneyBack: { order, debt: numberOf(debt, 'debt'), refund, failure, ...(note && { note }) },
+      }),
       options,
     );
   }

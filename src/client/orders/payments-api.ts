@@ -13,8 +13,33 @@ export interface PaymentsApi {
   /**
    * Compares the provider's payments with the orders and fixes the differences. It is safe to stop and restart at any time. The
    * default timeout is one hour.
+   * @throws RailkvError INVALID_REQUEST after a restore, if the former cluster may still be running.
    */
   reconcile(options?: ReconcileOptions): AsyncIterable<ReconcileProgress>;
+
+  /** Lists the differences that need an operator, and the buyers of lost orders who have not been notified. */
+  differences(options?: CallOptions & { readonly limit?: number }): Promise<OpenDifferences>;
+
+  /**
+   * Closes the open differences of a payment, such as a chargeback. Reconciliation neither reports nor repairs them afterwards.
+   * @param note How they were settled, for the audit record: 1 to 200 characters.
+   * @throws RailkvError INVALID_REQUEST if the payment has no open difference.
+   */
+  closeDifference(payment: string, note: string, options?: CallOptions): Promise<void>;
+
+  /**
+   * Closes the failed refunds of an order. They keep the state `failed` and get the `note`, and can no longer be retried.
+   * @param note How they were settled, such as "paid by bank transfer": 1 to 200 characters. The buyer can read it.
+   * @throws RailkvError ORDER_NOT_FOUND, VERSION_TOO_OLD below cluster level 18, or INVALID_REQUEST if the order has no failed refund.
+   */
+  closeRefunds(reference: string, note: string, options?: CallOptions & BuyerOption): Promise<Order>;
+
+  /**
+   * Lets the order service take orders although the payments have not been reconciled since a restore.
+   * @param reason Why the sale cannot wait, for the audit record: 1 to 200 characters.
+   * @returns false if no restore was waiting for reconciliation.
+   */
+  resumeSales(reason: string, options?: CallOptions): Promise<boolean>;
 
   /** Alias of `retryRefunds`. */
   payBackAgain(reference: string, options?: CallOptions & BuyerOption): Promise<Order>;
@@ -28,6 +53,13 @@ export interface ReconcileOptions extends CallOptions {
   readonly dryRun?: boolean;
   /** Alias of `dryRun`. Nothing is fixed if either is true. */
   readonly onlyLook?: boolean;
+  /** After a restore, the id of the former cluster. It declares that this cluster will never run again, if the service cannot tell. */
+  readonly formerGone?: string;
+  /**
+   * The runs that the former cluster has archived, among those of the differences with `mayBeArchived`. Each is an order reference
+   * without its last slash and the order id. If the option is absent, the payments of those differences are not refunded.
+   */
+  readonly archivedRuns?: readonly string[];
 }
 
 /** One progress report of `payments.reconcile`. */
@@ -36,6 +68,8 @@ export interface ReconcileProgress {
   readonly compared: number;
   /** The differences found since the previous report. */
   readonly differences: readonly PaymentDifference[];
+  /** Present in the last report if a restore was waiting for reconciliation. `reconciled` is true if this call has completed it. */
+  readonly restore?: { readonly from: string; readonly reconciled: boolean };
 }
 
 /** A mismatch between a payment at the provider and its order. */
@@ -50,6 +84,44 @@ export interface PaymentDifference {
   readonly mended: boolean;
   /** In a dry run, the fix that would be applied. Absent if an operator must fix the mismatch manually. */
   readonly remedy?: string;
+  /** The buyer of the payment's order. Older services omit it. */
+  readonly buyer?: string;
+  /** Present if the order is lost, unless the former cluster archived it after the snapshot. */
+  readonly mayBeArchived?: true;
+  /** Present if a lost order was refunded, and its buyer has no contact details. */
+  readonly unreachable?: true;
+}
+
+/** The result of `payments.differences`. Each list has at most `limit` items: 100 by default, and at most 1,000. */
+export interface OpenDifferences {
+  /** The payments that need an operator. */
+  readonly differences: readonly OpenDifference[];
+  /** The buyers whose lost order was refunded, and who have not been notified. */
+  readonly unnotified: readonly UnnotifiedBuyer[];
+  /** True if a list was cut off at the limit. */
+  readonly more: boolean;
+}
+
+/** The differences of one payment that need an operator. */
+export interface OpenDifference extends Pick<PaymentDifference, 'reference' | 'payment' | 'what'> {
+  /** The buyer of the payment's order. */
+  readonly buyer: string;
+  /** When the first of them was found, in milliseconds since the epoch. */
+  readonly sinceMs: number;
+  /** True if the payer has disputed the payment. */
+  readonly chargeback: boolean;
+}
+
+/** A buyer whose lost order was refunded, and who has not been notified. */
+export interface UnnotifiedBuyer extends Pick<OpenDifference, 'reference' | 'payment' | 'buyer'> {
+  /** The amount that was refunded, in the currency's smallest unit. */
+  readonly amount: number;
+  /** The ISO 4217 currency code. */
+  readonly currency: string;
+  /** When it was refunded, in milliseconds since the epoch. */
+  readonly atMs: number;
+  /** Why the notice was not delivered. Absent before the first attempt. */
+  readonly failure?: string;
 }
 
 /** Alias of `ReconcileProgress`. */

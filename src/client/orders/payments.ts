@@ -1,9 +1,16 @@
 /** Implements `PaymentsApi` with calls to the payment service. */
+import type { pb } from '../../proto/index.js';
 import { PAYMENTS } from '../../proto/services.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { Order } from '../types/ticket-types.js';
-import type { PaymentsApi, ReconcileOptions, ReconcileProgress } from './payments-api.js';
+import type {
+  OpenDifferences,
+  PaymentDifference,
+  PaymentsApi,
+  ReconcileOptions,
+  ReconcileProgress,
+} from './payments-api.js';
 import type { ServiceCalls } from './service-calls.js';
 
 /** The timeout is long because reconciliation compares only a few hundred payments per second. */
@@ -22,24 +29,84 @@ export class Payments implements PaymentsApi {
     return this.retryRefunds(reference, options);
   }
 
+  async differences({
+    limit = 0,
+    ...call
+  }: CallOptions & { readonly limit?: number } = {}): Promise<OpenDifferences> {
+    const { differences, unnotified, more } = await this.services.ask(
+      PAYMENTS.listDifferences,
+      { limit },
+      call,
+    );
+    return {
+      differences: differences.map((each) => ({
+        ...namesOf(each),
+        what: each.what ?? '',
+        sinceMs: each.sinceMs ?? 0,
+        chargeback: each.chargeback ?? false,
+      })),
+      unnotified: unnotified.map((each) => ({
+        ...namesOf(each),
+        amount: each.amount ?? 0,
+        currency: each.currency ?? '',
+        atMs: each.atMs ?? 0,
+        ...(each.failure && { failure: each.failure }),
+      })),
+      more,
+    };
+  }
+
+  async closeDifference(payment: string, note: string, options: CallOptions = {}): Promise<void> {
+    await this.services.ask(PAYMENTS.closeDifference, { payment, note }, options);
+  }
+
+  async closeRefunds(
+    reference: string,
+    note: string,
+    options: CallOptions & BuyerOption = {},
+  ): Promise<Order> {
+    const { buyer = '' } = options;
+    const { order } = await this.services.ask(PAYMENTS.closeRefunds, { reference, buyer, note }, options);
+    return orderFrom(order);
+  }
+
+  async resumeSales(reason: string, options: CallOptions = {}): Promise<boolean> {
+    return (await this.services.ask(PAYMENTS.resumeSales, { reason }, options)).unreconciled;
+  }
+
   async *reconcile(options: ReconcileOptions = {}): AsyncGenerator<ReconcileProgress, void, undefined> {
-    const { sinceMs = 0, dryRun = false, onlyLook = false, ...call } = options;
-    const callOptions = { timeoutMs: RECONCILE_TIMEOUT_MS, ...call };
+    const { sinceMs = 0, dryRun = false, onlyLook = false, formerGone = '', archivedRuns, ...call } = options;
+    const archive = archivedRuns && { archiveChecked: true, archivedRuns: [...archivedRuns] };
     const responses = this.services.stream(
       PAYMENTS.reconcile,
-      { sinceMs, onlyLook: dryRun || onlyLook },
-      callOptions,
+      { sinceMs, onlyLook: dryRun || onlyLook, formerGone, ...archive },
+      { timeoutMs: RECONCILE_TIMEOUT_MS, ...call },
     );
-    for await (const { compared, differences } of responses)
+    for await (const { compared, differences, restoredFrom, restoreReconciled } of responses)
       yield {
         compared,
-        differences: differences.map(({ reference, payment, what, mended, remedy }) => ({
-          reference: reference ?? '',
-          payment: payment ?? '',
-          what: what ?? '',
-          mended: mended ?? false,
-          ...(remedy && { remedy }),
-        })),
+        differences: differences.map(differenceFrom),
+        ...(restoredFrom && { restore: { from: restoredFrom, reconciled: restoreReconciled } }),
       };
   }
+}
+
+const namesOf = ({ payment, reference, buyer }: pb.OpenDifference.$Properties) => ({
+  payment: payment ?? '',
+  reference: reference ?? '',
+  buyer: buyer ?? '',
+});
+
+function differenceFrom(difference: pb.Difference.$Properties): PaymentDifference {
+  const { reference, payment, what, mended, remedy, buyer, mayBeArchived, unreachable } = difference;
+  return {
+    reference: reference ?? '',
+    payment: payment ?? '',
+    what: what ?? '',
+    mended: mended ?? false,
+    ...(remedy && { remedy }),
+    ...(buyer && { buyer }),
+    ...(mayBeArchived && { mayBeArchived }),
+    ...(unreachable && { unreachable }),
+  };
 }

@@ -28,13 +28,13 @@ export class SalesTally {
     }
     if (money === undefined) return;
     if (money.paid > 0) this.#in(money.currency).paid += money.paid;
-    for (const { amount, currency = money.currency, state: refund } of money.debts) {
+    for (const { amount, currency = money.currency, state: refund, note } of money.debts) {
       const amounts = this.#in(currency);
       // `money.paid` omits a payment in another currency. Such a payment is refunded in full, so the refund shows how much was paid.
       if (currency !== money.currency) amounts.paid += amount;
       amounts.refunds += amount;
       if (refund === 'owed') amounts.refundsPending += amount;
-      if (refund === 'failed') amounts.refundsFailed += amount;
+      if (refund === 'failed' && note === undefined) amounts.refundsFailed += amount;
     }
   }
 

@@ -47,6 +47,7 @@ function refundRecordFrom(
     state: known(REFUND_STATES, debt.state, 'refund'),
     ...(debt.refund && { refund: debt.refund }),
     ...(debt.failure && { failure: debt.failure }),
+    ...(debt.note && { note: debt.note }),
   };
 }
 

@@ -56,6 +56,8 @@ export interface RefundRecord {
   readonly refund?: string;
   /** Why the refund failed. */
   readonly failure?: string;
+  /** How an operator settled a failed refund outside railkv, such as by a bank transfer. A refund with a note needs no further action. */
+  readonly note?: string;
 }
 
 /** Alias of `RefundRecord`. */

@@ -144,6 +144,10 @@ const RPC_ROLES = {
     look: { roles: CUSTOMERS },
     payBackAgain: { roles: SERVICES, audited: true },
     reconcile: { roles: SERVICES, audited: true },
+    listDifferences: { roles: SERVICES },
+    closeDifference: { roles: SERVICES, audited: true },
+    closeRefunds: { roles: SERVICES, audited: true },
+    resumeSales: { roles: SERVICES, audited: true },
   },
   notifications: {
     listMessages: { roles: SALES },

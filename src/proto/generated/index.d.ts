@@ -16948,6 +16948,9 @@ export namespace railkv {
             /** MoneyBack failure. */
             failure: string;
 
+            /** MoneyBack note. */
+            note: string;
+
             /**
              * Creates a new MoneyBack instance using the specified properties.
              * @param [properties] Properties to set
@@ -16991,6 +16994,9 @@ export namespace railkv {
 
                 /** MoneyBack failure */
                 failure?: (string|null);
+
+                /** MoneyBack note */
+                note?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -18204,6 +18210,9 @@ export namespace railkv {
             /** Debt currency. */
             currency: string;
 
+            /** Debt note. */
+            note: string;
+
             /**
              * Creates a new Debt instance using the specified properties.
              * @param [properties] Properties to set
@@ -18256,6 +18265,9 @@ export namespace railkv {
 
                 /** Debt currency */
                 currency?: (string|null);
+
+                /** Debt note */
+                note?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23575,6 +23587,15 @@ export namespace railkv {
             /** ReconcileRequest onlyLook. */
             onlyLook: boolean;
 
+            /** ReconcileRequest formerGone. */
+            formerGone: string;
+
+            /** ReconcileRequest archiveChecked. */
+            archiveChecked: boolean;
+
+            /** ReconcileRequest archivedRuns. */
+            archivedRuns: string[];
+
             /**
              * Creates a new ReconcileRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -23613,6 +23634,15 @@ export namespace railkv {
                 /** ReconcileRequest onlyLook */
                 onlyLook?: (boolean|null);
 
+                /** ReconcileRequest formerGone */
+                formerGone?: (string|null);
+
+                /** ReconcileRequest archiveChecked */
+                archiveChecked?: (boolean|null);
+
+                /** ReconcileRequest archivedRuns */
+                archivedRuns?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -23648,6 +23678,12 @@ export namespace railkv {
 
             /** ReconcileProgress done. */
             done: boolean;
+
+            /** ReconcileProgress restoredFrom. */
+            restoredFrom: string;
+
+            /** ReconcileProgress restoreReconciled. */
+            restoreReconciled: boolean;
 
             /**
              * Creates a new ReconcileProgress instance using the specified properties.
@@ -23690,6 +23726,12 @@ export namespace railkv {
                 /** ReconcileProgress done */
                 done?: (boolean|null);
 
+                /** ReconcileProgress restoredFrom */
+                restoredFrom?: (string|null);
+
+                /** ReconcileProgress restoreReconciled */
+                restoreReconciled?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -23731,6 +23773,15 @@ export namespace railkv {
 
             /** Difference remedy. */
             remedy: string;
+
+            /** Difference buyer. */
+            buyer: string;
+
+            /** Difference mayBeArchived. */
+            mayBeArchived: boolean;
+
+            /** Difference unreachable. */
+            unreachable: boolean;
 
             /**
              * Creates a new Difference instance using the specified properties.
@@ -23779,12 +23830,696 @@ export namespace railkv {
                 /** Difference remedy */
                 remedy?: (string|null);
 
+                /** Difference buyer */
+                buyer?: (string|null);
+
+                /** Difference mayBeArchived */
+                mayBeArchived?: (boolean|null);
+
+                /** Difference unreachable */
+                unreachable?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Difference. */
             type $Shape = railkv.v1.Difference.$Properties;
+        }
+
+        /**
+         * Properties of a ListDifferencesRequest.
+         * @deprecated Use railkv.v1.ListDifferencesRequest.$Properties instead.
+         */
+        interface IListDifferencesRequest extends railkv.v1.ListDifferencesRequest.$Properties {
+        }
+
+        /** Represents a ListDifferencesRequest. */
+        class ListDifferencesRequest {
+
+            /**
+             * Constructs a new ListDifferencesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListDifferencesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListDifferencesRequest limit. */
+            limit: number;
+
+            /**
+             * Creates a new ListDifferencesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListDifferencesRequest instance
+             */
+            static create(properties: railkv.v1.ListDifferencesRequest.$Shape): railkv.v1.ListDifferencesRequest & railkv.v1.ListDifferencesRequest.$Shape;
+            static create(properties?: railkv.v1.ListDifferencesRequest.$Properties): railkv.v1.ListDifferencesRequest;
+
+            /**
+             * Encodes the specified ListDifferencesRequest message. Does not implicitly {@link railkv.v1.ListDifferencesRequest.verify|verify} messages.
+             * @param message ListDifferencesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListDifferencesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListDifferencesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListDifferencesRequest & railkv.v1.ListDifferencesRequest.$Shape} ListDifferencesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListDifferencesRequest & railkv.v1.ListDifferencesRequest.$Shape;
+        }
+
+        namespace ListDifferencesRequest {
+
+            /** Properties of a ListDifferencesRequest. */
+            interface $Properties {
+
+                /** ListDifferencesRequest limit */
+                limit?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListDifferencesRequest. */
+            type $Shape = railkv.v1.ListDifferencesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ListDifferencesResponse.
+         * @deprecated Use railkv.v1.ListDifferencesResponse.$Properties instead.
+         */
+        interface IListDifferencesResponse extends railkv.v1.ListDifferencesResponse.$Properties {
+        }
+
+        /** Represents a ListDifferencesResponse. */
+        class ListDifferencesResponse {
+
+            /**
+             * Constructs a new ListDifferencesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ListDifferencesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListDifferencesResponse differences. */
+            differences: railkv.v1.OpenDifference.$Properties[];
+
+            /** ListDifferencesResponse unnotified. */
+            unnotified: railkv.v1.UnnotifiedBuyer.$Properties[];
+
+            /** ListDifferencesResponse more. */
+            more: boolean;
+
+            /**
+             * Creates a new ListDifferencesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListDifferencesResponse instance
+             */
+            static create(properties: railkv.v1.ListDifferencesResponse.$Shape): railkv.v1.ListDifferencesResponse & railkv.v1.ListDifferencesResponse.$Shape;
+            static create(properties?: railkv.v1.ListDifferencesResponse.$Properties): railkv.v1.ListDifferencesResponse;
+
+            /**
+             * Encodes the specified ListDifferencesResponse message. Does not implicitly {@link railkv.v1.ListDifferencesResponse.verify|verify} messages.
+             * @param message ListDifferencesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ListDifferencesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListDifferencesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ListDifferencesResponse & railkv.v1.ListDifferencesResponse.$Shape} ListDifferencesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ListDifferencesResponse & railkv.v1.ListDifferencesResponse.$Shape;
+        }
+
+        namespace ListDifferencesResponse {
+
+            /** Properties of a ListDifferencesResponse. */
+            interface $Properties {
+
+                /** ListDifferencesResponse differences */
+                differences?: (railkv.v1.OpenDifference.$Properties[]|null);
+
+                /** ListDifferencesResponse unnotified */
+                unnotified?: (railkv.v1.UnnotifiedBuyer.$Properties[]|null);
+
+                /** ListDifferencesResponse more */
+                more?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListDifferencesResponse. */
+            type $Shape = railkv.v1.ListDifferencesResponse.$Properties;
+        }
+
+        /**
+         * Properties of an OpenDifference.
+         * @deprecated Use railkv.v1.OpenDifference.$Properties instead.
+         */
+        interface IOpenDifference extends railkv.v1.OpenDifference.$Properties {
+        }
+
+        /** Represents an OpenDifference. */
+        class OpenDifference {
+
+            /**
+             * Constructs a new OpenDifference.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.OpenDifference.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OpenDifference payment. */
+            payment: string;
+
+            /** OpenDifference reference. */
+            reference: string;
+
+            /** OpenDifference buyer. */
+            buyer: string;
+
+            /** OpenDifference what. */
+            what: string;
+
+            /** OpenDifference sinceMs. */
+            sinceMs: number;
+
+            /** OpenDifference chargeback. */
+            chargeback: boolean;
+
+            /**
+             * Creates a new OpenDifference instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OpenDifference instance
+             */
+            static create(properties: railkv.v1.OpenDifference.$Shape): railkv.v1.OpenDifference & railkv.v1.OpenDifference.$Shape;
+            static create(properties?: railkv.v1.OpenDifference.$Properties): railkv.v1.OpenDifference;
+
+            /**
+             * Encodes the specified OpenDifference message. Does not implicitly {@link railkv.v1.OpenDifference.verify|verify} messages.
+             * @param message OpenDifference message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.OpenDifference.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OpenDifference message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.OpenDifference & railkv.v1.OpenDifference.$Shape} OpenDifference
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OpenDifference & railkv.v1.OpenDifference.$Shape;
+        }
+
+        namespace OpenDifference {
+
+            /** Properties of an OpenDifference. */
+            interface $Properties {
+
+                /** OpenDifference payment */
+                payment?: (string|null);
+
+                /** OpenDifference reference */
+                reference?: (string|null);
+
+                /** OpenDifference buyer */
+                buyer?: (string|null);
+
+                /** OpenDifference what */
+                what?: (string|null);
+
+                /** OpenDifference sinceMs */
+                sinceMs?: (number|null);
+
+                /** OpenDifference chargeback */
+                chargeback?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OpenDifference. */
+            type $Shape = railkv.v1.OpenDifference.$Properties;
+        }
+
+        /**
+         * Properties of an UnnotifiedBuyer.
+         * @deprecated Use railkv.v1.UnnotifiedBuyer.$Properties instead.
+         */
+        interface IUnnotifiedBuyer extends railkv.v1.UnnotifiedBuyer.$Properties {
+        }
+
+        /** Represents an UnnotifiedBuyer. */
+        class UnnotifiedBuyer {
+
+            /**
+             * Constructs a new UnnotifiedBuyer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.UnnotifiedBuyer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UnnotifiedBuyer payment. */
+            payment: string;
+
+            /** UnnotifiedBuyer reference. */
+            reference: string;
+
+            /** UnnotifiedBuyer buyer. */
+            buyer: string;
+
+            /** UnnotifiedBuyer amount. */
+            amount: number;
+
+            /** UnnotifiedBuyer currency. */
+            currency: string;
+
+            /** UnnotifiedBuyer atMs. */
+            atMs: number;
+
+            /** UnnotifiedBuyer failure. */
+            failure: string;
+
+            /**
+             * Creates a new UnnotifiedBuyer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UnnotifiedBuyer instance
+             */
+            static create(properties: railkv.v1.UnnotifiedBuyer.$Shape): railkv.v1.UnnotifiedBuyer & railkv.v1.UnnotifiedBuyer.$Shape;
+            static create(properties?: railkv.v1.UnnotifiedBuyer.$Properties): railkv.v1.UnnotifiedBuyer;
+
+            /**
+             * Encodes the specified UnnotifiedBuyer message. Does not implicitly {@link railkv.v1.UnnotifiedBuyer.verify|verify} messages.
+             * @param message UnnotifiedBuyer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.UnnotifiedBuyer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an UnnotifiedBuyer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.UnnotifiedBuyer & railkv.v1.UnnotifiedBuyer.$Shape} UnnotifiedBuyer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.UnnotifiedBuyer & railkv.v1.UnnotifiedBuyer.$Shape;
+        }
+
+        namespace UnnotifiedBuyer {
+
+            /** Properties of an UnnotifiedBuyer. */
+            interface $Properties {
+
+                /** UnnotifiedBuyer payment */
+                payment?: (string|null);
+
+                /** UnnotifiedBuyer reference */
+                reference?: (string|null);
+
+                /** UnnotifiedBuyer buyer */
+                buyer?: (string|null);
+
+                /** UnnotifiedBuyer amount */
+                amount?: (number|null);
+
+                /** UnnotifiedBuyer currency */
+                currency?: (string|null);
+
+                /** UnnotifiedBuyer atMs */
+                atMs?: (number|null);
+
+                /** UnnotifiedBuyer failure */
+                failure?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an UnnotifiedBuyer. */
+            type $Shape = railkv.v1.UnnotifiedBuyer.$Properties;
+        }
+
+        /**
+         * Properties of a CloseDifferenceRequest.
+         * @deprecated Use railkv.v1.CloseDifferenceRequest.$Properties instead.
+         */
+        interface ICloseDifferenceRequest extends railkv.v1.CloseDifferenceRequest.$Properties {
+        }
+
+        /** Represents a CloseDifferenceRequest. */
+        class CloseDifferenceRequest {
+
+            /**
+             * Constructs a new CloseDifferenceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CloseDifferenceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CloseDifferenceRequest payment. */
+            payment: string;
+
+            /** CloseDifferenceRequest note. */
+            note: string;
+
+            /**
+             * Creates a new CloseDifferenceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CloseDifferenceRequest instance
+             */
+            static create(properties: railkv.v1.CloseDifferenceRequest.$Shape): railkv.v1.CloseDifferenceRequest & railkv.v1.CloseDifferenceRequest.$Shape;
+            static create(properties?: railkv.v1.CloseDifferenceRequest.$Properties): railkv.v1.CloseDifferenceRequest;
+
+            /**
+             * Encodes the specified CloseDifferenceRequest message. Does not implicitly {@link railkv.v1.CloseDifferenceRequest.verify|verify} messages.
+             * @param message CloseDifferenceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CloseDifferenceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CloseDifferenceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CloseDifferenceRequest & railkv.v1.CloseDifferenceRequest.$Shape} CloseDifferenceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CloseDifferenceRequest & railkv.v1.CloseDifferenceRequest.$Shape;
+        }
+
+        namespace CloseDifferenceRequest {
+
+            /** Properties of a CloseDifferenceRequest. */
+            interface $Properties {
+
+                /** CloseDifferenceRequest payment */
+                payment?: (string|null);
+
+                /** CloseDifferenceRequest note */
+                note?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CloseDifferenceRequest. */
+            type $Shape = railkv.v1.CloseDifferenceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CloseDifferenceResponse.
+         * @deprecated Use railkv.v1.CloseDifferenceResponse.$Properties instead.
+         */
+        interface ICloseDifferenceResponse extends railkv.v1.CloseDifferenceResponse.$Properties {
+        }
+
+        /** Represents a CloseDifferenceResponse. */
+        class CloseDifferenceResponse {
+
+            /**
+             * Constructs a new CloseDifferenceResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CloseDifferenceResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new CloseDifferenceResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CloseDifferenceResponse instance
+             */
+            static create(properties: railkv.v1.CloseDifferenceResponse.$Shape): railkv.v1.CloseDifferenceResponse & railkv.v1.CloseDifferenceResponse.$Shape;
+            static create(properties?: railkv.v1.CloseDifferenceResponse.$Properties): railkv.v1.CloseDifferenceResponse;
+
+            /**
+             * Encodes the specified CloseDifferenceResponse message. Does not implicitly {@link railkv.v1.CloseDifferenceResponse.verify|verify} messages.
+             * @param message CloseDifferenceResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CloseDifferenceResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CloseDifferenceResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CloseDifferenceResponse & railkv.v1.CloseDifferenceResponse.$Shape} CloseDifferenceResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CloseDifferenceResponse & railkv.v1.CloseDifferenceResponse.$Shape;
+        }
+
+        namespace CloseDifferenceResponse {
+
+            /** Properties of a CloseDifferenceResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CloseDifferenceResponse. */
+            type $Shape = railkv.v1.CloseDifferenceResponse.$Properties;
+        }
+
+        /**
+         * Properties of a CloseRefundsRequest.
+         * @deprecated Use railkv.v1.CloseRefundsRequest.$Properties instead.
+         */
+        interface ICloseRefundsRequest extends railkv.v1.CloseRefundsRequest.$Properties {
+        }
+
+        /** Represents a CloseRefundsRequest. */
+        class CloseRefundsRequest {
+
+            /**
+             * Constructs a new CloseRefundsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.CloseRefundsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CloseRefundsRequest reference. */
+            reference: string;
+
+            /** CloseRefundsRequest buyer. */
+            buyer: string;
+
+            /** CloseRefundsRequest note. */
+            note: string;
+
+            /**
+             * Creates a new CloseRefundsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CloseRefundsRequest instance
+             */
+            static create(properties: railkv.v1.CloseRefundsRequest.$Shape): railkv.v1.CloseRefundsRequest & railkv.v1.CloseRefundsRequest.$Shape;
+            static create(properties?: railkv.v1.CloseRefundsRequest.$Properties): railkv.v1.CloseRefundsRequest;
+
+            /**
+             * Encodes the specified CloseRefundsRequest message. Does not implicitly {@link railkv.v1.CloseRefundsRequest.verify|verify} messages.
+             * @param message CloseRefundsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.CloseRefundsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CloseRefundsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.CloseRefundsRequest & railkv.v1.CloseRefundsRequest.$Shape} CloseRefundsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.CloseRefundsRequest & railkv.v1.CloseRefundsRequest.$Shape;
+        }
+
+        namespace CloseRefundsRequest {
+
+            /** Properties of a CloseRefundsRequest. */
+            interface $Properties {
+
+                /** CloseRefundsRequest reference */
+                reference?: (string|null);
+
+                /** CloseRefundsRequest buyer */
+                buyer?: (string|null);
+
+                /** CloseRefundsRequest note */
+                note?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CloseRefundsRequest. */
+            type $Shape = railkv.v1.CloseRefundsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ResumeSalesRequest.
+         * @deprecated Use railkv.v1.ResumeSalesRequest.$Properties instead.
+         */
+        interface IResumeSalesRequest extends railkv.v1.ResumeSalesRequest.$Properties {
+        }
+
+        /** Represents a ResumeSalesRequest. */
+        class ResumeSalesRequest {
+
+            /**
+             * Constructs a new ResumeSalesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ResumeSalesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ResumeSalesRequest reason. */
+            reason: string;
+
+            /**
+             * Creates a new ResumeSalesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ResumeSalesRequest instance
+             */
+            static create(properties: railkv.v1.ResumeSalesRequest.$Shape): railkv.v1.ResumeSalesRequest & railkv.v1.ResumeSalesRequest.$Shape;
+            static create(properties?: railkv.v1.ResumeSalesRequest.$Properties): railkv.v1.ResumeSalesRequest;
+
+            /**
+             * Encodes the specified ResumeSalesRequest message. Does not implicitly {@link railkv.v1.ResumeSalesRequest.verify|verify} messages.
+             * @param message ResumeSalesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ResumeSalesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ResumeSalesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ResumeSalesRequest & railkv.v1.ResumeSalesRequest.$Shape} ResumeSalesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ResumeSalesRequest & railkv.v1.ResumeSalesRequest.$Shape;
+        }
+
+        namespace ResumeSalesRequest {
+
+            /** Properties of a ResumeSalesRequest. */
+            interface $Properties {
+
+                /** ResumeSalesRequest reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ResumeSalesRequest. */
+            type $Shape = railkv.v1.ResumeSalesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ResumeSalesResponse.
+         * @deprecated Use railkv.v1.ResumeSalesResponse.$Properties instead.
+         */
+        interface IResumeSalesResponse extends railkv.v1.ResumeSalesResponse.$Properties {
+        }
+
+        /** Represents a ResumeSalesResponse. */
+        class ResumeSalesResponse {
+
+            /**
+             * Constructs a new ResumeSalesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ResumeSalesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ResumeSalesResponse unreconciled. */
+            unreconciled: boolean;
+
+            /**
+             * Creates a new ResumeSalesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ResumeSalesResponse instance
+             */
+            static create(properties: railkv.v1.ResumeSalesResponse.$Shape): railkv.v1.ResumeSalesResponse & railkv.v1.ResumeSalesResponse.$Shape;
+            static create(properties?: railkv.v1.ResumeSalesResponse.$Properties): railkv.v1.ResumeSalesResponse;
+
+            /**
+             * Encodes the specified ResumeSalesResponse message. Does not implicitly {@link railkv.v1.ResumeSalesResponse.verify|verify} messages.
+             * @param message ResumeSalesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ResumeSalesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ResumeSalesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ResumeSalesResponse & railkv.v1.ResumeSalesResponse.$Shape} ResumeSalesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ResumeSalesResponse & railkv.v1.ResumeSalesResponse.$Shape;
+        }
+
+        namespace ResumeSalesResponse {
+
+            /** Properties of a ResumeSalesResponse. */
+            interface $Properties {
+
+                /** ResumeSalesResponse unreconciled */
+                unreconciled?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ResumeSalesResponse. */
+            type $Shape = railkv.v1.ResumeSalesResponse.$Properties;
         }
 
         /**
@@ -26751,6 +27486,9 @@ export namespace railkv {
             /** DebtRow failure. */
             failure: string;
 
+            /** DebtRow note. */
+            note: string;
+
             /**
              * Creates a new DebtRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -26806,6 +27544,9 @@ export namespace railkv {
 
                 /** DebtRow failure */
                 failure?: (string|null);
+
+                /** DebtRow note */
+                note?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

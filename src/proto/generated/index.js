@@ -42931,6 +42931,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [debt] MoneyBack debt
              * @property {string|null} [refund] MoneyBack refund
              * @property {string|null} [failure] MoneyBack failure
+             * @property {string|null} [note] MoneyBack note
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -42995,6 +42996,14 @@ export const railkv = $root.railkv = (() => {
             MoneyBack.prototype.failure = "";
 
             /**
+             * MoneyBack note.
+             * @member {string} note
+             * @memberof railkv.v1.MoneyBack
+             * @instance
+             */
+            MoneyBack.prototype.note = "";
+
+            /**
              * Creates a new MoneyBack instance using the specified properties.
              * @function create
              * @memberof railkv.v1.MoneyBack
@@ -43034,6 +43043,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.refund);
                 if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.failure);
+                if (message.note != null && message.note !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.note);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43109,6 +43120,15 @@ export const railkv = $root.railkv = (() => {
                                 message.failure = value;
                             else
                                 delete message.failure;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
                             continue;
                         }
                     }
@@ -46253,6 +46273,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [refund] Debt refund
              * @property {string|null} [failure] Debt failure
              * @property {string|null} [currency] Debt currency
+             * @property {string|null} [note] Debt note
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -46341,6 +46362,14 @@ export const railkv = $root.railkv = (() => {
             Debt.prototype.currency = "";
 
             /**
+             * Debt note.
+             * @member {string} note
+             * @memberof railkv.v1.Debt
+             * @instance
+             */
+            Debt.prototype.note = "";
+
+            /**
              * Creates a new Debt instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Debt
@@ -46386,6 +46415,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.failure);
                 if (message.currency != null && message.currency !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.currency);
+                if (message.note != null && message.note !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.note);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46491,6 +46522,15 @@ export const railkv = $root.railkv = (() => {
                                 message.currency = value;
                             else
                                 delete message.currency;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
                             continue;
                         }
                     }
@@ -60057,6 +60097,9 @@ export const railkv = $root.railkv = (() => {
              * @typedef {Object} railkv.v1.ReconcileRequest.$Properties
              * @property {number|null} [sinceMs] ReconcileRequest sinceMs
              * @property {boolean|null} [onlyLook] ReconcileRequest onlyLook
+             * @property {string|null} [formerGone] ReconcileRequest formerGone
+             * @property {boolean|null} [archiveChecked] ReconcileRequest archiveChecked
+             * @property {Array.<string>|null} [archivedRuns] ReconcileRequest archivedRuns
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -60082,6 +60125,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const ReconcileRequest = function (properties) {
+                this.archivedRuns = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -60103,6 +60147,30 @@ export const railkv = $root.railkv = (() => {
              * @instance
              */
             ReconcileRequest.prototype.onlyLook = false;
+
+            /**
+             * ReconcileRequest formerGone.
+             * @member {string} formerGone
+             * @memberof railkv.v1.ReconcileRequest
+             * @instance
+             */
+            ReconcileRequest.prototype.formerGone = "";
+
+            /**
+             * ReconcileRequest archiveChecked.
+             * @member {boolean} archiveChecked
+             * @memberof railkv.v1.ReconcileRequest
+             * @instance
+             */
+            ReconcileRequest.prototype.archiveChecked = false;
+
+            /**
+             * ReconcileRequest archivedRuns.
+             * @member {Array.<string>} archivedRuns
+             * @memberof railkv.v1.ReconcileRequest
+             * @instance
+             */
+            ReconcileRequest.prototype.archivedRuns = $util.emptyArray;
 
             /**
              * Creates a new ReconcileRequest instance using the specified properties.
@@ -60140,6 +60208,13 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.sinceMs);
                 if (message.onlyLook != null && message.onlyLook !== false)
                     writer.uint32(/* id 2, wireType 0 =*/16).bool(message.onlyLook);
+                if (message.formerGone != null && message.formerGone !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.formerGone);
+                if (message.archiveChecked != null && message.archiveChecked !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.archiveChecked);
+                if (message.archivedRuns != null && message.archivedRuns.length)
+                    for (let i = 0; i < message.archivedRuns.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.archivedRuns[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -60202,6 +60277,32 @@ export const railkv = $root.railkv = (() => {
                                 delete message.onlyLook;
                             continue;
                         }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.formerGone = value;
+                            else
+                                delete message.formerGone;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.archiveChecked = value;
+                            else
+                                delete message.archiveChecked;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.archivedRuns && message.archivedRuns.length))
+                                message.archivedRuns = [];
+                            message.archivedRuns.push(reader.stringVerify());
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -60230,6 +60331,8 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [compared] ReconcileProgress compared
              * @property {Array.<railkv.v1.Difference.$Properties>|null} [differences] ReconcileProgress differences
              * @property {boolean|null} [done] ReconcileProgress done
+             * @property {string|null} [restoredFrom] ReconcileProgress restoredFrom
+             * @property {boolean|null} [restoreReconciled] ReconcileProgress restoreReconciled
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -60287,6 +60390,22 @@ export const railkv = $root.railkv = (() => {
             ReconcileProgress.prototype.done = false;
 
             /**
+             * ReconcileProgress restoredFrom.
+             * @member {string} restoredFrom
+             * @memberof railkv.v1.ReconcileProgress
+             * @instance
+             */
+            ReconcileProgress.prototype.restoredFrom = "";
+
+            /**
+             * ReconcileProgress restoreReconciled.
+             * @member {boolean} restoreReconciled
+             * @memberof railkv.v1.ReconcileProgress
+             * @instance
+             */
+            ReconcileProgress.prototype.restoreReconciled = false;
+
+            /**
              * Creates a new ReconcileProgress instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ReconcileProgress
@@ -60325,6 +60444,10 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Difference.encode(message.differences[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.done != null && message.done !== false)
                     writer.uint32(/* id 3, wireType 0 =*/24).bool(message.done);
+                if (message.restoredFrom != null && message.restoredFrom !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.restoredFrom);
+                if (message.restoreReconciled != null && message.restoreReconciled !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.restoreReconciled);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -60395,6 +60518,24 @@ export const railkv = $root.railkv = (() => {
                                 delete message.done;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.restoredFrom = value;
+                            else
+                                delete message.restoredFrom;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.restoreReconciled = value;
+                            else
+                                delete message.restoreReconciled;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -60425,6 +60566,9 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [what] Difference what
              * @property {boolean|null} [mended] Difference mended
              * @property {string|null} [remedy] Difference remedy
+             * @property {string|null} [buyer] Difference buyer
+             * @property {boolean|null} [mayBeArchived] Difference mayBeArchived
+             * @property {boolean|null} [unreachable] Difference unreachable
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -60497,6 +60641,30 @@ export const railkv = $root.railkv = (() => {
             Difference.prototype.remedy = "";
 
             /**
+             * Difference buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.Difference
+             * @instance
+             */
+            Difference.prototype.buyer = "";
+
+            /**
+             * Difference mayBeArchived.
+             * @member {boolean} mayBeArchived
+             * @memberof railkv.v1.Difference
+             * @instance
+             */
+            Difference.prototype.mayBeArchived = false;
+
+            /**
+             * Difference unreachable.
+             * @member {boolean} unreachable
+             * @memberof railkv.v1.Difference
+             * @instance
+             */
+            Difference.prototype.unreachable = false;
+
+            /**
              * Creates a new Difference instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Difference
@@ -60538,6 +60706,12 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.mended);
                 if (message.remedy != null && message.remedy !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.remedy);
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.buyer);
+                if (message.mayBeArchived != null && message.mayBeArchived !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.mayBeArchived);
+                if (message.unreachable != null && message.unreachable !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.unreachable);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -60627,6 +60801,33 @@ export const railkv = $root.railkv = (() => {
                                 delete message.remedy;
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.mayBeArchived = value;
+                            else
+                                delete message.mayBeArchived;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.unreachable = value;
+                            else
+                                delete message.unreachable;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -60645,6 +60846,1673 @@ export const railkv = $root.railkv = (() => {
             };
 
             return Difference;
+        })();
+
+        v1.ListDifferencesRequest = (function() {
+
+            /**
+             * Properties of a ListDifferencesRequest.
+             * @typedef {Object} railkv.v1.ListDifferencesRequest.$Properties
+             * @property {number|null} [limit] ListDifferencesRequest limit
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListDifferencesRequest.
+             * @memberof railkv.v1
+             * @interface IListDifferencesRequest
+             * @augments railkv.v1.ListDifferencesRequest.$Properties
+             * @deprecated Use railkv.v1.ListDifferencesRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListDifferencesRequest.
+             * @typedef {railkv.v1.ListDifferencesRequest.$Properties} railkv.v1.ListDifferencesRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ListDifferencesRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a ListDifferencesRequest.
+             * @constructor
+             * @param {railkv.v1.ListDifferencesRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListDifferencesRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListDifferencesRequest limit.
+             * @member {number} limit
+             * @memberof railkv.v1.ListDifferencesRequest
+             * @instance
+             */
+            ListDifferencesRequest.prototype.limit = 0;
+
+            /**
+             * Creates a new ListDifferencesRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ListDifferencesRequest
+             * @static
+             * @param {railkv.v1.ListDifferencesRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ListDifferencesRequest} ListDifferencesRequest instance
+             * @type {{
+             *   (properties: railkv.v1.ListDifferencesRequest.$Shape): railkv.v1.ListDifferencesRequest & railkv.v1.ListDifferencesRequest.$Shape;
+             *   (properties?: railkv.v1.ListDifferencesRequest.$Properties): railkv.v1.ListDifferencesRequest;
+             * }}
+             */
+            ListDifferencesRequest.create = function(properties) {
+                return new ListDifferencesRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ListDifferencesRequest message. Does not implicitly {@link railkv.v1.ListDifferencesRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ListDifferencesRequest
+             * @static
+             * @param {railkv.v1.ListDifferencesRequest.$Properties} message ListDifferencesRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListDifferencesRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.limit != null && message.limit !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.limit);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListDifferencesRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ListDifferencesRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ListDifferencesRequest & railkv.v1.ListDifferencesRequest.$Shape} ListDifferencesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListDifferencesRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ListDifferencesRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.limit = value;
+                            else
+                                delete message.limit;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListDifferencesRequest;
+        })();
+
+        v1.ListDifferencesResponse = (function() {
+
+            /**
+             * Properties of a ListDifferencesResponse.
+             * @typedef {Object} railkv.v1.ListDifferencesResponse.$Properties
+             * @property {Array.<railkv.v1.OpenDifference.$Properties>|null} [differences] ListDifferencesResponse differences
+             * @property {Array.<railkv.v1.UnnotifiedBuyer.$Properties>|null} [unnotified] ListDifferencesResponse unnotified
+             * @property {boolean|null} [more] ListDifferencesResponse more
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ListDifferencesResponse.
+             * @memberof railkv.v1
+             * @interface IListDifferencesResponse
+             * @augments railkv.v1.ListDifferencesResponse.$Properties
+             * @deprecated Use railkv.v1.ListDifferencesResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ListDifferencesResponse.
+             * @typedef {railkv.v1.ListDifferencesResponse.$Properties} railkv.v1.ListDifferencesResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ListDifferencesResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a ListDifferencesResponse.
+             * @constructor
+             * @param {railkv.v1.ListDifferencesResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ListDifferencesResponse = function (properties) {
+                this.differences = [];
+                this.unnotified = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListDifferencesResponse differences.
+             * @member {Array.<railkv.v1.OpenDifference.$Properties>} differences
+             * @memberof railkv.v1.ListDifferencesResponse
+             * @instance
+             */
+            ListDifferencesResponse.prototype.differences = $util.emptyArray;
+
+            /**
+             * ListDifferencesResponse unnotified.
+             * @member {Array.<railkv.v1.UnnotifiedBuyer.$Properties>} unnotified
+             * @memberof railkv.v1.ListDifferencesResponse
+             * @instance
+             */
+            ListDifferencesResponse.prototype.unnotified = $util.emptyArray;
+
+            /**
+             * ListDifferencesResponse more.
+             * @member {boolean} more
+             * @memberof railkv.v1.ListDifferencesResponse
+             * @instance
+             */
+            ListDifferencesResponse.prototype.more = false;
+
+            /**
+             * Creates a new ListDifferencesResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ListDifferencesResponse
+             * @static
+             * @param {railkv.v1.ListDifferencesResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ListDifferencesResponse} ListDifferencesResponse instance
+             * @type {{
+             *   (properties: railkv.v1.ListDifferencesResponse.$Shape): railkv.v1.ListDifferencesResponse & railkv.v1.ListDifferencesResponse.$Shape;
+             *   (properties?: railkv.v1.ListDifferencesResponse.$Properties): railkv.v1.ListDifferencesResponse;
+             * }}
+             */
+            ListDifferencesResponse.create = function(properties) {
+                return new ListDifferencesResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ListDifferencesResponse message. Does not implicitly {@link railkv.v1.ListDifferencesResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ListDifferencesResponse
+             * @static
+             * @param {railkv.v1.ListDifferencesResponse.$Properties} message ListDifferencesResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListDifferencesResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.differences != null && message.differences.length)
+                    for (let i = 0; i < message.differences.length; ++i)
+                        $root.railkv.v1.OpenDifference.encode(message.differences[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.unnotified != null && message.unnotified.length)
+                    for (let i = 0; i < message.unnotified.length; ++i)
+                        $root.railkv.v1.UnnotifiedBuyer.encode(message.unnotified[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.more != null && message.more !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.more);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListDifferencesResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ListDifferencesResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ListDifferencesResponse & railkv.v1.ListDifferencesResponse.$Shape} ListDifferencesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListDifferencesResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ListDifferencesResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.differences && message.differences.length))
+                                message.differences = [];
+                            message.differences.push($root.railkv.v1.OpenDifference.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.unnotified && message.unnotified.length))
+                                message.unnotified = [];
+                            message.unnotified.push($root.railkv.v1.UnnotifiedBuyer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.more = value;
+                            else
+                                delete message.more;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListDifferencesResponse;
+        })();
+
+        v1.OpenDifference = (function() {
+
+            /**
+             * Properties of an OpenDifference.
+             * @typedef {Object} railkv.v1.OpenDifference.$Properties
+             * @property {string|null} [payment] OpenDifference payment
+             * @property {string|null} [reference] OpenDifference reference
+             * @property {string|null} [buyer] OpenDifference buyer
+             * @property {string|null} [what] OpenDifference what
+             * @property {number|null} [sinceMs] OpenDifference sinceMs
+             * @property {boolean|null} [chargeback] OpenDifference chargeback
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an OpenDifference.
+             * @memberof railkv.v1
+             * @interface IOpenDifference
+             * @augments railkv.v1.OpenDifference.$Properties
+             * @deprecated Use railkv.v1.OpenDifference.$Properties instead.
+             */
+
+            /**
+             * Shape of an OpenDifference.
+             * @typedef {railkv.v1.OpenDifference.$Properties} railkv.v1.OpenDifference.$Shape
+             */
+
+            /**
+             * Constructs a new OpenDifference.
+             * @memberof railkv.v1
+             * @classdesc Represents an OpenDifference.
+             * @constructor
+             * @param {railkv.v1.OpenDifference.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const OpenDifference = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * OpenDifference payment.
+             * @member {string} payment
+             * @memberof railkv.v1.OpenDifference
+             * @instance
+             */
+            OpenDifference.prototype.payment = "";
+
+            /**
+             * OpenDifference reference.
+             * @member {string} reference
+             * @memberof railkv.v1.OpenDifference
+             * @instance
+             */
+            OpenDifference.prototype.reference = "";
+
+            /**
+             * OpenDifference buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.OpenDifference
+             * @instance
+             */
+            OpenDifference.prototype.buyer = "";
+
+            /**
+             * OpenDifference what.
+             * @member {string} what
+             * @memberof railkv.v1.OpenDifference
+             * @instance
+             */
+            OpenDifference.prototype.what = "";
+
+            /**
+             * OpenDifference sinceMs.
+             * @member {number} sinceMs
+             * @memberof railkv.v1.OpenDifference
+             * @instance
+             */
+            OpenDifference.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * OpenDifference chargeback.
+             * @member {boolean} chargeback
+             * @memberof railkv.v1.OpenDifference
+             * @instance
+             */
+            OpenDifference.prototype.chargeback = false;
+
+            /**
+             * Creates a new OpenDifference instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.OpenDifference
+             * @static
+             * @param {railkv.v1.OpenDifference.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.OpenDifference} OpenDifference instance
+             * @type {{
+             *   (properties: railkv.v1.OpenDifference.$Shape): railkv.v1.OpenDifference & railkv.v1.OpenDifference.$Shape;
+             *   (properties?: railkv.v1.OpenDifference.$Properties): railkv.v1.OpenDifference;
+             * }}
+             */
+            OpenDifference.create = function(properties) {
+                return new OpenDifference(properties);
+            };
+
+            /**
+             * Encodes the specified OpenDifference message. Does not implicitly {@link railkv.v1.OpenDifference.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.OpenDifference
+             * @static
+             * @param {railkv.v1.OpenDifference.$Properties} message OpenDifference message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            OpenDifference.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.payment != null && message.payment !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.payment);
+                if (message.reference != null && message.reference !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.reference);
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.buyer);
+                if (message.what != null && message.what !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.what);
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.sinceMs);
+                if (message.chargeback != null && message.chargeback !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.chargeback);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an OpenDifference message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.OpenDifference
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.OpenDifference & railkv.v1.OpenDifference.$Shape} OpenDifference
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            OpenDifference.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.OpenDifference();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.payment = value;
+                            else
+                                delete message.payment;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reference = value;
+                            else
+                                delete message.reference;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.what = value;
+                            else
+                                delete message.what;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.chargeback = value;
+                            else
+                                delete message.chargeback;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return OpenDifference;
+        })();
+
+        v1.UnnotifiedBuyer = (function() {
+
+            /**
+             * Properties of an UnnotifiedBuyer.
+             * @typedef {Object} railkv.v1.UnnotifiedBuyer.$Properties
+             * @property {string|null} [payment] UnnotifiedBuyer payment
+             * @property {string|null} [reference] UnnotifiedBuyer reference
+             * @property {string|null} [buyer] UnnotifiedBuyer buyer
+             * @property {number|null} [amount] UnnotifiedBuyer amount
+             * @property {string|null} [currency] UnnotifiedBuyer currency
+             * @property {number|null} [atMs] UnnotifiedBuyer atMs
+             * @property {string|null} [failure] UnnotifiedBuyer failure
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an UnnotifiedBuyer.
+             * @memberof railkv.v1
+             * @interface IUnnotifiedBuyer
+             * @augments railkv.v1.UnnotifiedBuyer.$Properties
+             * @deprecated Use railkv.v1.UnnotifiedBuyer.$Properties instead.
+             */
+
+            /**
+             * Shape of an UnnotifiedBuyer.
+             * @typedef {railkv.v1.UnnotifiedBuyer.$Properties} railkv.v1.UnnotifiedBuyer.$Shape
+             */
+
+            /**
+             * Constructs a new UnnotifiedBuyer.
+             * @memberof railkv.v1
+             * @classdesc Represents an UnnotifiedBuyer.
+             * @constructor
+             * @param {railkv.v1.UnnotifiedBuyer.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const UnnotifiedBuyer = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * UnnotifiedBuyer payment.
+             * @member {string} payment
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @instance
+             */
+            UnnotifiedBuyer.prototype.payment = "";
+
+            /**
+             * UnnotifiedBuyer reference.
+             * @member {string} reference
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @instance
+             */
+            UnnotifiedBuyer.prototype.reference = "";
+
+            /**
+             * UnnotifiedBuyer buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @instance
+             */
+            UnnotifiedBuyer.prototype.buyer = "";
+
+            /**
+             * UnnotifiedBuyer amount.
+             * @member {number} amount
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @instance
+             */
+            UnnotifiedBuyer.prototype.amount = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * UnnotifiedBuyer currency.
+             * @member {string} currency
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @instance
+             */
+            UnnotifiedBuyer.prototype.currency = "";
+
+            /**
+             * UnnotifiedBuyer atMs.
+             * @member {number} atMs
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @instance
+             */
+            UnnotifiedBuyer.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * UnnotifiedBuyer failure.
+             * @member {string} failure
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @instance
+             */
+            UnnotifiedBuyer.prototype.failure = "";
+
+            /**
+             * Creates a new UnnotifiedBuyer instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @static
+             * @param {railkv.v1.UnnotifiedBuyer.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.UnnotifiedBuyer} UnnotifiedBuyer instance
+             * @type {{
+             *   (properties: railkv.v1.UnnotifiedBuyer.$Shape): railkv.v1.UnnotifiedBuyer & railkv.v1.UnnotifiedBuyer.$Shape;
+             *   (properties?: railkv.v1.UnnotifiedBuyer.$Properties): railkv.v1.UnnotifiedBuyer;
+             * }}
+             */
+            UnnotifiedBuyer.create = function(properties) {
+                return new UnnotifiedBuyer(properties);
+            };
+
+            /**
+             * Encodes the specified UnnotifiedBuyer message. Does not implicitly {@link railkv.v1.UnnotifiedBuyer.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @static
+             * @param {railkv.v1.UnnotifiedBuyer.$Properties} message UnnotifiedBuyer message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            UnnotifiedBuyer.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.payment != null && message.payment !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.payment);
+                if (message.reference != null && message.reference !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.reference);
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.buyer);
+                if (message.amount != null && (typeof message.amount === "object" ? message.amount.low || message.amount.high : message.amount !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.amount);
+                if (message.currency != null && message.currency !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.currency);
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.atMs);
+                if (message.failure != null && message.failure !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.failure);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an UnnotifiedBuyer message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.UnnotifiedBuyer
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.UnnotifiedBuyer & railkv.v1.UnnotifiedBuyer.$Shape} UnnotifiedBuyer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            UnnotifiedBuyer.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.UnnotifiedBuyer();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.payment = value;
+                            else
+                                delete message.payment;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reference = value;
+                            else
+                                delete message.reference;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.amount = value;
+                            else
+                                delete message.amount;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.currency = value;
+                            else
+                                delete message.currency;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.failure = value;
+                            else
+                                delete message.failure;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UnnotifiedBuyer;
+        })();
+
+        v1.CloseDifferenceRequest = (function() {
+
+            /**
+             * Properties of a CloseDifferenceRequest.
+             * @typedef {Object} railkv.v1.CloseDifferenceRequest.$Properties
+             * @property {string|null} [payment] CloseDifferenceRequest payment
+             * @property {string|null} [note] CloseDifferenceRequest note
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CloseDifferenceRequest.
+             * @memberof railkv.v1
+             * @interface ICloseDifferenceRequest
+             * @augments railkv.v1.CloseDifferenceRequest.$Properties
+             * @deprecated Use railkv.v1.CloseDifferenceRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a CloseDifferenceRequest.
+             * @typedef {railkv.v1.CloseDifferenceRequest.$Properties} railkv.v1.CloseDifferenceRequest.$Shape
+             */
+
+            /**
+             * Constructs a new CloseDifferenceRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a CloseDifferenceRequest.
+             * @constructor
+             * @param {railkv.v1.CloseDifferenceRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CloseDifferenceRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CloseDifferenceRequest payment.
+             * @member {string} payment
+             * @memberof railkv.v1.CloseDifferenceRequest
+             * @instance
+             */
+            CloseDifferenceRequest.prototype.payment = "";
+
+            /**
+             * CloseDifferenceRequest note.
+             * @member {string} note
+             * @memberof railkv.v1.CloseDifferenceRequest
+             * @instance
+             */
+            CloseDifferenceRequest.prototype.note = "";
+
+            /**
+             * Creates a new CloseDifferenceRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.CloseDifferenceRequest
+             * @static
+             * @param {railkv.v1.CloseDifferenceRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.CloseDifferenceRequest} CloseDifferenceRequest instance
+             * @type {{
+             *   (properties: railkv.v1.CloseDifferenceRequest.$Shape): railkv.v1.CloseDifferenceRequest & railkv.v1.CloseDifferenceRequest.$Shape;
+             *   (properties?: railkv.v1.CloseDifferenceRequest.$Properties): railkv.v1.CloseDifferenceRequest;
+             * }}
+             */
+            CloseDifferenceRequest.create = function(properties) {
+                return new CloseDifferenceRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CloseDifferenceRequest message. Does not implicitly {@link railkv.v1.CloseDifferenceRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.CloseDifferenceRequest
+             * @static
+             * @param {railkv.v1.CloseDifferenceRequest.$Properties} message CloseDifferenceRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CloseDifferenceRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.payment != null && message.payment !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.payment);
+                if (message.note != null && message.note !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.note);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CloseDifferenceRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.CloseDifferenceRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.CloseDifferenceRequest & railkv.v1.CloseDifferenceRequest.$Shape} CloseDifferenceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CloseDifferenceRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.CloseDifferenceRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.payment = value;
+                            else
+                                delete message.payment;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CloseDifferenceRequest;
+        })();
+
+        v1.CloseDifferenceResponse = (function() {
+
+            /**
+             * Properties of a CloseDifferenceResponse.
+             * @typedef {Object} railkv.v1.CloseDifferenceResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CloseDifferenceResponse.
+             * @memberof railkv.v1
+             * @interface ICloseDifferenceResponse
+             * @augments railkv.v1.CloseDifferenceResponse.$Properties
+             * @deprecated Use railkv.v1.CloseDifferenceResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a CloseDifferenceResponse.
+             * @typedef {railkv.v1.CloseDifferenceResponse.$Properties} railkv.v1.CloseDifferenceResponse.$Shape
+             */
+
+            /**
+             * Constructs a new CloseDifferenceResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a CloseDifferenceResponse.
+             * @constructor
+             * @param {railkv.v1.CloseDifferenceResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CloseDifferenceResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Creates a new CloseDifferenceResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.CloseDifferenceResponse
+             * @static
+             * @param {railkv.v1.CloseDifferenceResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.CloseDifferenceResponse} CloseDifferenceResponse instance
+             * @type {{
+             *   (properties: railkv.v1.CloseDifferenceResponse.$Shape): railkv.v1.CloseDifferenceResponse & railkv.v1.CloseDifferenceResponse.$Shape;
+             *   (properties?: railkv.v1.CloseDifferenceResponse.$Properties): railkv.v1.CloseDifferenceResponse;
+             * }}
+             */
+            CloseDifferenceResponse.create = function(properties) {
+                return new CloseDifferenceResponse(properties);
+            };
+
+            /**
+             * Encodes the specified CloseDifferenceResponse message. Does not implicitly {@link railkv.v1.CloseDifferenceResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.CloseDifferenceResponse
+             * @static
+             * @param {railkv.v1.CloseDifferenceResponse.$Properties} message CloseDifferenceResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CloseDifferenceResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CloseDifferenceResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.CloseDifferenceResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.CloseDifferenceResponse & railkv.v1.CloseDifferenceResponse.$Shape} CloseDifferenceResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CloseDifferenceResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.CloseDifferenceResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CloseDifferenceResponse;
+        })();
+
+        v1.CloseRefundsRequest = (function() {
+
+            /**
+             * Properties of a CloseRefundsRequest.
+             * @typedef {Object} railkv.v1.CloseRefundsRequest.$Properties
+             * @property {string|null} [reference] CloseRefundsRequest reference
+             * @property {string|null} [buyer] CloseRefundsRequest buyer
+             * @property {string|null} [note] CloseRefundsRequest note
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CloseRefundsRequest.
+             * @memberof railkv.v1
+             * @interface ICloseRefundsRequest
+             * @augments railkv.v1.CloseRefundsRequest.$Properties
+             * @deprecated Use railkv.v1.CloseRefundsRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a CloseRefundsRequest.
+             * @typedef {railkv.v1.CloseRefundsRequest.$Properties} railkv.v1.CloseRefundsRequest.$Shape
+             */
+
+            /**
+             * Constructs a new CloseRefundsRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a CloseRefundsRequest.
+             * @constructor
+             * @param {railkv.v1.CloseRefundsRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CloseRefundsRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CloseRefundsRequest reference.
+             * @member {string} reference
+             * @memberof railkv.v1.CloseRefundsRequest
+             * @instance
+             */
+            CloseRefundsRequest.prototype.reference = "";
+
+            /**
+             * CloseRefundsRequest buyer.
+             * @member {string} buyer
+             * @memberof railkv.v1.CloseRefundsRequest
+             * @instance
+             */
+            CloseRefundsRequest.prototype.buyer = "";
+
+            /**
+             * CloseRefundsRequest note.
+             * @member {string} note
+             * @memberof railkv.v1.CloseRefundsRequest
+             * @instance
+             */
+            CloseRefundsRequest.prototype.note = "";
+
+            /**
+             * Creates a new CloseRefundsRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.CloseRefundsRequest
+             * @static
+             * @param {railkv.v1.CloseRefundsRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.CloseRefundsRequest} CloseRefundsRequest instance
+             * @type {{
+             *   (properties: railkv.v1.CloseRefundsRequest.$Shape): railkv.v1.CloseRefundsRequest & railkv.v1.CloseRefundsRequest.$Shape;
+             *   (properties?: railkv.v1.CloseRefundsRequest.$Properties): railkv.v1.CloseRefundsRequest;
+             * }}
+             */
+            CloseRefundsRequest.create = function(properties) {
+                return new CloseRefundsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CloseRefundsRequest message. Does not implicitly {@link railkv.v1.CloseRefundsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.CloseRefundsRequest
+             * @static
+             * @param {railkv.v1.CloseRefundsRequest.$Properties} message CloseRefundsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CloseRefundsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reference != null && message.reference !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reference);
+                if (message.buyer != null && message.buyer !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.buyer);
+                if (message.note != null && message.note !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.note);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CloseRefundsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.CloseRefundsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.CloseRefundsRequest & railkv.v1.CloseRefundsRequest.$Shape} CloseRefundsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CloseRefundsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.CloseRefundsRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reference = value;
+                            else
+                                delete message.reference;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.buyer = value;
+                            else
+                                delete message.buyer;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CloseRefundsRequest;
+        })();
+
+        v1.ResumeSalesRequest = (function() {
+
+            /**
+             * Properties of a ResumeSalesRequest.
+             * @typedef {Object} railkv.v1.ResumeSalesRequest.$Properties
+             * @property {string|null} [reason] ResumeSalesRequest reason
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ResumeSalesRequest.
+             * @memberof railkv.v1
+             * @interface IResumeSalesRequest
+             * @augments railkv.v1.ResumeSalesRequest.$Properties
+             * @deprecated Use railkv.v1.ResumeSalesRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ResumeSalesRequest.
+             * @typedef {railkv.v1.ResumeSalesRequest.$Properties} railkv.v1.ResumeSalesRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ResumeSalesRequest.
+             * @memberof railkv.v1
+             * @classdesc Represents a ResumeSalesRequest.
+             * @constructor
+             * @param {railkv.v1.ResumeSalesRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ResumeSalesRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ResumeSalesRequest reason.
+             * @member {string} reason
+             * @memberof railkv.v1.ResumeSalesRequest
+             * @instance
+             */
+            ResumeSalesRequest.prototype.reason = "";
+
+            /**
+             * Creates a new ResumeSalesRequest instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ResumeSalesRequest
+             * @static
+             * @param {railkv.v1.ResumeSalesRequest.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ResumeSalesRequest} ResumeSalesRequest instance
+             * @type {{
+             *   (properties: railkv.v1.ResumeSalesRequest.$Shape): railkv.v1.ResumeSalesRequest & railkv.v1.ResumeSalesRequest.$Shape;
+             *   (properties?: railkv.v1.ResumeSalesRequest.$Properties): railkv.v1.ResumeSalesRequest;
+             * }}
+             */
+            ResumeSalesRequest.create = function(properties) {
+                return new ResumeSalesRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ResumeSalesRequest message. Does not implicitly {@link railkv.v1.ResumeSalesRequest.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ResumeSalesRequest
+             * @static
+             * @param {railkv.v1.ResumeSalesRequest.$Properties} message ResumeSalesRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ResumeSalesRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ResumeSalesRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ResumeSalesRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ResumeSalesRequest & railkv.v1.ResumeSalesRequest.$Shape} ResumeSalesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ResumeSalesRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ResumeSalesRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ResumeSalesRequest;
+        })();
+
+        v1.ResumeSalesResponse = (function() {
+
+            /**
+             * Properties of a ResumeSalesResponse.
+             * @typedef {Object} railkv.v1.ResumeSalesResponse.$Properties
+             * @property {boolean|null} [unreconciled] ResumeSalesResponse unreconciled
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ResumeSalesResponse.
+             * @memberof railkv.v1
+             * @interface IResumeSalesResponse
+             * @augments railkv.v1.ResumeSalesResponse.$Properties
+             * @deprecated Use railkv.v1.ResumeSalesResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ResumeSalesResponse.
+             * @typedef {railkv.v1.ResumeSalesResponse.$Properties} railkv.v1.ResumeSalesResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ResumeSalesResponse.
+             * @memberof railkv.v1
+             * @classdesc Represents a ResumeSalesResponse.
+             * @constructor
+             * @param {railkv.v1.ResumeSalesResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ResumeSalesResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ResumeSalesResponse unreconciled.
+             * @member {boolean} unreconciled
+             * @memberof railkv.v1.ResumeSalesResponse
+             * @instance
+             */
+            ResumeSalesResponse.prototype.unreconciled = false;
+
+            /**
+             * Creates a new ResumeSalesResponse instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.ResumeSalesResponse
+             * @static
+             * @param {railkv.v1.ResumeSalesResponse.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.ResumeSalesResponse} ResumeSalesResponse instance
+             * @type {{
+             *   (properties: railkv.v1.ResumeSalesResponse.$Shape): railkv.v1.ResumeSalesResponse & railkv.v1.ResumeSalesResponse.$Shape;
+             *   (properties?: railkv.v1.ResumeSalesResponse.$Properties): railkv.v1.ResumeSalesResponse;
+             * }}
+             */
+            ResumeSalesResponse.create = function(properties) {
+                return new ResumeSalesResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ResumeSalesResponse message. Does not implicitly {@link railkv.v1.ResumeSalesResponse.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.ResumeSalesResponse
+             * @static
+             * @param {railkv.v1.ResumeSalesResponse.$Properties} message ResumeSalesResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ResumeSalesResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.unreconciled != null && message.unreconciled !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.unreconciled);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ResumeSalesResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.ResumeSalesResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.ResumeSalesResponse & railkv.v1.ResumeSalesResponse.$Shape} ResumeSalesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ResumeSalesResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.ResumeSalesResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.unreconciled = value;
+                            else
+                                delete message.unreconciled;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ResumeSalesResponse;
         })();
 
         v1.EraseBuyerRequest = (function() {
@@ -68236,6 +70104,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [surplus] DebtRow surplus
              * @property {string|null} [refund] DebtRow refund
              * @property {string|null} [failure] DebtRow failure
+             * @property {string|null} [note] DebtRow note
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -68332,6 +70201,14 @@ export const railkv = $root.railkv = (() => {
             DebtRow.prototype.failure = "";
 
             /**
+             * DebtRow note.
+             * @member {string} note
+             * @memberof railkv.v1.DebtRow
+             * @instance
+             */
+            DebtRow.prototype.note = "";
+
+            /**
              * Creates a new DebtRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.DebtRow
@@ -68379,6 +70256,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.refund);
                 if (message.failure != null && message.failure !== "")
                     writer.uint32(/* id 8, wireType 2 =*/66).string(message.failure);
+                if (message.note != null && message.note !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.note);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -68493,6 +70372,15 @@ export const railkv = $root.railkv = (() => {
                                 message.failure = value;
                             else
                                 delete message.failure;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
                             continue;
                         }
                     }

@@ -16,7 +16,9 @@ function restoredAfter(...commands: Parameters<typeof apply>[1][]): PlacementSta
   ];
   const config = { clusterId: 'restored', nodes, defaultReplicas: 1, defaultAckQuorum: 1 };
   const metas = machine.view.groups().map((group) => ({ ...group, recoveryEpoch: 0 }));
-  return PlacementState.fromRows(planRestore(config, metas as never, store.rows).placementRows);
+  return PlacementState.fromRows(
+    planRestore(config, metas as never, store.rows, { savedMs: 0, restoredMs: 0 }).placementRows,
+  );
 }
 
 it('keeps a waiting room, so that its runs are not sold to all at once', () => {

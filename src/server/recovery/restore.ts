@@ -5,11 +5,14 @@
 
 import { fail } from '../../env/invariant.js';
 import { compareText } from '../../env/sorted.js';
-import type { pb } from '../../proto/index.js';
-import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { pb } from '../../proto/index.js';
+import { inRange, PLACEMENT_GROUP, plainKey } from '../../proto/keys.js';
+import { type RestoreRecord, restoreKey } from '../../proto/restore-record.js';
+import { ENTRY_FORMAT, formatsOf, SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
 import { type GroupId, replicaId } from '../../raft/ids.js';
 import {
   decodeGroup,
+  decodeNode,
   encodeGroup,
   encodeNode,
   nodeFromWire,
@@ -32,6 +35,8 @@ import type { NodeStore } from '../../store/node-store.js';
 import type { Rows } from '../../store/state/bucket.js';
 import { encodeConfiguration, encodeMembers, type GroupMeta } from '../../store/state/group-meta.js';
 import { decodeRowKey, TABLE_ROWS } from '../../store/state/physical-key.js';
+import { CommandEntry } from '../../store/tickets/commands/command-entry.js';
+import { NOT_AFTER_AHEAD_MS_MAX } from '../../store/tickets/limits.js';
 import { firstMeta } from '../host/new-group.js';
 import type { NodeConfig } from '../host/node-config.js';
 
@@ -41,7 +46,11 @@ export interface RestorePlan {
   /** The same groups by id. A cluster may have 131,072 groups, so a linear search for each restored replica would be too slow. */
   readonly groupsById: ReadonlyMap<number, PlacedGroup>;
   readonly placementRows: Rows;
+  /** The log entry that writes the restore record, and the group that owns its key. */
+  readonly record: { readonly group: number; readonly data: Uint8Array };
 }
+
+export type RestoreTimes = Pick<RestoreRecord, 'savedMs' | 'restoredMs'>;
 
 type Chunk = pb.SnapshotChunk.$Properties;
 
@@ -86,6 +95,7 @@ export function planRestore(
   config: Pick<NodeConfig, 'clusterId' | 'nodes' | 'defaultReplicas' | 'defaultAckQuorum'>,
   metas: readonly GroupMeta[],
   rows: Rows,
+  times: RestoreTimes,
 ): RestorePlan {
   const recoveryEpoch = 1 + metas.reduce((highest, meta) => Math.max(highest, meta.recoveryEpoch), 0);
   const headRow = rows.get(HEAD_ROW);
@@ -137,7 +147,50 @@ export function planRestore(
   for (const group of groups) placementRows.set(groupRow(group.group), encodeGroup(group));
   PlacementState.fromRows(placementRows); // throws now if the rows are inconsistent
   const groupsById = new Map(groups.map((placed) => [placed.group, placed]));
-  return { recoveryEpoch, groups, groupsById, placementRows };
+  const record = { from: head.clusterId, ...times, addresses: addressesOf(rows) };
+  return {
+    recoveryEpoch,
+    groups,
+    groupsById,
+    placementRows,
+    record: recordEntry(clusterId, record, groups, head.level),
+  };
+}
+
+function addressesOf(rows: Rows): string[] {
+  const nodes = [...rows].flatMap(([key, value]) =>
+    parseRow(key).kind === 'node' ? [decodeNode(value)] : [],
+  );
+  return nodes.filter(({ state }) => state !== 'removed').map(({ clientAddress }) => clientAddress);
+}
+
+/**
+ * Encodes the command that writes the restore record. It goes into the log and not into the rows, so that the restored rows can be
+ * audited against the snapshot. Every replica gets the same entry, so the group's first leader commits it before it serves a read.
+ */
+function recordEntry(
+  clusterId: string,
+  record: RestoreRecord,
+  groups: readonly PlacedGroup[],
+  level: number,
+): RestorePlan['record'] {
+  const key = restoreKey(clusterId);
+  const { group, epoch } =
+    groups.find(
+      (each) => each.group !== PLACEMENT_GROUP && inRange(plainKey(key), each.range.start, each.range.end),
+    ) ?? fail('no group owns the plain keys');
+  // The group's time may be that of the save, and a command that has expired by then would not run.
+  const timeMs = Math.max(record.savedMs, record.restoredMs);
+  const kvPut = { key, value: Buffer.from(JSON.stringify(record)) };
+  const command = pb.Command.encode({
+    requestId: clusterId.slice(-64),
+    notAfterMs: timeMs + NOT_AFTER_AHEAD_MS_MAX,
+    kvPut,
+  });
+  const { entry: format } = formatsOf(level);
+  const entry = new CommandEntry(format === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : format, epoch.rangeVersion);
+  entry.add({ caller: 'restore', seller: '' }, command.finish(), false, undefined);
+  return { group, data: entry.encode({ timeMs, latestMs: 0, nameDigest: false }) };
 }
 
 /**
@@ -165,6 +218,12 @@ export async function restoreReplica(
     return;
   }
   await install(store, seed, chunks());
+  if (meta.group !== plan.record.group) return;
+  const { index, term } = meta.applied;
+  const entries = [{ index: index + 1, term, type: 'normal', data: plan.record.data } as const];
+  const { hardState } = store.log.group(meta.group);
+  store.log.submit({ group: meta.group, replica: seed.replica, hardState, entries });
+  await store.log.settled();
 }
 
 async function install(

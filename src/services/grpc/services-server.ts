@@ -146,6 +146,14 @@ export class ServicesServer {
       }),
       look: this.#serve(PAYMENTS.look, 'query', (...call) => payments.look(...call)),
       payBackAgain: this.#serve(PAYMENTS.payBackAgain, 'settle', (...call) => payments.payBackAgain(...call)),
+      listDifferences: this.#serve(PAYMENTS.listDifferences, 'settle', (...call) =>
+        payments.listDifferences(...call),
+      ),
+      closeDifference: this.#serve(PAYMENTS.closeDifference, 'settle', (...call) =>
+        payments.closeDifference(...call),
+      ),
+      closeRefunds: this.#serve(PAYMENTS.closeRefunds, 'settle', (...call) => payments.closeRefunds(...call)),
+      resumeSales: this.#serve(PAYMENTS.resumeSales, 'settle', (...call) => payments.resumeSales(...call)),
       reconcile: serverStreamHandler(
         this.#listener.handlers,
         PAYMENTS.reconcile,

@@ -3,6 +3,7 @@ import type { RailkvClient } from '../../client/index.js';
 import type { Env } from '../../env/env.js';
 import { Contacts } from '../contacts.js';
 import { webhookSend } from '../http/webhook-client.js';
+import { lossNotices } from '../loss-notices.js';
 import { ConsoleChannel } from '../notifications/console-channel.js';
 import { MailChannel } from '../notifications/mail-channel.js';
 import { Notifications } from '../notifications/notifications.js';
@@ -49,7 +50,14 @@ export async function makeNotifications(
     ...(show ? [new ConsoleChannel(show, templates)] : []),
   ];
   const queued = queue === undefined ? undefined : await queuedOrders(surroundings, queue, queuePassword);
-  return new Notifications({ ...surroundings, contacts, ways, queued, pauseMsMax });
+  return new Notifications({
+    ...surroundings,
+    contacts,
+    ways,
+    queued,
+    pauseMsMax,
+    lossNotices: lossNotices(railkv.kv),
+  });
 }
 
 /**

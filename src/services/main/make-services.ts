@@ -13,6 +13,7 @@ import type { PaymentProvider } from '../payments/provider.js';
 import { SandboxProvider } from '../payments/sandbox/sandbox-provider.js';
 import { WebhookAddresses } from '../webhook-addresses.js';
 import { makeNotifications, type NotificationsOptions } from './make-notifications.js';
+import { nodeProbe } from './probe-node.js';
 import type { ServiceFactories } from './run-services.js';
 
 export interface ServicesSettings {
@@ -60,12 +61,15 @@ export function factoriesOf({
       const all = bank
         ? [...providers, new SandboxProvider({ ...bank, notify }, httpSend, env.clock)]
         : providers;
+      const contacts = new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks));
       return new ProviderPayments({
         store: railkv,
         provider:
           all.find(({ name }) => name === provider) ?? fail(`the provider ${provider} has no settings`),
         others: all.filter(({ name }) => name !== provider),
         clusters: { own: clusterId, formerly },
+        probeNode: nodeProbe(railkv),
+        hasContact: (buyer) => contacts.isReachable(buyer),
         lists: new BuyerOrders(railkv.kv),
         env,
       });

@@ -1,7 +1,7 @@
 /** The interface of a notification channel: webhook, e-mail or console. */
 import type { Contact } from '../contacts.js';
 import type { HasFaults } from '../services.js';
-import type { Message } from './message.js';
+import type { AnyMessage } from './message.js';
 
 export interface Failure {
   /** A human-readable reason, shown after the channel's name. If the message is given up, the reason is stored in the order. */
@@ -29,7 +29,7 @@ export interface Channel extends Partial<HasFaults> {
   /** Returns the contact's address at its receiver, such as the webhook's URL. It defaults to the receiver's name. */
   address?(contact: Contact | undefined): string | undefined;
   /** Makes one delivery attempt, and resolves to undefined on success. */
-  send(message: Message, contact: Contact | undefined): Promise<Failure | undefined>;
+  send(message: AnyMessage, contact: Contact | undefined): Promise<Failure | undefined>;
   /** Closes pooled connections. */
   close?(): void;
 }

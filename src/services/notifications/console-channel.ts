@@ -1,7 +1,7 @@
 /** The console channel, for local clusters. It prints one line for each message, even if the buyer has set no contact. */
 import type { Contact } from '../contacts.js';
 import type { Channel } from './channel.js';
-import type { Message } from './message.js';
+import type { AnyMessage } from './message.js';
 import type { Templates } from './templates.js';
 
 export class ConsoleChannel implements Channel {
@@ -16,8 +16,10 @@ export class ConsoleChannel implements Channel {
     return this.name;
   }
 
-  async send(message: Message, contact: Contact | undefined): Promise<undefined> {
+  async send(message: AnyMessage, contact: Contact | undefined): Promise<undefined> {
     const { subject } = this.templates.render(message, contact?.language ?? 'en');
-    this.write(`message to ${message.buyer}: ${subject}  ${message.order.reference}#${message.revision}`);
+    const about =
+      message.kind === 'lost' ? message.reference : `${message.order.reference}#${message.revision}`;
+    this.write(`message to ${message.buyer}: ${subject}  ${about}`);
   }
 }

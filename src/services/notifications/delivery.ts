@@ -8,7 +8,7 @@ import type { Contact } from '../contacts.js';
 import type { HasMetrics, MetricSample } from '../services.js';
 import type { Channel, Failure } from './channel.js';
 import { Lanes } from './lanes.js';
-import type { Message } from './message.js';
+import type { AnyMessage } from './message.js';
 import { type Destination, Pauses } from './pauses.js';
 
 export interface AttemptResult {
@@ -22,7 +22,7 @@ function destinationOf(way: Channel, contact: Contact | undefined): Destination 
 }
 
 /** Identifies the delivery of one message to one address. Because it includes the address, a new address starts without backoff. */
-export const attemptKey = (way: Channel, contact: Contact | undefined, { id }: Message): string =>
+export const attemptKey = (way: Channel, contact: Contact | undefined, { id }: AnyMessage): string =>
   `${destinationOf(way, contact).address} ${id}`;
 
 export class Delivery implements HasMetrics {
@@ -57,7 +57,7 @@ export class Delivery implements HasMetrics {
    * Makes one attempt, or joins the same attempt if a slow receiver is still working on it. Returns undefined, without sending, if too
    * many messages are queued for the same receiver.
    */
-  send(way: Channel, message: Message, contact: Contact | undefined): Promise<AttemptResult | undefined> {
+  send(way: Channel, message: AnyMessage, contact: Contact | undefined): Promise<AttemptResult | undefined> {
     const key = attemptKey(way, contact, message);
     const attempt =
       this.#inProgress.get(key) ??
@@ -68,7 +68,7 @@ export class Delivery implements HasMetrics {
 
   #sendInLane(
     way: Channel,
-    message: Message,
+    message: AnyMessage,
     contact: Contact | undefined,
   ): Promise<AttemptResult | undefined> {
     const destination = destinationOf(way, contact);
@@ -88,7 +88,7 @@ export class Delivery implements HasMetrics {
   }
 
   /** Turns an exception into a failed attempt, so that an order whose message cannot be built does not affect other orders. */
-  async #try(way: Channel, message: Message, contact: Contact | undefined): Promise<AttemptResult> {
+  async #try(way: Channel, message: AnyMessage, contact: Contact | undefined): Promise<AttemptResult> {
     try {
       const failure = await way.send(message, contact);
       return failure === undefined ? {} : { failure };

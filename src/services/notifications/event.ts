@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { JourneyDelay, OfferStop } from '../../client/index.js';
 import { isoIn } from '../../text/time-zones.js';
-import { currencyOf, MESSAGE_KINDS, type Message } from './message.js';
+import { currencyOf, type LossMessage, MESSAGE_KINDS, type Message } from './message.js';
 
 export const EVENT_CONTENT_TYPE = 'application/cloudevents+json; charset=utf-8';
 
@@ -107,6 +107,21 @@ export function eventOf(message: Message, cluster: string): OrderEvent {
     },
   };
 }
+
+/** The event for a lost order. It does not follow `eventSchema`, because the order's journey and tickets are unknown. */
+export const lossEventOf = (
+  { id, kind, buyer, reference, amount, currency, atMs }: LossMessage,
+  cluster: string,
+) => ({
+  specversion: '1.0',
+  id,
+  source: `//${cluster}/orders`,
+  type: typeOf(kind),
+  subject: reference,
+  time: new Date(atMs).toISOString(),
+  datacontenttype: 'application/json',
+  data: { buyer, amount, currency },
+});
 
 /** Returns the tickets that a message concerns. */
 export function ticketsOf({

@@ -1,10 +1,10 @@
 /** The fields that message templates can use, formatted in the buyer's language and with times local to the station. */
 import { formatAmount } from '../../client/currency.js';
-import type { OfferStop, Ticket } from '../../client/index.js';
+import { type OfferStop, parseOrderReference, type Ticket } from '../../client/index.js';
 import { dateIn, timeIn } from '../../text/time-zones.js';
 import type { Language } from '../contacts.js';
 import { ticketsOf } from './event.js';
-import { currencyOf, type Message } from './message.js';
+import { currencyOf, type LossMessage, type Message } from './message.js';
 import { confirmsSeats, isLive } from './up-to-date.js';
 
 const CLASSES: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
@@ -68,6 +68,19 @@ export const FIELDS = {
 } as const satisfies Readonly<Record<string, Field>>;
 
 export type FieldName = keyof typeof FIELDS;
+
+/** The fields of the message about a lost order. The other fields are empty. */
+export const lossFields = ({
+  amount,
+  currency,
+  buyer,
+  reference,
+}: LossMessage): Partial<Record<FieldName, string>> => ({
+  amount: formatAmount(amount, currency),
+  buyer,
+  reference,
+  train: parseOrderReference(reference)?.train ?? '',
+});
 
 export const isField = (name: string): name is FieldName => Object.hasOwn(FIELDS, name);
 

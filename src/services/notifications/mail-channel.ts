@@ -3,7 +3,7 @@ import type { Clock } from '../../env/env.js';
 import { type Contact, DEFAULT_LANGUAGE } from '../contacts.js';
 import type { Fault } from '../services.js';
 import type { Channel, Failure } from './channel.js';
-import type { Message } from './message.js';
+import type { AnyMessage } from './message.js';
 import type { Templates } from './templates.js';
 
 /** A failure is reported as a fault for at most this long, because another process may have delivered the e-mail since. */
@@ -60,7 +60,7 @@ export class MailChannel implements Channel {
     return contact?.email;
   }
 
-  async send(message: Message, contact: Contact | undefined): Promise<Failure | undefined> {
+  async send(message: AnyMessage, contact: Contact | undefined): Promise<Failure | undefined> {
     const { email = '', language = DEFAULT_LANGUAGE } = contact ?? {};
     const failure: MailFailure | undefined =
       this.mailer === undefined

@@ -30,6 +30,17 @@ export interface Message {
   readonly order: Order;
 }
 
+/** The message that a paid order was lost and its payment refunded. Nothing else is known about the order. */
+export interface LossMessage extends Pick<Message, 'id' | 'buyer'> {
+  readonly kind: 'lost';
+  readonly reference: string;
+  readonly amount: number;
+  readonly currency: string;
+  readonly atMs: number;
+}
+
+export type AnyMessage = Message | LossMessage;
+
 /** Returns the messages for all changes of an order so far, whether or not they have been delivered. */
 export function messagesOf(order: Order, buyer: string): readonly Message[] {
   return (order.changes ?? []).flatMap((change, at) => {

@@ -9,6 +9,7 @@ import type { pb } from '../../proto/index.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import type { Contact, Contacts } from '../contacts.js';
+import type { LossNotice } from '../loss-notices.js';
 import type {
   Fault,
   HasFaults,
@@ -17,8 +18,10 @@ import type {
   NotificationsService,
   Worker,
 } from '../services.js';
+import type { StoredRecords } from '../stored-records.js';
 import type { Channel } from './channel.js';
 import { type AttemptResult, Delivery } from './delivery.js';
+import { LossNotifier } from './loss-notifier.js';
 import { type Message, messagesOf, parseMessageId } from './message.js';
 import { Notifier, type NotifierParts } from './notifier.js';
 import type { QueuedOrders } from './queued-orders.js';
@@ -35,6 +38,8 @@ export interface NotificationsParts {
   readonly ways: readonly Channel[];
   /** If absent, pending notifications come directly from the nodes instead of through a queue. */
   readonly queued?: QueuedOrders | undefined;
+  /** The notices about lost orders. If it is absent, none is delivered. */
+  readonly lossNotices?: StoredRecords<LossNotice>;
   readonly pauseMsMax?: NotifierParts['pauseMsMax'];
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
@@ -42,10 +47,12 @@ export interface NotificationsParts {
 export class Notifications implements NotificationsService, Worker, HasMetrics, HasFaults {
   readonly #delivery: Delivery;
   readonly #teller: Notifier;
+  readonly #losses: LossNotifier | undefined;
 
   constructor(private readonly parts: NotificationsParts) {
     const { railkv, contacts, ways, queued, pauseMsMax, env } = parts;
     this.#delivery = new Delivery(ways, env.clock, env.log);
+    this.#losses = parts.lossNotices && new LossNotifier(parts.lossNotices, contacts, this.#delivery, env);
     this.#teller = new Notifier({
       ledger: queued ?? railkv.ledger,
       contacts,
@@ -57,10 +64,11 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
 
   start(): void {
     this.#teller.start();
+    this.#losses?.start();
   }
 
   async stop(): Promise<void> {
-    await this.#teller.stop();
+    await Promise.all([this.#teller.stop(), this.#losses?.stop()]);
     for (const way of this.parts.ways) way.close?.();
   }
 

@@ -5,8 +5,8 @@
 import { escapeControls } from '../../text/escape.js';
 import { FileError } from '../../text/file-error.js';
 import { LANGUAGES, type Language } from '../contacts.js';
-import { FIELDS } from './fields.js';
-import { MESSAGE_KINDS, type Message, type MessageKind } from './message.js';
+import { FIELDS, type FieldName, lossFields } from './fields.js';
+import { type AnyMessage, MESSAGE_KINDS } from './message.js';
 import { type ParsedTemplate, parseTemplate } from './template-text.js';
 import { upToDate } from './up-to-date.js';
 
@@ -23,12 +23,12 @@ export interface RenderedMessage {
   readonly text: string;
 }
 
-const nameOf = (language: Language, kind: MessageKind): string =>
+const nameOf = (language: Language, kind: AnyMessage['kind']): string =>
   `${language}/${kind.replaceAll(' ', '-')}.txt`;
 
 /** The language and message kind of every template, such as `en/sold.txt`. */
 export const TEMPLATE_NAMES: readonly string[] = LANGUAGES.flatMap((language) =>
-  MESSAGE_KINDS.map((kind) => nameOf(language, kind)),
+  [...MESSAGE_KINDS, 'lost' as const].map((kind) => nameOf(language, kind)),
 );
 
 export class Templates {
@@ -51,17 +51,19 @@ export class Templates {
   }
 
   /** Control characters in the values are escaped, because a passenger id could otherwise break a line or reverse its text. */
-  render(original: Message, language: Language): RenderedMessage {
-    const message = upToDate(original);
+  render(original: AnyMessage, language: Language): RenderedMessage {
+    const message = original.kind === 'lost' ? original : upToDate(original);
+    const textOf = (field: FieldName): string =>
+      message.kind === 'lost' ? (lossFields(message)[field] ?? '') : FIELDS[field](message, language);
     const lines = (this.#lines.get(nameOf(language, message.kind)) ?? []).flatMap((parts, at) => {
       const texts = parts.map((part) =>
-        typeof part === 'string' ? part : escapeControls(FIELDS[part.field](message, language)),
+        typeof part === 'string' ? part : escapeControls(textOf(part.field)),
       );
       const values = texts.filter((_, index) => typeof parts[index] !== 'string');
       const isEmpty = at > 0 && values.length > 0 && values.every((value) => value === '');
       return isEmpty ? [] : [texts.join('')];
     });
     const [subject = '', ...text] = lines;
-    return { subject: subject.trim() || message.order.reference, text: `${text.join('\n').trim()}\n` };
+    return { subject: subject.trim() || textOf('reference'), text: `${text.join('\n').trim()}\n` };
   }
 }

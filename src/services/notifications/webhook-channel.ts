@@ -5,8 +5,8 @@ import type { Clock } from '../../env/env.js';
 import { type Contact, type Contacts, signingSecrets } from '../contacts.js';
 import { type HttpResponse, type HttpSend, retryAfterMs } from '../http-exchange.js';
 import type { Channel, Failure } from './channel.js';
-import { EVENT_CONTENT_TYPE, eventOf } from './event.js';
-import type { Message } from './message.js';
+import { EVENT_CONTENT_TYPE, eventOf, lossEventOf } from './event.js';
+import type { AnyMessage } from './message.js';
 
 const GONE = 410;
 /** Standard Webhooks recommends slowing down after these statuses. Without Retry-After, the pause is the first step of the backoff. */
@@ -36,9 +36,11 @@ export class WebhookChannel implements Channel {
     return contact?.webhook;
   }
 
-  async send(message: Message, contact: Contact | undefined): Promise<Failure | undefined> {
+  async send(message: AnyMessage, contact: Contact | undefined): Promise<Failure | undefined> {
     const { webhook = '' } = contact ?? {};
-    const body = JSON.stringify(eventOf(message, this.cluster));
+    const body = JSON.stringify(
+      message.kind === 'lost' ? lossEventOf(message, this.cluster) : eventOf(message, this.cluster),
+    );
     const atMs = this.clock.wallMs();
     const secrets = contact === undefined ? [] : signingSecrets(contact, atMs);
     const headers = {

@@ -107,7 +107,7 @@ function causeOf(
   { state, money, changes, told, untold, arrivalMs }: Order,
   nowMs: number,
 ): string | undefined {
-  if (money?.debts.some((debt) => debt.state !== 'back')) return 'refund';
+  if (money?.debts.some((debt) => debt.state !== 'back' && debt.note === undefined)) return 'refund';
   if (state === 'held' || money?.state === 'open' || money?.state === 'closing') return 'payment';
   const isUndelivered =
     (told ?? 0) < (changes?.length ?? 0) || untold?.some(({ failure }) => failure !== NO_CONTACT);

@@ -40,7 +40,7 @@ function placing(order: () => Promise<unknown>, priceProblem?: string): Promise<
     pricing: {
       faresFor: async () => ({ table: { currency: 'CNY' }, quote: () => ({ kind: 'fare', amount: 100 }) }),
     } as unknown as PlacingParts['pricing'],
-    payments: { priceProblem: () => priceProblem },
+    payments: { priceProblem: () => priceProblem, checkSalesOpen: async () => {} },
     soldOut: {} as PlacingParts['soldOut'],
     rooms: { covers: () => false } as unknown as PlacingParts['rooms'],
     clock: new VirtualClock(),

@@ -90,6 +90,7 @@ export class Placing {
     let page: Page;
     let order: Order | undefined;
     try {
+      await this.parts.payments.checkSalesOpen();
       const spoiled = spoiledPassenger(intent.passengers);
       if (spoiled !== undefined) throw spoiled;
       const heldMs = holdMs(intent, tariff, this.parts.clock.wallMs());

@@ -3,8 +3,10 @@
  * discrepancies that no update can fix. The provider is the source of truth for money received and refunded. The order is the
  * source of truth for the tickets that the money bought.
  */
+import { formatAmount } from '../../client/currency.js';
 import type { MoneyBack, Order, PaidMoney } from '../../client/index.js';
 import type { PaidOrder, ProviderPayment, ProviderRefund } from './provider.js';
+import { coverageOf, outcomeOf, totalOf } from './refund-coverage.js';
 
 /** An update to send to the store. Each is idempotent. */
 export type OrderUpdate =
@@ -18,30 +20,57 @@ export const paidMoney = ({ id, paid }: ProviderPayment): PaidMoney | undefined 
     ? { payment: id, amount: paid.amount, currency: paid.currency }
     : undefined;
 
-/** Returns the updates that bring an order in line with the provider's record of a payment. */
-export function updatesFor(
+/** Returns the money that the order records as received through a payment. */
+export function recordedMoney(
   { money }: Pick<Order, 'money'>,
-  payment: ProviderPayment,
-): readonly OrderUpdate[] {
+  payment: string,
+): { readonly amount: number; readonly currency: string } {
+  const { debts = [], currency = '' } = money ?? {};
+  if (money?.payment === payment && money.state === 'paid') {
+    // Every other payment of a paid order bought nothing, so its refund records add up to the amount that it brought.
+    const others = debts.filter((debt) => debt.payment !== payment && debt.currency === undefined);
+    return { amount: money.paid - totalOf(others), currency };
+  }
+  const own = debts.filter((debt) => debt.payment === payment);
+  return { amount: totalOf(own), currency: own[0]?.currency ?? currency };
+}
+
+/** Returns the updates that bring an order in line with the provider's record of a payment. */
+export function updatesFor(order: Pick<Order, 'money'>, payment: ProviderPayment): readonly OrderUpdate[] {
   const { id, state } = payment;
+  const { money } = order;
   const paid = paidMoney(payment);
   const isOwn = money?.payment === id;
-  const debts = (money?.debts ?? []).filter((debt) => debt.payment === id);
-  const isKnown = debts.length > 0 || (isOwn && money.state === 'paid');
+  const recorded = recordedMoney(order, id);
+  const isKnown =
+    recorded.amount > 0 && (recorded.amount >= (paid?.amount ?? 0) || recorded.currency !== paid?.currency);
   const news: OrderUpdate[] = [];
   if (paid !== undefined && !isKnown) news.push({ kind: 'paid', money: paid });
   else if (state === 'closed' && isOwn && (money.state === 'open' || money.state === 'closing'))
     news.push({ kind: 'unpaid', payment: id });
-  for (const { number, state: known } of debts) {
-    const last = triesOf(payment, number).at(-1);
-    if (
-      last !== undefined &&
-      last.state !== 'pending' &&
-      known !== (last.state === 'made' ? 'back' : 'failed')
-    )
-      news.push({ kind: 'money back', result: resultOf(number, last) });
+  for (const cover of coverageOf(order, payment).covers) {
+    const { number, state: known } = cover.debt;
+    const outcome = outcomeOf(cover, payment);
+    if (outcome === undefined || outcome.state === 'pending') continue;
+    if (known !== (outcome.state === 'made' ? 'back' : 'failed'))
+      news.push({ kind: 'money back', result: resultOf(number, outcome) });
   }
   return news;
+}
+
+export function describeUpdate(news: OrderUpdate): string {
+  switch (news.kind) {
+    case 'paid':
+      return `${formatAmount(news.money.amount, news.money.currency)} was received, but the order had not recorded it`;
+    case 'unpaid':
+      return 'the payment is closed, but the order was still waiting for it';
+    case 'money back': {
+      const { debt, failure } = news.result;
+      return failure === undefined
+        ? `the refund was made, but the order had not recorded it (refund record ${debt})`
+        : `the refund failed, but the order had not recorded that (refund record ${debt}): ${failure}`;
+    }
+  }
 }
 
 /** Converts a refund that is no longer pending to the result that the store records. */
@@ -58,49 +87,34 @@ export const resultOf = (debt: number, { id, state, failure }: ProviderRefund): 
 export const keyOfOrder = ({ buyer, reference }: Pick<PaidOrder, 'buyer' | 'reference'>): string =>
   `${buyer} ${reference}`;
 
-/** The idempotency key of one attempt to pay out a refund record (`debt`). `tries` is the number of earlier attempts. */
-export const keyOfTry = (payment: string, debt: number, tries: number): string =>
-  `${payment}#${debt}${tries === 0 ? '' : `/${tries + 1}`}`;
+/** Formats an amount in the currency in which the payment was made. */
+export const amountIn = ({ paid, currency }: ProviderPayment, amount: number): string =>
+  formatAmount(amount, paid?.currency ?? currency);
 
-/** Returns the provider's refunds for one refund record, one for each attempt, oldest first. */
-export function triesOf({ id, refunds }: ProviderPayment, debt: number): readonly ProviderRefund[] {
-  const first = keyOfTry(id, debt, 0);
-  return refunds.filter(({ key }) => key === first || key.startsWith(`${first}/`));
-}
+export const CHARGEBACK = 'the payer has disputed the payment (a chargeback): respond at the provider';
 
-/**
- * Describes money that was taken back from a payment without a matching refund record in the order. The caller must read the
- * order after the payment. Only then is the order certain to have a record of every refund that railkv has issued for the
- * payment.
- */
-export function withdrawals({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
-  const { id, refunded = 0, isDisputed } = payment;
-  const recorded = (money?.debts ?? []).reduce(
-    (sum, debt) => sum + (debt.payment === id ? debt.amount : 0),
-    0,
-  );
+/** Describes a refund, or the part of one, that no refund record accounts for. */
+export const describeRest = (payment: ProviderPayment, { id }: ProviderRefund, amount: number): string =>
+  `the provider refunded ${amountIn(payment, amount)}${id && ` (refund ${id})`}, but the order has no such refund`;
+
+/** Describes where the amounts that the provider received and returned differ from those that the order records. */
+export function discrepancies(order: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
+  const { covers, rests } = coverageOf(order, payment);
+  const recorded = recordedMoney(order, payment.id);
+  const { amount: received = 0, currency = recorded.currency } = payment.paid ?? {};
+  const isReceived = recorded.amount === 0 || (received >= recorded.amount && currency === recorded.currency);
   return [
-    ...(isDisputed ? ['the payer has disputed the payment (a chargeback): respond at the provider'] : []),
-    ...(refunded > recorded
-      ? [`the provider refunded ${refunded}, but the order has refunds of ${recorded}`]
-      : []),
-  ];
-}
-
-/** Describes the discrepancies between the refunds of the provider and of the order, which an operator must investigate. */
-export function discrepancies({ money }: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
-  const debts = (money?.debts ?? []).filter((debt) => debt.payment === payment.id);
-  const known = new Set(debts.flatMap(({ number }) => triesOf(payment, number)));
-  const strange = payment.refunds.filter((refund) => refund.state !== 'failed' && !known.has(refund));
-  return [
-    ...strange.map(
-      ({ id, amount }) => `the provider refunded ${amount} (refund ${id}), but the order has no such refund`,
-    ),
-    ...debts
-      .filter(({ state, number }) => state === 'back' && triesOf(payment, number).length === 0)
+    ...(isReceived
+      ? []
+      : [
+          `the order records ${formatAmount(recorded.amount, recorded.currency)} as received, but the provider received ${formatAmount(received, currency)}`,
+        ]),
+    ...rests.map(({ refund, amount }) => describeRest(payment, refund, amount)),
+    ...covers
+      .filter(({ debt, missing }) => debt.state === 'back' && missing > 0)
       .map(
-        ({ number, amount }) =>
-          `the order records ${amount} as refunded (refund record ${number}), but the provider has no such refund`,
+        ({ debt: { number, amount }, missing }) =>
+          `the order records ${amountIn(payment, amount)} as refunded (refund record ${number}), but the provider ${missing === amount ? 'has no such refund' : `refunded only ${amountIn(payment, amount - missing)}`}`,
       ),
   ];
 }

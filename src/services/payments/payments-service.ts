@@ -9,6 +9,7 @@ import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
+import { lossNotices } from '../loss-notices.js';
 import { placedOrder } from '../order-message.js';
 import type {
   ChecksPrices,
@@ -21,6 +22,10 @@ import type {
   Webhook,
   Worker,
 } from '../services.js';
+import type { RecordStore } from '../stored-records.js';
+import { DifferenceBook } from './difference-book.js';
+import { MoneyWatch } from './money-watch.js';
+import { checkNote, OperatorCalls } from './operator-calls.js';
 import {
   noSuchPayment,
   type OrderLists,
@@ -30,17 +35,19 @@ import {
 } from './payments.js';
 import { PeriodicReconciliation } from './periodic-reconciliation.js';
 import { PollLimiter } from './poll-limiter.js';
-import type { PaymentProvider, ProviderPayment } from './provider.js';
+import { type PaymentProvider, type ProviderPayment, type ProviderRefund, providerOf } from './provider.js';
 import { ProviderMonitor } from './provider-monitor.js';
 import { Reconciliation } from './reconciliation.js';
-import { ReconciliationShares, type SharesStore } from './reconciliation-shares.js';
+import { ReconciliationShares } from './reconciliation-shares.js';
+import { isOfLoss, isOfRecord } from './refund-coverage.js';
 import { checkReturnUrl } from './return-url.js';
+import { type ProbeNode, Takeover } from './takeover.js';
 
 /** The number of orders whose payment tasks are processed concurrently. */
 const CONCURRENCY = 16;
 
 export interface PaymentParts {
-  readonly store: PaymentStore & { readonly ledger: Pick<LedgerApi, 'follow'>; readonly kv: SharesStore };
+  readonly store: PaymentStore & { readonly ledger: Pick<LedgerApi, 'follow'>; readonly kv: RecordStore };
   /** The provider that takes new payments. */
   readonly provider: PaymentProvider;
   /** Providers that only close and refund the payments that they took earlier. */
@@ -48,6 +55,10 @@ export interface PaymentParts {
   readonly clusters: PaymentClusters;
   /** Absent if the orders are held without the order service, so that their buyers have no lists. */
   readonly lists?: OrderLists;
+  /** If it is absent, only an operator can declare a former cluster gone. */
+  readonly probeNode?: ProbeNode;
+  /** Whether a buyer has an address for notifications. If it is absent, no buyer has. */
+  readonly hasContact?: (buyer: string) => Promise<boolean>;
   readonly env: Pick<Env, 'clock' | 'random' | 'log'>;
 }
 
@@ -80,22 +91,36 @@ export class ProviderPayments
   readonly monitor: ProviderMonitor;
   readonly #polls: PollLimiter;
   /** Each provider is reconciled on its own, so that an outage of one does not hold back the others. */
-  readonly #reconciliations: Reconciliation[] = [];
+  readonly reconciliations = new Map<string, Reconciliation>();
+  readonly watch: MoneyWatch;
+  readonly #takeover: Takeover;
+  readonly #operator: OperatorCalls;
   readonly #periodic: PeriodicReconciliation[] = [];
   readonly #counts = { settled: 0, failed: 0, webhooks: 0 };
   #following: Following | undefined;
 
   constructor(private readonly parts: PaymentParts) {
     const { store, provider, others, clusters, env } = parts;
-    this.payments = new Payments(store, provider, clusters, others, parts.lists);
-    this.monitor = new ProviderMonitor(this.payments.providers, env);
-    this.#polls = new PollLimiter(env.clock);
-    for (const each of this.payments.providers) {
-      const reconciliation = new Reconciliation(this.payments, each, env.clock);
-      const shares = new ReconciliationShares(store.kv, each.name, clusters, env);
-      this.#reconciliations.push(reconciliation);
-      this.#periodic.push(new PeriodicReconciliation(reconciliation, shares, env));
-    }
+    const { clock } = env;
+    const takeover = new Takeover(store.kv, clusters, clock, parts.probeNode);
+    this.#takeover = takeover;
+    this.payments = new Payments(store, provider, clusters, others, parts.lists, takeover);
+    const { payments } = this;
+    const { providers } = payments;
+    this.monitor = new ProviderMonitor(providers, env);
+    this.#polls = new PollLimiter(clock);
+    const common = { takeover, book: new DifferenceBook(store.kv), notices: lossNotices(store.kv), clock };
+    const hasContact = parts.hasContact ?? (async () => false);
+    const shares = providers.map((each) => {
+      const reconciliation = new Reconciliation({ ...common, payments, provider: each, hasContact });
+      const share = new ReconciliationShares(store.kv, each.name, clusters, env);
+      this.reconciliations.set(each.name, reconciliation);
+      this.#periodic.push(new PeriodicReconciliation(reconciliation, share, env));
+      return share;
+    });
+    this.watch = new MoneyWatch(common.book, takeover, shares, env);
+    const reconciliations = [...this.reconciliations.values()];
+    this.#operator = new OperatorCalls({ ...common, providers, reconciliations, watch: this.watch });
   }
 
   priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined {
@@ -128,18 +153,54 @@ export class ProviderPayments
     return placedOrder(await this.payments.payBackAgain(reference ?? '', actingFor(caller, buyer).caller));
   }
 
-  async *reconcile(
+  async closeRefunds(
+    caller: Caller,
+    { reference, buyer, note }: pb.CloseRefundsRequest.$Properties,
+  ): Promise<pb.PlacedOrder.$Properties> {
+    const owner = actingFor(caller, buyer).caller;
+    return placedOrder(await this.payments.closeRefunds(reference ?? '', owner, checkNote(note, 'note')));
+  }
+
+  reconcile(
     _caller: Caller,
-    { sinceMs, onlyLook }: pb.ReconcileRequest.$Properties,
+    request: pb.ReconcileRequest.$Properties,
   ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
-    let compared = 0;
-    const options = { sinceMs: sinceMs ?? 0, repairScope: onlyLook === true ? 'nothing' : 'all' } as const;
-    for (const reconciliation of this.#reconciliations)
-      for await (const { payments, differences } of reconciliation.run(options)) {
-        compared += payments;
-        yield { compared, differences: differences.map((each) => ({ ...each })), done: false };
-      }
-    yield { compared, differences: [], done: true };
+    return this.#operator.reconcile(request);
+  }
+
+  listDifferences(
+    _caller: Caller,
+    request: pb.ListDifferencesRequest.$Properties,
+  ): Promise<pb.ListDifferencesResponse.$Properties> {
+    return this.#operator.listDifferences(request);
+  }
+
+  async closeDifference(
+    caller: Caller,
+    request: pb.CloseDifferenceRequest.$Properties,
+  ): Promise<pb.CloseDifferenceResponse.$Properties> {
+    await this.#operator.closeDifference(caller, request);
+    return {};
+  }
+
+  resumeSales(
+    _caller: Caller,
+    request: pb.ResumeSalesRequest.$Properties,
+  ): Promise<pb.ResumeSalesResponse.$Properties> {
+    return this.#operator.resumeSales(request);
+  }
+
+  checkSalesOpen(): Promise<void> {
+    return this.#takeover.checkSalesOpen();
+  }
+
+  /** Brings the order up to date. A chargeback, or a refund that railkv did not issue, is also compared, so that it is reported now. */
+  async #changed(payment: ProviderPayment): Promise<void> {
+    await this.payments.changed(payment);
+    const isForeign = (refund: ProviderRefund): boolean =>
+      !isOfRecord(payment, refund) && !isOfLoss(payment, refund);
+    if (payment.isDisputed || payment.refunds.some(isForeign))
+      await this.reconciliations.get(providerOf(payment.id))?.compare(payment, 'orders');
   }
 
   /**
@@ -158,7 +219,7 @@ export class ProviderPayments
     if (id !== undefined) {
       admit?.();
       const payment = await (provider.getNotified?.(id, { headers, body }) ?? existing(provider, id));
-      if (payment !== undefined && this.payments.isOurs(payment)) await this.payments.changed(payment);
+      if (payment !== undefined && this.payments.isOurs(payment)) await this.#changed(payment);
     }
     this.#counts.webhooks += 1;
     return provider.webhookReply;
@@ -174,23 +235,29 @@ export class ProviderPayments
     };
     this.#following = store.ledger.follow(options, (owed) => this.#settle(owed));
     for (const periodic of this.#periodic) periodic.start();
+    this.watch.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.#periodic.map((periodic) => periodic.stop()), this.#following?.stop()]);
+    await Promise.all([
+      ...this.#periodic.map((periodic) => periodic.stop()),
+      this.watch.stop(),
+      this.#following?.stop(),
+    ]);
   }
 
   faults(): readonly Fault[] {
-    return this.monitor.faults();
+    return [...this.monitor.faults(), ...this.watch.faults()];
   }
 
   figures(): readonly MetricSample[] {
     const differences = this.#periodic.reduce((sum, periodic) => sum + periodic.differences, 0);
     const counts = { ...this.#counts, differences };
-    return (Object.keys(FIGURES) as Counted[]).map((counted) => {
+    const counters = (Object.keys(FIGURES) as Counted[]).map((counted) => {
       const [name, help] = FIGURES[counted];
       return { name, help, value: counts[counted] };
     });
+    return [...counters, ...this.watch.figures()];
   }
 
   /** Processes one order from the outbox. It throws if the task is unfinished, and the nodes then redeliver the order. */

@@ -12,15 +12,7 @@ import {
   type TicketsApi,
 } from '../../client/index.js';
 import { priceOf } from '../order-message.js';
-import {
-  keyOfOrder,
-  keyOfTry,
-  type OrderUpdate,
-  paidMoney,
-  resultOf,
-  triesOf,
-  updatesFor,
-} from './differences.js';
+import { keyOfOrder, type OrderUpdate, paidMoney, resultOf, updatesFor } from './differences.js';
 import {
   type PageChoices,
   type PaymentProvider,
@@ -30,14 +22,24 @@ import {
   providerOf,
   type RecordedPayment,
 } from './provider.js';
+import {
+  coverageOf,
+  isOfLoss,
+  keyOfLoss,
+  keyOfTry,
+  outcomeOf,
+  returnedBy,
+  triesOf,
+} from './refund-coverage.js';
+import type { ReturnedTickets } from './returned-tickets.js';
 
 /** How long a caller should wait before it asks again about a pending refund. */
 const PENDING_RETRY_MS = 2_000;
 
 /** The part of the SDK that the payment service uses. */
 export interface PaymentStore {
-  readonly tickets: Pick<TicketsApi, 'order'>;
-  readonly ledger: Pick<LedgerApi, 'openPayment' | 'paid' | 'unpaid' | 'moneyBack'>;
+  readonly tickets: Pick<TicketsApi, 'order' | 'cancel'>;
+  readonly ledger: Pick<LedgerApi, 'openPayment' | 'paid' | 'unpaid' | 'moneyBack' | 'refund'>;
 }
 
 /** The buyers' order lists. */
@@ -57,6 +59,17 @@ export interface PaymentClusters {
   readonly formerly: readonly string[];
 }
 
+/** Decides whether a payment of a former cluster may be closed or refunded yet. */
+export interface ChangeGuard {
+  checkMayChange(payment: ProviderPayment): Promise<void>;
+}
+
+/** An order and one of its payments. The order was read after the payment, if their comparison depends on that. */
+export interface OrderAndPayment {
+  readonly order: Order;
+  readonly payment: ProviderPayment;
+}
+
 export class Payments {
   readonly providers: readonly PaymentProvider[];
 
@@ -70,6 +83,7 @@ export class Payments {
     private readonly clusters: PaymentClusters,
     others: readonly PaymentProvider[] = [],
     private readonly lists?: OrderLists,
+    private readonly guard?: ChangeGuard,
   ) {
     this.providers = [provider, ...others];
   }
@@ -97,10 +111,7 @@ export class Payments {
     const terms = { ...this.#termsOf(order, buyer), payByMs: order.holdUntilMs ?? 0, ...page };
     const problem = this.provider.priceProblem(terms.currency, terms.amount);
     if (problem !== undefined) throw new RailkvError('NO_FARE', `${reference} cannot be paid: ${problem}`);
-    const [made] = await Promise.all([
-      this.provider.create(terms, keyOfOrder(terms.order)),
-      this.lists?.ensure(buyer, order),
-    ]);
+    const [made] = await Promise.all([this.#create(terms), this.lists?.ensure(buyer, order)]);
     this.#checkOurs(made);
     const { money } = await this.store.ledger.openPayment(reference, made.id, { buyer });
     // A concurrent call may have created and recorded a different payment first. That happens if the provider has forgotten the
@@ -109,6 +120,19 @@ export class Payments {
     return money?.payment === undefined || money.payment === made.id
       ? made
       : await this.get(money.payment, order, buyer, page);
+  }
+
+  /**
+   * Creates a payment from which no money has been returned. A buyer may reuse the idempotency key of an order that the store has
+   * lost, and the provider then returns that order's payment, which reconciliation refunds. The key is extended in that case, and
+   * always in a cluster that replaces another.
+   */
+  async #create(terms: PaymentTerms): Promise<ProviderPayment> {
+    const { own, formerly } = this.clusters;
+    const first = keyOfOrder(terms.order) + (formerly.length > 0 ? ` ${own}` : '');
+    let made = await this.provider.create(terms, first);
+    while (returnedBy(made) > 0) made = await this.provider.create(terms, `${first} ${made.id}`);
+    return made;
   }
 
   /**
@@ -131,8 +155,7 @@ export class Payments {
     let settled = order;
     const { payment, state } = order.money ?? {};
     if (payment !== undefined && (state === 'closing' || (state === 'open' && order.state !== 'held'))) {
-      await this.get(payment, order, buyer); // Throws if the payment belongs to another cluster.
-      const closed = await this.providerOf(payment).close(payment, this.#recorded(payment, order, buyer));
+      const closed = await this.#close(await this.get(payment, order, buyer), order, buyer);
       if (closed.state === 'pending' || (closed.state === 'open' && order.state === 'held'))
         throw new RailkvError('SERVER_BUSY', `payment ${payment} is still pending at the provider`);
       // Some providers cannot close a payment link before it expires. An order that has ended does not wait for that expiry. If
@@ -147,13 +170,48 @@ export class Payments {
     return await this.#payBackAll(settled, buyer, owed);
   }
 
+  async #close(payment: ProviderPayment, order: Order, buyer: string): Promise<ProviderPayment> {
+    if (payment.state === 'paid') return payment;
+    await this.guard?.checkMayChange(payment);
+    return await this.providerOf(payment.id).close(payment.id, this.#recorded(payment.id, order, buyer));
+  }
+
+  /**
+   * Records that an operator has settled the order's failed refunds outside railkv. A repeat with the same note changes nothing.
+   * @throws RailkvError INVALID_REQUEST if no refund has failed, or VERSION_TOO_OLD
+   */
+  async closeRefunds(reference: string, buyer: string, note: string): Promise<Order> {
+    let order = await this.order(reference, buyer);
+    const debts = order.money?.debts ?? [];
+    if (!debts.some((debt) => needsOperator(debt) || debt.note === note))
+      throw new RailkvError('INVALID_REQUEST', `order ${reference} has no failed refund to close`);
+    for (const { number } of debts.filter(needsOperator))
+      order = await this.store.ledger.moneyBack(reference, { debt: number, note }, { buyer });
+    return order;
+  }
+
+  /** Ends tickets whose refund the provider has made and the store has lost, and records that refund. */
+  async endTickets(order: Order, payment: ProviderPayment, returned: ReturnedTickets): Promise<Order> {
+    const { buyer } = payment.order;
+    const refund = {
+      ...returned,
+      evenIfChecked: true,
+      reason: `reconciliation found a refund of ${payment.id}`,
+    };
+    return await this.updateOrder(
+      await this.store.ledger.refund(order.reference, refund, { buyer }),
+      buyer,
+      payment,
+    );
+  }
+
   /**
    * Retries the order's failed refunds.
    * @throws RailkvError INVALID_REQUEST if no refund has failed, or SERVER_BUSY while the new attempt is pending.
    */
   async payBackAgain(reference: string, buyer: string): Promise<Order> {
     const order = await this.order(reference, buyer);
-    const failed = (order.money?.debts ?? []).filter(({ state }) => state === 'failed');
+    const failed = (order.money?.debts ?? []).filter(needsOperator);
     if (failed.length === 0)
       throw new RailkvError('INVALID_REQUEST', `order ${reference} has no failed refund to retry`);
     return await this.#payBackAll(order, buyer, failed);
@@ -168,7 +226,14 @@ export class Payments {
     const { reference, buyer } = payment.order;
     const paid = paidMoney(payment);
     try {
-      if (payment.refunds.length > 0 || (paid === undefined && payment.state === 'closed'))
+      if (this.#isFormer(payment)) {
+        const order = await this.order(reference, buyer);
+        await this.updateOrder(order, buyer, await this.#getAgain(payment, order, buyer));
+      } else if (
+        payment.refunds.length > 0 ||
+        returnedBy(payment) > 0 ||
+        (paid === undefined && payment.state === 'closed')
+      )
         await this.updateOrder(await this.order(reference, buyer), buyer, payment);
       else if (paid !== undefined) await this.store.ledger.paid(reference, paid, { buyer });
     } catch (error) {
@@ -181,9 +246,50 @@ export class Payments {
     // A restored order may be older than its payment, and then also older than its entry in the list.
     if (payment.paid !== undefined && order.money?.payment === undefined)
       await this.lists?.ensure(buyer, order);
-    let updated = order;
-    for (const news of updatesFor(order, payment)) updated = await this.#record(order.reference, buyer, news);
+    const current = await this.confirmed(order, buyer, payment);
+    let updated = current.order;
+    for (const news of updatesFor(current.order, current.payment)) {
+      if (news.kind === 'paid' && returnedBy(current.payment) > 0)
+        return await this.#recordRefunded(current, buyer);
+      updated = await this.#record(order.reference, buyer, news);
+    }
     return updated;
+  }
+
+  /**
+   * Records a payment that the store does not know, although money has been returned from it. It must not buy tickets, so the hold
+   * is cancelled first. The store then makes a refund record for the whole amount, of which only the remainder is paid out.
+   */
+  async #recordRefunded({ order, payment }: OrderAndPayment, buyer: string): Promise<Order> {
+    const { reference, state, money } = order;
+    const paid = paidMoney(payment);
+    // The payment of a lost order does not concern a new order with the same reference.
+    if (
+      paid === undefined ||
+      (money?.payment !== payment.id && payment.refunds.some((each) => isOfLoss(payment, each)))
+    )
+      return order;
+    if (state === 'held' && (money?.payment ?? payment.id) === payment.id)
+      await this.store.tickets.cancel(reference, { buyer });
+    return await this.store.ledger.paid(reference, paid, { buyer });
+  }
+
+  /** Returns the order and the payment as given if every refund matches a refund record, and otherwise reads both again. */
+  async confirmed(order: Order, buyer: string, payment: ProviderPayment): Promise<OrderAndPayment> {
+    return coverageOf(order, payment).isByKeys
+      ? { order, payment }
+      : await this.reread(order, buyer, payment);
+  }
+
+  /** Reads the payment and then the order, which therefore has a record of every refund that this cluster has issued for it. */
+  async reread(order: Order, buyer: string, known: ProviderPayment): Promise<OrderAndPayment> {
+    const payment = await this.#getAgain(known, order, buyer);
+    return { payment, order: await this.order(order.reference, buyer) };
+  }
+
+  /** Keeps the total of refunds, which some providers report only in a listing. */
+  async #getAgain({ id, refunded }: ProviderPayment, order: Order, buyer: string): Promise<ProviderPayment> {
+    return { ...(refunded !== undefined && { refunded }), ...(await this.get(id, order, buyer)) };
   }
 
   /**
@@ -200,10 +306,14 @@ export class Payments {
    * @throws RailkvError WRONG_CLUSTER if it belongs to another cluster, or INVALID_REQUEST if it does not exist.
    */
   async get(id: string, order: Order, buyer: string, page: PageChoices = {}): Promise<ProviderPayment> {
-    const payment = await this.providerOf(id).get(id, { ...this.#recorded(id, order, buyer), ...page });
+    const provider = this.providerOf(id);
+    const recorded = { ...this.#recorded(id, order, buyer), ...page };
+    const payment = await provider.get(id, recorded);
     if (payment === undefined) throw noSuchPayment(id);
     this.#checkOurs(payment);
-    return payment;
+    if (!this.#isFormer(payment) || payment.paid === undefined) return payment;
+    // A provider that finds refunds only by their keys must also be asked for those that the store may have lost.
+    return (await provider.get(id, { ...recorded, refundKeys: possibleRefundKeys(id, order) })) ?? payment;
   }
 
   /** @throws RailkvError INVALID_REQUEST if the provider that has the payment is not configured. */
@@ -235,6 +345,10 @@ export class Payments {
 
   isOurs({ order: { cluster } }: ProviderPayment): boolean {
     return cluster === this.clusters.own || this.clusters.formerly.includes(cluster);
+  }
+
+  #isFormer({ order: { cluster } }: ProviderPayment): boolean {
+    return this.clusters.formerly.includes(cluster);
   }
 
   #checkOurs(payment: ProviderPayment): void {
@@ -273,15 +387,23 @@ export class Payments {
   }
 
   /**
-   * Issues one refund, unless the provider already has an attempt for it. A failed attempt is repeated only if the order already
-   * records the failure, which is the case when an operator asks for the retry.
+   * Refunds the part of a record's amount that the provider has not returned yet. A failed attempt is repeated only if the order
+   * already records the failure, which is the case when an operator asks for the retry.
    */
-  async #payBack(order: Order, buyer: string, debt: OrderDebt): Promise<ProviderRefund> {
-    const { payment, number, amount } = debt;
-    const tries = triesOf(await this.get(payment, order, buyer), number);
-    const last = tries.at(-1);
-    if (last !== undefined && (last.state !== 'failed' || debt.state !== 'failed')) return last;
-    return await this.providerOf(payment).refund(payment, amount, keyOfTry(payment, number, tries.length));
+  async #payBack(known: Order, buyer: string, debt: OrderDebt): Promise<ProviderRefund> {
+    const { payment: id, number } = debt;
+    const { order, payment } = await this.confirmed(known, buyer, await this.get(id, known, buyer));
+    const cover = coverageOf(order, payment).covers.find((each) => each.debt.number === number);
+    if (cover === undefined)
+      throw new RailkvError('DEBT_NOT_FOUND', `${order.reference} has no refund record ${number}`);
+    const outcome = outcomeOf(cover, payment);
+    if (outcome !== undefined && (outcome.state !== 'failed' || debt.state !== 'failed')) return outcome;
+    await this.guard?.checkMayChange(payment);
+    return await this.providerOf(id).refund(
+      id,
+      cover.missing,
+      keyOfTry(id, number, triesOf(payment, number).length),
+    );
   }
 
   #record(reference: string, buyer: string, news: OrderUpdate): Promise<Order> {
@@ -295,6 +417,20 @@ export class Payments {
         return ledger.moneyBack(reference, news.result, { buyer });
     }
   }
+}
+
+const needsOperator = ({ state, note }: OrderDebt): boolean => state === 'failed' && note === undefined;
+
+/**
+ * The keys of the refunds that a former cluster may have issued for an order: one for each ticket beyond the known refund records,
+ * and that of a lost order. A known record may also have a second refund, for the remainder of its amount.
+ */
+function possibleRefundKeys(payment: string, { money, tickets }: Order): readonly string[] {
+  const known = money?.debts.length ?? 0;
+  const keys = Array.from({ length: known + tickets.length }, (_, at) =>
+    (at < known ? [0, 1] : [0]).map((tries) => keyOfTry(payment, at + 1, tries)),
+  );
+  return [...keys.flat(), keyOfLoss(payment, 0)];
 }
 
 export const noSuchPayment = (id: string): RailkvError =>

@@ -44,7 +44,7 @@ function start(given: { send?: HttpSend; clock?: Clock; formerly?: readonly stri
   processes += 1;
   const service = new ProviderPayments({
     store: {
-      tickets: { order },
+      tickets: { ...orders.tickets, order },
       ledger: { ...orders.ledger, follow: () => ({ stop: async () => {} }) },
       kv: keysInMemory(keys),
     },

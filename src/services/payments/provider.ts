@@ -146,6 +146,8 @@ export interface ProviderPayment {
   readonly currency: string;
   /** `pending` means that the buyer has paid but the bank has not decided yet. `closed` means that it can no longer be paid. */
   readonly state: 'open' | 'pending' | 'paid' | 'closed';
+  /** When the payment was created, if the provider reports that. It shows whether a former cluster is still selling. */
+  readonly createdMs?: number;
   /** The money that was actually received, which may differ from the amount requested. */
   readonly paid?: { readonly amount: number; readonly currency: string; readonly atMs: number };
   /** The payment page for the buyer. It may be empty unless the payment is open. */

@@ -33,6 +33,10 @@ const stateSchema = z.object({
   heartbeatsMs: z.record(z.string(), z.number()),
   /** The checkpoint of each slice, indexed by slice number. */
   checkpointsMs: z.array(z.number()).length(SLICES),
+  /** When this key was first written. The first checkpoints are older, but do not show that reconciliation is late. */
+  startedMs: z.number().optional(),
+  /** Why a pass has failed, unless one has completed since. */
+  failure: z.string().optional(),
 });
 type State = z.output<typeof stateSchema>;
 
@@ -44,6 +48,13 @@ export interface Share {
   readonly checkpointMs: number;
   /** The time from which the provider's payments have to be listed. */
   readonly sinceMs: number;
+}
+
+export interface ReconciliationStatus {
+  readonly provider: string;
+  /** The oldest checkpoint, or the time at which reconciliation started if that is later. */
+  readonly progressMs: number;
+  readonly failure: string | undefined;
 }
 
 export const sliceOf = (payment: string): number => crc32c(payment) % SLICES;
@@ -58,7 +69,7 @@ export class ReconciliationShares {
    */
   constructor(
     private readonly kv: SharesStore,
-    provider: string,
+    private readonly provider: string,
     { own, formerly }: PaymentClusters,
     private readonly env: Pick<Env, 'clock' | 'random'>,
   ) {
@@ -89,7 +100,21 @@ export class ReconciliationShares {
       state.checkpointsMs = state.checkpointsMs.map((ms, slice) =>
         slices.has(slice) ? Math.max(ms, begunMs) : ms,
       );
+      state.failure = undefined;
     });
+  }
+
+  /** Records a failure that a retry will not fix, so that every process reports it. */
+  async fail(failure: string): Promise<void> {
+    await this.#update((state) => {
+      state.failure = failure;
+    });
+  }
+
+  async status(): Promise<ReconciliationStatus> {
+    const stored = await this.kv.get(this.#key, { read: 'linearizable' });
+    const { checkpointsMs, startedMs = 0, failure } = currentState(stored?.value, this.env.clock.wallMs());
+    return { provider: this.provider, progressMs: Math.max(startedMs, Math.min(...checkpointsMs)), failure };
   }
 
   /** @throws RailkvError SERVER_BUSY if other processes keep changing the key */
@@ -112,8 +137,15 @@ export class ReconciliationShares {
 
 /** Drops expired heartbeats. A checkpoint in the future came from a wrong clock and would skip payments, so it counts as missing. */
 function currentState(stored: Uint8Array | undefined, nowMs: number): State {
-  const { heartbeatsMs = {}, checkpointsMs = [] } = (stored && parsed(stored)) ?? {};
+  const {
+    heartbeatsMs = {},
+    checkpointsMs = [],
+    startedMs = nowMs,
+    failure,
+  } = (stored && parsed(stored)) ?? {};
   return {
+    startedMs: Math.min(startedMs, nowMs),
+    failure,
     heartbeatsMs: Object.fromEntries(
       Object.entries(heartbeatsMs).filter(([, ms]) => Math.abs(nowMs - ms) < HEARTBEAT_TIMEOUT_MS),
     ),

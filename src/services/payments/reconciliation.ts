@@ -1,29 +1,35 @@
 /**
  * Reconciliation: compares the provider's payments with their orders. It finds changes whose webhooks were lost, errors of the
- * provider, and payments for orders that the store lost in a disaster.
+ * provider, and sales and refunds that the store lost in a disaster. It stores the differences that remain.
  */
 import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
-import type { Clock } from '../../env/env.js';
-import { discrepancies, type OrderUpdate, updatesFor, withdrawals } from './differences.js';
+import { AGREES, type Comparison, type Finding, type Pass } from './comparison.js';
+import {
+  amountIn,
+  CHARGEBACK,
+  describeRest,
+  describeUpdate,
+  discrepancies,
+  recordedMoney,
+  updatesFor,
+} from './differences.js';
+import { type LossParts, LostPayments } from './lost-payments.js';
 import { isOrderGone, isRetired, type Payments } from './payments.js';
-import type { PaymentProvider, ProviderPayment } from './provider.js';
+import { hasUnknownOrder, type ProviderPayment } from './provider.js';
+import { coverageOf, isOfLoss, isOfRecord, type Rest, returnedBy } from './refund-coverage.js';
+import { returnedTickets } from './returned-tickets.js';
+import type { Takeover } from './takeover.js';
 
-export interface Difference {
+export interface Difference extends Finding {
   /** The reference of the payment's order, which may not exist in the store. */
   readonly reference: string;
+  readonly buyer: string;
   readonly payment: string;
-  /** A human-readable description. */
-  readonly what: string;
-  readonly mended: boolean;
-  /** The repair that would be made if `repairScope` allowed it. Absent if the repair was made, or if an operator must investigate. */
-  readonly remedy?: string;
 }
 
-export interface ReconcileOptions {
+export interface ReconcileOptions extends Pick<Pass, 'repairScope' | 'archivedRuns'> {
   readonly sinceMs: number;
-  /** What to repair. `nothing` is a dry run, `orders` updates orders, and `all` also refunds payments that have no order. */
-  readonly repairScope: 'nothing' | 'orders' | 'all';
   /** Selects the payments to compare by their id. If it is absent, all payments are compared. */
   readonly only?: (payment: string) => boolean;
 }
@@ -35,140 +41,187 @@ export interface Compared {
   readonly differences: readonly Difference[];
 }
 
+export interface ReconciliationParts extends LossParts {
+  readonly payments: Payments;
+  readonly takeover: Takeover;
+}
+
 /** The number of payments that are compared concurrently. */
 const CONCURRENCY = 32;
-/** A finished order stays in the store for at least this long, whether or not it was paid (docs/orders.md). */
-const ENDED_KEPT_MS = 24 * 3_600_000;
 /**
- * Errors for one payment that no retry can fix. They are reported, but do not hold back the checkpoint of periodic
+ * Errors for one payment that no retry can fix. They are stored as differences, and do not hold back the checkpoint of periodic
  * reconciliation.
  */
-const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST', 'RUN_RETIRED']);
+const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST']);
 
 export class Reconciliation {
-  constructor(
-    private readonly payments: Payments,
-    private readonly provider: PaymentProvider,
-    private readonly clock: Clock,
-  ) {}
+  readonly #lost: LostPayments;
+
+  constructor(private readonly parts: ReconciliationParts) {
+    this.#lost = new LostPayments(parts);
+  }
 
   /** Compares the selected payments, and yields the results batch by batch. */
-  async *run({ sinceMs, repairScope, only }: ReconcileOptions): AsyncGenerator<Compared> {
+  async *run({ sinceMs, only, ...options }: ReconcileOptions): AsyncGenerator<Compared> {
+    const { provider, payments, book, takeover } = this.parts;
+    const pass = { ...options, open: await book.open.all(), lostPeriod: await takeover.lostPeriod() };
     let batch: ProviderPayment[] = [];
-    for await (const payment of this.provider.list(sinceMs, only)) {
-      if (!this.payments.isOurs(payment) || only?.(payment.id) === false) continue;
+    for await (const payment of provider.list(sinceMs, only)) {
+      if (!(payments.isOurs(payment) || hasUnknownOrder(payment)) || only?.(payment.id) === false) continue;
       batch.push(payment);
       if (batch.length < CONCURRENCY) continue;
-      yield await this.#compareAll(batch, repairScope);
+      yield await this.#compareAll(batch, pass);
       batch = [];
     }
-    yield await this.#compareAll(batch, repairScope);
+    yield await this.#compareAll(batch, pass);
+  }
+
+  /** Compares a single payment, outside of a pass. */
+  async compare(payment: ProviderPayment, repairScope: Pass['repairScope']): Promise<readonly Finding[]> {
+    const { book, takeover } = this.parts;
+    const known = await book.open.get(payment.id);
+    const open = new Map(known && [[payment.id, known]]);
+    return await this.#compareAndStore(payment, {
+      repairScope,
+      open,
+      lostPeriod: await takeover.lostPeriod(),
+    });
   }
 
   /** An error for one payment is reported as a difference, so that it does not stop the comparison of the others. */
-  async #compareAll(
-    batch: readonly ProviderPayment[],
-    repairScope: ReconcileOptions['repairScope'],
-  ): Promise<Compared> {
+  async #compareAll(batch: readonly ProviderPayment[], pass: Pass): Promise<Compared> {
     let unread = 0;
     const found = await Promise.all(
-      batch.map((payment) =>
-        this.compare(payment, repairScope).catch((error: unknown): readonly Difference[] => {
-          if (isRetired(error) && payment.paid === undefined) return [];
-          if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) unread += 1;
-          const { reference } = payment.order;
-          const what = isRetired(error)
-            ? 'the order is archived: compare the payment manually with railkv order --archive DIR'
-            : `could not be compared: ${describe(error)}`;
-          return [{ reference, payment: payment.id, what, mended: false }];
-        }),
-      ),
+      batch.map(async (payment) => {
+        const findings = await this.#compareAndStore(payment, pass).catch((error: unknown): Finding[] => {
+          unread += 1;
+          return [{ what: notCompared(error), mended: false }];
+        });
+        const { reference, buyer } = payment.order;
+        return findings.map((finding) => ({ reference, buyer, payment: payment.id, ...finding }));
+      }),
     );
     return { payments: batch.length, unread, differences: found.flat() };
   }
 
-  async compare(
-    payment: ProviderPayment,
-    repairScope: ReconcileOptions['repairScope'],
-  ): Promise<readonly Difference[]> {
-    const { reference, buyer } = payment.order;
-    const difference = (what: string, mended: boolean, remedy = ''): Difference => ({
-      reference,
-      payment: payment.id,
-      what,
-      mended,
-      ...(remedy !== '' && { remedy }),
+  async #compareAndStore(payment: ProviderPayment, pass: Pass): Promise<readonly Finding[]> {
+    const { book, clock } = this.parts;
+    const { id, order } = payment;
+    const { findings, open } = await this.#compare(payment, pass).catch((error: unknown) => {
+      if (isRetired(error)) return this.#archived(payment);
+      if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) throw error;
+      return this.#unlessClosed(payment, [notCompared(error)]);
     });
-    const order = await this.#find(reference, buyer);
-    if (order === undefined) return await this.#withoutOrder(payment, repairScope === 'all', difference);
-    const news = updatesFor(order, payment);
-    const repairs = news.length > 0 && repairScope !== 'nothing';
-    if (repairs) await this.payments.updateOrder(order, buyer, payment);
-    const odd = discrepancies(order, payment).length === 0 ? [] : await this.#confirmedDiscrepancies(payment);
-    return [
-      ...news.map((each) => difference(describeUpdate(each), repairs, repairs ? '' : 'the order is updated')),
-      ...[...odd, ...withdrawals(order, payment)].map((what) => difference(what, false)),
-    ];
+    if (pass.repairScope === 'nothing') return findings;
+    const known = pass.open.get(id);
+    const sinceMs = known?.sinceMs ?? clock.wallMs();
+    if (open !== undefined)
+      await book.open.put(id, { reference: order.reference, buyer: order.buyer, ...open, sinceMs });
+    else if (known !== undefined) await book.open.delete(id);
+    return findings;
   }
 
-  async #find(reference: string, buyer: string): Promise<Order | undefined> {
-    try {
-      return await this.payments.order(reference, buyer);
-    } catch (error) {
-      if (isOrderGone(error)) return undefined;
-      throw error;
+  async #compare(listed: ProviderPayment, pass: Pass): Promise<Comparison> {
+    const { payments } = this.parts;
+    if (hasUnknownOrder(listed)) {
+      const balance = (listed.paid?.amount ?? 0) - returnedBy(listed);
+      const what = `${amountIn(listed, balance)} was received, but the provider does not name the order: look the payment up at the provider`;
+      return await this.#unlessClosed(listed, balance > 0 ? [what] : []);
     }
+    const { reference, buyer } = listed.order;
+    const found = await payments.order(reference, buyer).catch((error: unknown) => {
+      if (!isOrderGone(error)) throw error;
+    });
+    if (found === undefined || isOfLostOrder(found, listed, pass))
+      return await this.#lost.compare(listed, pass);
+    const { order, payment } = await payments.confirmed(found, buyer, listed);
+    const news = updatesFor(order, payment).map(describeUpdate);
+    const isDry = pass.repairScope === 'nothing';
+    const updates = news.map((what) => ({
+      what,
+      mended: !isDry,
+      ...(isDry && { remedy: 'the order is updated' }),
+    }));
+    if (isDry && news.length > 0) return { findings: updates };
+    const updated = news.length > 0 ? await payments.updateOrder(order, buyer, payment) : order;
+    const { findings, open } = await this.#compareAmounts(updated, payment, pass);
+    return { findings: [...updates, ...findings], ...(open && { open }) };
   }
 
   /**
-   * Confirms discrepancies by reading the order both before and after the payment, because the order and the payment cannot be
-   * read atomically. A discrepancy that appears with only one of the two order reads comes from a refund in progress, and is
-   * ignored.
+   * The order and the payment cannot be read atomically, so discrepancies are confirmed by reading the order both before and after
+   * the payment. A discrepancy that appears with only one of the two order reads comes from a refund in progress, and is ignored.
    */
-  async #confirmedDiscrepancies(payment: ProviderPayment): Promise<readonly string[]> {
-    const before = await this.payments.order(payment.order.reference, payment.order.buyer);
-    const now = await this.payments.get(payment.id, before, payment.order.buyer);
-    const after = await this.payments.order(payment.order.reference, payment.order.buyer);
-    const later = new Set(discrepancies(after, now));
-    return discrepancies(before, now).filter((what) => later.has(what));
+  async #compareAmounts(before: Order, listed: ProviderPayment, pass: Pass): Promise<Comparison> {
+    const { payments } = this.parts;
+    const disputed = listed.isDisputed ? [CHARGEBACK] : [];
+    if (discrepancies(before, listed).length === 0) return await this.#unlessClosed(listed, disputed);
+    const { order, payment } = await payments.reread(before, listed.order.buyer, listed);
+    const later = new Set(discrepancies(order, payment));
+    const confirmed = discrepancies(before, payment).filter((what) => later.has(what));
+    const compared = await this.#unlessClosed(payment, [...confirmed, ...disputed]);
+    const rest = lostRefund(order, payment);
+    const what = rest && describeRest(payment, rest.refund, rest.amount);
+    const returned = rest && returnedTickets(order, rest);
+    if (returned === undefined || what === undefined || !compared.open?.what.includes(what)) return compared;
+    const isGuess = returned.owed > (rest?.amount ?? 0);
+    // Passengers may have travelled since, so an operator decides whether they get their fares back.
+    if (isGuess && order.departureMs <= this.parts.clock.wallMs()) return compared;
+    const tickets = `the tickets of ${returned.passengers.join(', ')}`;
+    const more = isGuess ? ', and the rest of their fares is refunded' : '';
+    if (pass.repairScope !== 'all') {
+      const remedy = `${tickets} are ended${more}`;
+      return {
+        ...compared,
+        findings: compared.findings.map((each) => (each.what === what ? { ...each, remedy } : each)),
+      };
+    }
+    const ended = await payments.endTickets(order, payment, returned);
+    const next = await this.#compareAmounts(ended, payment, pass);
+    const mended = { what: `${what}: ${tickets} were ended${more}`, mended: true };
+    return { ...next, findings: [mended, ...next.findings] };
   }
 
-  /**
-   * Handles a payment that was received for an order that does not exist. The store keeps a finished order for at least a day. If
-   * the payment is less than a day old, the store must therefore have lost the order or never had it, and a refund is safe. An
-   * older payment is reported but not refunded, because its order may have been deleted normally.
-   */
-  async #withoutOrder(
-    payment: ProviderPayment,
-    repays: boolean,
-    difference: (what: string, mended: boolean, remedy?: string) => Difference,
-  ): Promise<readonly Difference[]> {
-    const { id, paid, refunds, refunded = 0 } = payment;
-    const isRefunded = refunded > 0 || refunds.some(({ state }) => state !== 'failed');
-    if (paid === undefined || paid.amount === 0 || isRefunded) return [];
-    const what = `${paid.amount} ${paid.currency} was received, but there is no such order`;
-    if (this.clock.wallMs() - paid.atMs >= ENDED_KEPT_MS)
-      return [
-        difference(`${what} (any more): if the order was lost, refund the payment at the provider`, false),
-      ];
-    if (!repays) return [difference(what, false, 'the payment is refunded')];
-    const refund = await this.provider.refund(id, paid.amount, `${id}#lost/${refunds.length}`);
-    if (refund.state !== 'failed') return [difference(`${what}: the payment was refunded`, true)];
-    return [difference(`${what}, and the refund failed: ${refund.failure}`, false)];
+  /** The archive has the order, so the payment stays open only if something has happened that the archive may not show. */
+  async #archived(payment: ProviderPayment): Promise<Comparison> {
+    if (payment.paid === undefined) return AGREES;
+    const last = payment.refunds.at(-1);
+    const what = [
+      ...(payment.isDisputed ? [CHARGEBACK] : []),
+      ...(last?.state === 'failed'
+        ? [`the order is archived, and refund ${last.id} failed: ${last.failure}`]
+        : []),
+    ];
+    if (what.length > 0) return await this.#unlessClosed(payment, what);
+    const advice = 'the order is archived: compare the payment manually with railkv order --archive DIR';
+    return { findings: [{ what: advice, mended: false }] };
+  }
+
+  /** Reports the differences that no operator has closed. */
+  async #unlessClosed({ id }: ProviderPayment, found: readonly string[]): Promise<Comparison> {
+    if (found.length === 0) return AGREES;
+    const closed = (await this.parts.book.closed.get(id))?.what ?? [];
+    const what = found.filter((each) => !closed.includes(each));
+    return what.length === 0
+      ? AGREES
+      : { findings: what.map((each) => ({ what: each, mended: false })), open: { what } };
   }
 }
 
-function describeUpdate(news: OrderUpdate): string {
-  switch (news.kind) {
-    case 'paid':
-      return `${news.money.amount} ${news.money.currency} was received, but the order had not recorded it`;
-    case 'unpaid':
-      return 'the payment is closed, but the order was still waiting for it';
-    case 'money back': {
-      const { debt, failure } = news.result;
-      return failure === undefined
-        ? `the refund was made, but the order had not recorded it (refund record ${debt})`
-        : `the refund failed, but the order had not recorded that (refund record ${debt}): ${failure}`;
-    }
-  }
+const notCompared = (error: unknown): string => `could not be compared: ${describe(error)}`;
+
+/**
+ * Whether the payment must be treated as having no order, although an order has its reference. Either that order reuses the
+ * idempotency key of a lost one, or it is an ended hold from the snapshot, which the former cluster may have sold and archived.
+ */
+function isOfLostOrder(order: Order, payment: ProviderPayment, { lostPeriod }: Pass): boolean {
+  if (recordedMoney(order, payment.id).amount > 0) return false;
+  if (payment.refunds.some((refund) => isOfLoss(payment, refund))) return true;
+  return order.state !== 'held' && lostPeriod?.mayBeArchived(payment) === true;
+}
+
+/** Returns the first refund that railkv made for tickets of this order, and whose record the store has lost. */
+function lostRefund(order: Order, payment: ProviderPayment): Rest | undefined {
+  if (order.money?.payment !== payment.id) return undefined;
+  return coverageOf(order, payment).rests.find(({ refund }) => isOfRecord(payment, refund));
 }

@@ -146,10 +146,11 @@ export function orderJson({ id, order, price, payByMs, barcodes }: BuyerOrder): 
     createdAt: timeAt(from, order.createdMs),
     payBy: timeIfAny(from, payByMs),
     refunds:
-      money?.debts.map(({ amount, currency = money.currency, state }) => ({
+      money?.debts.map(({ amount, currency = money.currency, state, note }) => ({
         amount,
         currency,
         state: REFUND_STATES[state],
+        ...(note !== undefined && { settled: true }),
       })) ?? [],
     withdrawalReason: order.withdrawn,
     originalTimes: boughtTimes && {

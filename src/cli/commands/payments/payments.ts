@@ -12,6 +12,7 @@ import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from
 import type { Json } from '../../output/json.js';
 import { renderTable, right } from '../../output/table.js';
 import { checkReference } from '../../references.js';
+import { addClose, addDifferences, addResumeSales } from './differences.js';
 import { addReconcile } from './reconcile.js';
 import { addLedger, addSandbox } from './sandbox.js';
 
@@ -27,11 +28,14 @@ export function addPayments(parent: Command, cli: Cli): void {
     .command('payments')
     .helpGroup('Tickets:')
     .description(
-      'List pending and failed refunds (without a subcommand), retry or reconcile them, or run the sandbox bank.',
+      'List pending and failed refunds (without a subcommand), retry, close or reconcile them, or run the sandbox bank.',
     );
   addList(payments, cli);
   addRetry(payments, cli);
   addReconcile(payments, cli);
+  addDifferences(payments, cli);
+  addClose(payments, cli);
+  addResumeSales(payments, cli);
   addSandbox(payments, cli);
   addLedger(payments, cli);
 }
@@ -73,7 +77,7 @@ function addRetry(parent: Command, cli: Cli): void {
           ...buyerOf(values),
         });
         const debts = order.money?.debts ?? [];
-        const failed = debts.find(({ state }) => state === 'failed');
+        const failed = debts.find(({ state, note }) => state === 'failed' && note === undefined);
         return {
           human: failed
             ? `failed again  ${reference}  ${failed.failure ?? ''}\n`
@@ -108,8 +112,8 @@ function waitingOf(owed: OwedOrder): readonly Waiting[] {
   const isLate = money?.state === 'closing' || (money?.state === 'open' && state !== 'held');
   const price = (money?.fares ?? []).reduce((sum, fare) => sum + fare, 0);
   const inOrder = money?.currency ?? '';
-  const ofDebt = ({ amount, currency = inOrder, state: known, failure }: OrderDebt): Waiting[] => {
-    if (known === 'back') return [];
+  const ofDebt = ({ amount, currency = inOrder, state: known, failure, note }: OrderDebt): Waiting[] => {
+    if (known === 'back' || note !== undefined) return [];
     return [
       {
         owed,

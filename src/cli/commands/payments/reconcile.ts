@@ -1,18 +1,30 @@
 /** `railkv payments reconcile`: compares the provider's payments with the orders, and repairs the differences. */
+import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import type { PaymentDifference } from '../../../client/index.js';
+import {
+  type PaymentDifference,
+  parseOrderReference,
+  type ReconcileOptions,
+  type ReconcileProgress,
+} from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { escapeControls } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { confirm } from '../../confirm.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, clusterOptions } from '../../options.js';
 import { renderTable } from '../../output/table.js';
+import { findArchived } from '../archive/archive-files.js';
 
-const NOTES = `The payment service reconciles automatically every ten minutes, with one exception: a payment that has no order is refunded
-only by this command. Such payments remain after a disaster recovery that lost sales. On a terminal, the command first shows what
-it would do and asks for confirmation. In a script it does not ask.`;
+const NOTES = `The payment service reconciles automatically every ten minutes. Only this command refunds a payment that has no order, and
+ends tickets whose refund the store has lost. Both remain after a restore, or after a recovery that lost sales. On a terminal, the
+command first shows what it would do and asks for confirmation. In a script it does not ask.
+
+After a restore, the command reaches back to the snapshot whatever --last says, and the sale resumes when it has finished. It changes
+nothing while the former cluster may be running, and it is safe to repeat. docs/operations.md#restoring has the whole procedure.`;
 
 const PROGRESS_EVERY_MS = 2_000;
 
@@ -20,6 +32,8 @@ interface ReconcileValues {
   readonly last?: string;
   readonly dryRun?: boolean;
   readonly yes?: true;
+  readonly formerGone?: string;
+  readonly archive?: string | false;
 }
 
 export function addReconcile(parent: Command, cli: Cli): void {
@@ -30,7 +44,19 @@ export function addReconcile(parent: Command, cli: Cli): void {
     )
     .option('--last <duration>', 'only payments created or changed within this period, such as 48h')
     .option('--dry-run', 'report the differences and change nothing')
-    .option('--yes', 'repair without asking for confirmation');
+    .option('--yes', 'repair without asking for confirmation')
+    .option(
+      '--former-gone <cluster>',
+      'after a restore: declare that this cluster will never run again, if that cannot be checked',
+    )
+    .option(
+      '--archive <directory>',
+      "after a restore: the former cluster's archive, whose orders are not refunded",
+    )
+    .option(
+      '--no-archive',
+      'after a restore: declare that the former cluster archived nothing after the snapshot',
+    );
   clusterOptions(aliasOption(command, '--only-look', '--dry-run'))
     .addHelpText(
       'after',
@@ -44,43 +70,70 @@ export function addReconcile(parent: Command, cli: Cli): void {
 }
 
 async function reconcile(
-  { last, dryRun: onlyLook = false, yes }: ReconcileValues,
+  { last, dryRun: onlyLook = false, yes, formerGone, archive }: ReconcileValues,
   invocation: Invocation,
 ): Promise<Result> {
   const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseDurationFlag(last);
+  const archivedRuns =
+    archive === false ? [] : archive && (await findArchivedRuns(archive, sinceMs, invocation));
+  const options = { sinceMs, ...(formerGone && { formerGone }), ...(archivedRuns && { archivedRuns }) };
   if (onlyLook || yes === true || !invocation.terminal.inIsTty || invocation.json)
-    return shown(await compare({ sinceMs, onlyLook }, invocation), onlyLook, invocation);
-  const found = await compare({ sinceMs, onlyLook: true }, invocation);
-  const repairable = found.differences.filter(({ remedy }) => remedy !== undefined).length;
-  if (repairable === 0) return shown(found, true, invocation);
-  await confirm(
-    invocation,
-    `${tableOf(found.differences, invocation)}${plural(repairable, 'difference')} can be repaired`,
-  );
-  return shown(await compare({ sinceMs, onlyLook: false }, invocation), false, invocation);
+    return shown(await compare({ ...options, onlyLook }, invocation), onlyLook, invocation);
+  const { differences, restore } = await compare({ ...options, onlyLook: true }, invocation);
+  const repairable = differences.filter(({ remedy }) => remedy !== undefined).length;
+  const takeover = restore ? `, and this cluster takes over the payments of ${restore.from}` : '';
+  if (repairable > 0 || restore)
+    await confirm(
+      invocation,
+      `${tableOf(differences, invocation)}${plural(repairable, 'difference')} can be repaired${takeover}`,
+    );
+  // The second pass also runs if nothing can be repaired, because it stores which differences are open.
+  return shown(await compare({ ...options, onlyLook: false }, invocation), false, invocation);
+}
+
+/** Looks in the archive for the orders that the former cluster may have archived, and returns the runs of those that it finds. */
+async function findArchivedRuns(
+  directory: string,
+  sinceMs: number,
+  invocation: Invocation,
+): Promise<string[]> {
+  if (!existsSync(directory))
+    throw new UsageError(
+      `the archive ${directory} does not exist`,
+      'pass the folder that railkv archive writes to, or --no-archive',
+    );
+  const runs = new Set<string>();
+  for (const { reference, mayBeArchived } of (await compare({ sinceMs, onlyLook: true }, invocation))
+    .differences) {
+    const order = parseOrderReference(reference);
+    const run = reference.slice(0, reference.lastIndexOf('/'));
+    if (mayBeArchived && order && !runs.has(run) && (await findArchived(directory, order)).length > 0)
+      runs.add(run);
+  }
+  return [...runs];
 }
 
 interface Found {
   readonly payments: number;
   readonly differences: readonly PaymentDifference[];
+  readonly restore: ReconcileProgress['restore'];
 }
 
 async function compare(
-  options: { readonly sinceMs: number; readonly onlyLook: boolean },
+  options: ReconcileOptions,
   { terminal, call, client: connected }: Invocation,
 ): Promise<Found> {
   const client = await connected();
   const differences: PaymentDifference[] = [];
-  let payments = 0;
+  let last: ReconcileProgress | undefined;
   let reportedMs = terminal.now();
-  for await (const reconciled of client.payments.reconcile({ ...call, ...options })) {
-    payments = reconciled.compared;
-    differences.push(...reconciled.differences);
+  for await (last of client.payments.reconcile({ ...call, ...options })) {
+    differences.push(...last.differences);
     if (terminal.now() - reportedMs < PROGRESS_EVERY_MS) continue;
     reportedMs = terminal.now();
-    terminal.err(`reconcile: ${plural(payments, 'payment')} compared, ${differences.length} differ\n`);
+    terminal.err(`reconcile: ${plural(last.compared, 'payment')} compared, ${differences.length} differ\n`);
   }
-  return { payments, differences };
+  return { payments: last?.compared ?? 0, differences, restore: last?.restore };
 }
 
 function tableOf(differences: readonly PaymentDifference[], { colours }: Invocation): string {
@@ -99,16 +152,43 @@ function tableOf(differences: readonly PaymentDifference[], { colours }: Invocat
   );
 }
 
-function shown({ payments, differences }: Found, onlyLook: boolean, invocation: Invocation): Result {
+function shown(found: Found, onlyLook: boolean, invocation: Invocation): Result {
+  const { payments, differences, restore } = found;
   const left = differences.filter(({ mended }) => !mended).length;
+  const unreachable = differences.filter((each) => each.unreachable);
+  const next = nextOf(found, onlyLook);
   return {
-    human: tableOf(differences, invocation),
-    aside: `${plural(payments, 'payment')} compared: ${differences.length === 0 ? 'all match their orders' : `${differences.length - left} repaired, ${left} left`}\n`,
-    ...(onlyLook &&
-      differences.some(({ remedy }) => remedy !== undefined) && {
-        next: 'apply the repairs: railkv payments reconcile',
-      }),
-    json: { compared: payments, differences: differences.map((difference) => ({ ...difference })) },
-    exitCode: left === 0 ? EXIT.ok : EXIT.attention,
+    human: [
+      tableOf(differences, invocation),
+      unreachable.length > 0
+        ? 'these buyers cannot be notified, because they have no contact details:\n'
+        : '',
+      ...unreachable.map(({ buyer = '', reference }) => `  ${escapeControls(`${buyer}  ${reference}`)}\n`),
+    ].join(''),
+    aside: [
+      `${plural(payments, 'payment')} compared: ${differences.length === 0 ? 'all match their orders' : `${differences.length - left} repaired, ${left} left`}\n`,
+      restore?.reconciled ? `the restore from ${restore.from} is reconciled, and orders are taken\n` : '',
+    ].join(''),
+    ...(next && { next }),
+    json: {
+      compared: payments,
+      differences: differences.map((difference) => ({ ...difference })),
+      ...(restore && { restore: { ...restore } }),
+    },
+    exitCode: left === 0 && restore?.reconciled !== false ? EXIT.ok : EXIT.attention,
   };
+}
+
+function nextOf({ differences, restore }: Found, onlyLook: boolean): string | undefined {
+  if (differences.some(({ mayBeArchived }) => mayBeArchived))
+    return "railkv payments reconcile --archive DIR with the former cluster's archive, or --no-archive if it has none";
+  if (onlyLook)
+    return restore || differences.some(({ remedy }) => remedy !== undefined)
+      ? 'apply the repairs: railkv payments reconcile'
+      : undefined;
+  if (restore?.reconciled === false)
+    return 'some payments could not be compared, so the restore is not reconciled: remove the cause, and repeat the command';
+  return differences.some(({ mended }) => !mended)
+    ? 'list the differences that stay open: railkv payments differences'
+    : undefined;
 }

@@ -7,7 +7,7 @@ import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { silentLogger } from '../../../env/env.js';
 import { inParallel } from '../../../env/in-parallel.js';
-import { readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { emptyDirectory } from '../../../local-cluster/create-nodes.js';
 import { markRestored, unmarkSamplePending } from '../../../local-cluster/data-directory.js';
 import { markInitialising, unfinishedIn, unmarkInitialising } from '../../../local-cluster/init-marker.js';
@@ -68,7 +68,10 @@ export async function restoreSnapshot(
       version: invocation.host.version,
       environment: invocation.terminal.env,
     });
-  const plan = planRestore(ofNode(config.nodes[0]?.id ?? ''), snapshot.metas, snapshot.placementRows);
+  const plan = planRestore(ofNode(config.nodes[0]?.id ?? ''), snapshot.metas, snapshot.placementRows, {
+    savedMs: Date.parse(snapshot.manifest.savedAt),
+    restoredMs: invocation.terminal.now(),
+  });
   mkdirSync(data, { recursive: true });
   await markInitialising(data, 'restore', nodes);
   for (const id of halfMade) emptyDirectory(directoryOf(id));
@@ -110,6 +113,7 @@ export async function restoreSnapshot(
       },
     );
   await unmarkInitialising(data, nodes);
+  const steps = remainingSteps(config, clusterId, snapshot.manifest.clusterId);
   return {
     human: [
       `${invocation.colours.green('restored')} ${plural(plan.groups.length, 'group')} of cluster ${snapshot.manifest.clusterId}, saved at ${snapshot.manifest.savedAt}, as cluster ${clusterId}\n`,
@@ -117,6 +121,8 @@ export async function restoreSnapshot(
         ({ id }) => `  ${id}  ${directoryOf(id)}  ${plural(groupsOn(plan, id).length, 'group')}\n`,
       ),
       'audited: every replica matches the snapshot\n',
+      'the remaining steps (docs/operations.md#restoring):\n',
+      ...steps.map((step, at) => `  ${at + 1}. ${step}\n`),
     ].join(''),
     next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start`,
     json: {
@@ -125,8 +131,28 @@ export async function restoreSnapshot(
       recoveryEpoch: plan.recoveryEpoch,
       groups: plan.groups.length,
       data,
+      steps,
     },
   };
+}
+
+/** Returns the steps that follow the restore of the data. The list `formerly` keeps the clusters that earlier restores replaced. */
+function remainingSteps(
+  { file, services }: ClusterFile['config'],
+  clusterId: string,
+  from: string,
+): string[] {
+  const formerly = [...new Set([...(services?.formerly ?? []), from])].join(', ');
+  return [
+    "copy each node's directory to its machine, and start the nodes; a restore drill ends here",
+    `make sure that no node, service process or gateway of ${from} runs, or will run again`,
+    `under services in ${file}, set clusterId: ${clusterId} and formerly: [${formerly}], and copy the file to every machine`,
+    'start the services; they take no orders until step 6',
+    'list the losses: railkv payments reconcile --dry-run',
+    'refund the lost orders, notify their buyers and resume the sale: railkv payments reconcile',
+    'restart the gateways and every other client, because a client stays with the cluster id that it first saw',
+    'repeat the timetable imports, amendments and erasures since the snapshot, and check the result: railkv status',
+  ];
 }
 
 /**

@@ -136,7 +136,7 @@ export class BankApi {
   }
 
   #seen({ notify, returnUrl, madeMs, changedMs, card, ...payment }: Account): object {
-    return { ...payment, url: `${this.address()}/pay/${payment.id}` };
+    return { ...payment, createdMs: madeMs, url: `${this.address()}/pay/${payment.id}` };
   }
 }
 

@@ -63,6 +63,7 @@ export function paymentOf(
     amount,
     currency,
     state,
+    createdMs: 1_000 * session.created,
     ...(state === 'paid' && {
       paid: { amount, currency, atMs: 1_000 * (charge?.created ?? session.created) },
     }),

@@ -1,12 +1,23 @@
-/** An in-memory key-value store for tests. Payment service processes use this store to divide the reconciliation work among them. */
+/** An in-memory key-value store for tests. Payment service processes keep their shared records in it. */
 import type { KvInput } from '../../../client/kv/kv-types.js';
-import type { SharesStore } from '../reconciliation-shares.js';
+import type { RecordStore } from '../../stored-records.js';
 
 const POSITION = { group: 1, index: 1 };
 const bytesOf = (value: KvInput): Buffer => Buffer.from(value);
 
-export function keysInMemory(values = new Map<string, Buffer>()): SharesStore {
+export function keysInMemory(values = new Map<string, Buffer>()): RecordStore {
   return {
+    async put(key, value) {
+      values.set(key, bytesOf(value));
+      return { position: POSITION };
+    },
+    async delete(key) {
+      return { position: POSITION, found: values.delete(key) };
+    },
+    async *scan({ from = '', to, limit } = {}) {
+      const keys = [...values.keys()].filter((key) => key >= from && (to === undefined || key < to)).sort();
+      yield* keys.slice(0, limit).map((key) => ({ key, value: values.get(key) ?? Buffer.alloc(0) }));
+    },
     async get(key) {
       const value = values.get(key);
       return value && { value, asOf: { ...POSITION, ageMs: 0, nodeId: 'n1' } };

@@ -27,7 +27,10 @@ export class OrdersInMemory implements PaymentStore {
 
   constructor(private readonly clock: Clock) {}
 
-  readonly tickets: PaymentStore['tickets'] = { order: async (reference) => this.#find(reference) };
+  readonly tickets: PaymentStore['tickets'] = {
+    order: async (reference) => this.#find(reference),
+    cancel: async (reference) => this.cancel(reference),
+  };
 
   readonly ledger: PaymentStore['ledger'] = {
     openPayment: async (reference, payment) => {
@@ -42,6 +45,16 @@ export class OrdersInMemory implements PaymentStore {
       const isOpen = order.money?.state === 'open' || order.money?.state === 'closing';
       if (!isOpen || order.money?.payment !== payment) return order;
       return this.#money(order.state === 'held' ? this.#end(order, 'expired') : order, { state: 'unpaid' });
+    },
+    refund: async (reference, { owed, passengers }) => {
+      const order = this.#find(reference);
+      const tickets = order.tickets.map((ticket) =>
+        passengers?.includes(ticket.passengerId) === false
+          ? ticket
+          : { ...ticket, state: 'refunded' as const },
+      );
+      const state = tickets.some((ticket) => ticket.state === 'sold') ? 'sold' : 'refunded';
+      return this.#owe({ ...order, state, tickets }, order.money?.payment ?? '', owed);
     },
     moneyBack: async (reference, result) => this.#back(this.#find(reference), result),
   };
@@ -84,6 +97,15 @@ export class OrdersInMemory implements PaymentStore {
     this.#orders.delete(reference);
   }
 
+  /** Saves the orders, and returns a function that restores them. */
+  snapshot(): () => void {
+    const saved = new Map(this.#orders);
+    return () => {
+      this.#orders.clear();
+      for (const order of saved.values()) this.#keep(order);
+    };
+  }
+
   /** Returns the orders with pending payment tasks, which the nodes would dispatch to the payment service. */
   owed(): readonly Order[] {
     return [...this.#orders.keys()]
@@ -117,9 +139,10 @@ export class OrdersInMemory implements PaymentStore {
     );
   }
 
-  #back(order: Order, { debt: number, refund, failure }: MoneyBack): Order {
+  #back(order: Order, { debt: number, refund, failure, note }: MoneyBack): Order {
     const debts = this.#moneyOf(order).debts.map((debt): OrderDebt => {
       if (debt.number !== number) return debt;
+      if (note !== undefined) return { ...debt, note };
       const { payment, amount } = debt;
       const known = { number, payment, amount, ...(refund !== undefined && { refund }) };
       return failure === undefined ? { ...known, state: 'back' } : { ...known, state: 'failed', failure };

@@ -12,7 +12,13 @@ interface Correction {
   drop(command: pb.Command.$Properties): void;
 }
 
-const CORRECTIONS: readonly Correction[] = [];
+const CORRECTIONS: readonly Correction[] = [
+  {
+    what: 'the command closes a failed refund',
+    isIn: ({ moneyBack }) => !!moneyBack?.note,
+    drop: ({ moneyBack }) => void Object.assign(moneyBack ?? {}, { note: '' }),
+  },
+];
 
 /** Describes why the command needs CORRECTIONS_ENTRY_FORMAT, or returns undefined if it does not. */
 export function correctionIn(command: pb.Command.$Properties): string | undefined {

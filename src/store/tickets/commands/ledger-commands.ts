@@ -8,7 +8,17 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { reportOf } from '../../../proto/order-reports.js';
 import { FAILURE_LENGTH_MAX, ORDER_DEBTS_MAX } from '../limits.js';
-import { BACK, DUE, debtOf, FAILED, fits, OWED, priceOf, receivedBy } from '../orders/money.js';
+import {
+  BACK,
+  DUE,
+  debtOf,
+  FAILED,
+  fits,
+  needsOperator,
+  OWED,
+  priceOf,
+  receivedBy,
+} from '../orders/money.js';
 import { orderState } from '../orders/order.js';
 import { CHANGES, recordDelivery } from '../orders/order-history.js';
 import { type OrderEvent, transitionFor } from '../orders/order-states.js';
@@ -99,7 +109,7 @@ function notePaid(
   return undefined;
 }
 
-/** Records the result of a refund. A completed refund may still bounce days later, and a failed one may be retried under a new id. */
+/** Records the result of a refund. A completed refund may still bounce days later, and a failed one may be retried under a new id, or closed with a note. */
 function noteMoneyBack(
   at: Applying,
   run: Run,
@@ -108,6 +118,12 @@ function noteMoneyBack(
 ): Result | undefined {
   const debt = record.outcome.order.money?.debts[(said.debt ?? 0) - 1];
   if (debt === undefined) return refuse('DEBT_NOT_FOUND');
+  if (said.note) {
+    if (!needsOperator(debt)) return undefined;
+    debt.note = said.note;
+    changed(at, run, record);
+    return undefined;
+  }
   const refund = said.refund ?? '';
   const failure = cut(said.failure ?? '');
   const isSame = debt.refund === refund;

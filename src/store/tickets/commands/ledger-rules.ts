@@ -1,6 +1,6 @@
 /** Validates the payment and notification fields of commands, and removes them for entry formats that predate them. */
 import { pb } from '../../../proto/index.js';
-import { reportOf } from '../../../proto/order-reports.js';
+import { NOTE_LENGTH_MAX, reportOf } from '../../../proto/order-reports.js';
 import { AMOUNT_MAX, PAYMENT_LENGTH_MAX, REFUND_TERMS_BYTES_MAX } from '../limits.js';
 import { countProblem, type Problem } from './field-rules.js';
 
@@ -91,7 +91,9 @@ export function reportProblem(command: pb.Command.$Properties): Problem | undefi
       currencyProblem(paid.currency)
     );
   if (moneyBack) {
-    const { debt, refund } = moneyBack;
+    const { debt, refund, note } = moneyBack;
+    if ((note?.length ?? 0) > NOTE_LENGTH_MAX)
+      return { field: 'note', message: `must have at most ${NOTE_LENGTH_MAX} characters` };
     const problem = countProblem('debt', debt, 1, NUMBER_MAX);
     if (problem !== undefined || !refund) return problem;
     return (

@@ -2,9 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
+import { LIFE_CYCLE_ENTRY_FORMAT } from '../../../proto/versions.js';
+import { runBucket } from '../buckets.js';
 import { FAILURE_LENGTH_MAX } from '../limits.js';
+import { countOf } from '../orders/outbox.js';
 import { owedOfRun } from '../reads/outbox-reads.js';
-import { follow, MINUTE, publish, purchase, report, T0 } from '../testing/commands.js';
+import { follow, MINUTE, publish, purchase, RUN, report, T0 } from '../testing/commands.js';
 import { encodeEntry, Replica } from '../testing/replica.js';
 import { closed, FARE, opened, PAY_BY, reasonOf, Sale } from '../testing/sale.js';
 
@@ -191,6 +194,29 @@ describe('refunded tickets', () => {
     expect(back('r1', failure)).toContain('back');
     expect(sale.say(T0, { moneyBack: { debt: 2, refund: 'r' } })).toBe('DEBT_NOT_FOUND');
     expect(sale.changes.slice(-4)).toEqual(['refunded', 'money back', 'refund failed', 'money back']);
+  });
+
+  it('need no operator once a failed one is closed with a note, which an entry of an older format cannot do', () => {
+    const sale = new Sale();
+    sale.pay(T0);
+    sale.send(T0, refund(FARE));
+    const failed = { debt: 1, refund: 'r1', failure: 'the account is closed' };
+    const closing = { moneyBack: { ...failed, note: 'paid in cash' } };
+    const failedOrders = (): number =>
+      countOf(
+        sale.replica.machine.state.runs.get(runBucket(RUN.line, RUN.train, RUN.date)).requests.tally(),
+        'failedMoney',
+      );
+    expect(sale.say(T0, closing)).toContain('owed');
+    sale.say(T0, { moneyBack: failed });
+    const command = report('o', closing);
+    sale.replica.apply(encodeEntry(T0, [{ command }], { notes: true, format: LIFE_CYCLE_ENTRY_FORMAT }));
+    expect(sale.order?.money?.debts?.[0]?.note).toBeUndefined();
+    expect(failedOrders()).toBe(1);
+    sale.say(T0, closing, { moneyBack: { debt: 1, note: 'another note' } });
+    sale.replica.restart();
+    expect(sale.order?.money?.debts).toMatchObject([{ state: 'failed', note: 'paid in cash' }]);
+    expect(failedOrders()).toBe(0);
   });
 });
 

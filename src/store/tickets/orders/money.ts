@@ -49,6 +49,8 @@ export interface Debt {
   /** The provider's id of the latest refund attempt. */
   refund: string;
   failure: string;
+  /** How an operator settled a failed refund outside railkv. It is absent, not empty, so that rows without it keep their bytes. */
+  note?: string;
 }
 
 export interface Money {
@@ -93,6 +95,9 @@ export const debtOf = (
   surplus: boolean,
 ): Debt => ({ payment, amount, currency, atMs, surplus, state: OWED, refund: '', failure: '' });
 
+/** Whether a refund has failed and no operator has closed it. */
+export const needsOperator = ({ state, note }: Debt): boolean => state === FAILED && note === undefined;
+
 export const sumOf = (amounts: readonly number[]): number => amounts.reduce((sum, each) => sum + each, 0);
 
 /** The amount already recorded as received through a payment. */
@@ -135,6 +140,7 @@ export function describeMoney({
       state: DEBT_WORDS[debt.state],
       refund: debt.refund,
       failure: debt.failure,
+      ...(debt.note !== undefined && { note: debt.note }),
     })),
   };
 }

@@ -97,6 +97,7 @@ function decodeDebt(row: pb.DebtRow.$Properties): Debt {
     surplus: row.surplus ?? false,
     refund: row.refund ?? '',
     failure: row.failure ?? '',
+    ...(row.note && { note: row.note }),
   };
 }
 

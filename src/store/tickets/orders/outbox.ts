@@ -7,7 +7,7 @@ import { partitionPoint } from '../../../env/sorted.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
 import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
-import { FAILED, OWED } from './money.js';
+import { type Debt, needsOperator, OWED } from './money.js';
 import type { Order } from './order.js';
 import { isGivenUp } from './order-history.js';
 
@@ -66,9 +66,9 @@ export function pendingTasksOf({ money, history }: Order): number {
   let owes = 0;
   if (money !== undefined) {
     if (money.lateMs > 0) owes |= TASK_BITS.money;
-    for (const { state } of money.debts) {
-      if (state === OWED) owes |= TASK_BITS.money;
-      if (state === FAILED) owes |= TASK_BITS.failedMoney;
+    for (const debt of money.debts) {
+      if (debt.state === OWED) owes |= TASK_BITS.money;
+      if (needsOperator(debt)) owes |= TASK_BITS.failedMoney;
     }
   }
   if (history !== undefined) {
@@ -81,15 +81,15 @@ export function pendingTasksOf({ money, history }: Order): number {
 /** When the order's oldest pending task of this kind arose. */
 export function owedSinceMs({ money, history }: Order, kind: OwedKind): number {
   const changeMs = (revision: number | undefined): number => history?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
-  const debtMs = (state: number): number[] =>
-    (money?.debts ?? []).filter((debt) => debt.state === state).map(({ atMs }) => atMs);
+  const debtMs = (counts: (debt: Debt) => boolean): number[] =>
+    (money?.debts ?? []).filter(counts).map(({ atMs }) => atMs);
   switch (kind) {
     case 'money':
-      return Math.min(...(money?.lateMs ? [money.lateMs] : []), ...debtMs(OWED));
+      return Math.min(...(money?.lateMs ? [money.lateMs] : []), ...debtMs(({ state }) => state === OWED));
     case 'messages':
       return changeMs((history?.told ?? 0) + 1);
     case 'failedMoney':
-      return Math.min(...debtMs(FAILED));
+      return Math.min(...debtMs(needsOperator));
     case 'untold':
       return changeMs(history?.untold[0]?.revision);
   }

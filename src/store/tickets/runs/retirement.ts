@@ -23,7 +23,7 @@ const CAUSES = {
   holds: 'it has holds',
   adjusting: 'its orders are being adjusted to an amendment',
   money: 'it has payments to close or refunds to issue',
-  failedMoney: 'a refund failed and has to be retried',
+  failedMoney: 'a refund failed and has to be retried or closed',
   messages: 'it has notifications to send',
   refund: `a refund was issued less than ${REFUND_MAY_FAIL_MS / DAY_MS} days ago and may still fail`,
   unsealed: 'it is not sealed',

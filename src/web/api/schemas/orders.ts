@@ -100,9 +100,14 @@ export const order = named(
         currency,
         state: about(
           z.enum(['pending', 'completed', 'failed']),
-          "A `failed` refund needs the railway's staff.",
+          "A `failed` refund needs the railway's staff, unless it is `settled`.",
           'completed',
         ),
+        settled: about(
+          z.boolean(),
+          'Present if the railway has settled a failed refund another way.',
+          true,
+        ).optional(),
       }),
       'The money that is returned to the buyer.',
     ).meta({ examples: [[]] }),

@@ -105,8 +105,9 @@ function news(view: View, order: Order): Html {
   const before =
     boughtTimes &&
     `${format.moment(timezoneOf(order), boughtTimes.departureMs)} – ${format.moment(timezoneOf(order, order.to), boughtTimes.arrivalMs)}`;
-  const refunds = money?.debts.map(({ state, amount, currency = money.currency }) => {
+  const refunds = money?.debts.map(({ state, note, amount, currency = money.currency }) => {
     const sum = format.money(amount, currency);
+    if (state === 'failed' && note !== undefined) return notice('plain', texts.refundSettled(sum));
     if (state === 'failed') return notice('warn', texts.refundFailed(sum));
     return state === 'back'
       ? notice('good', texts.refundPaid(sum))

@@ -309,6 +309,10 @@ const TEXTS = {
     (amount: string) => `${amount} was returned to the account that you paid from.`,
     (amount) => `${amount} 已原路退回。`,
   ),
+  refundSettled: both(
+    (amount: string) => `The railway has settled the refund of ${amount} separately.`,
+    (amount) => `${amount} 的退款已由铁路客服另行处理。`,
+  ),
   refundFailed: both(
     (amount: string) => `The bank could not return ${amount}. Please give the railway your order reference.`,
     (amount) => `${amount} 退款失败，请凭订单号联系铁路客服。`,

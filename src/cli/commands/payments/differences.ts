@@ -1,0 +1,153 @@
+/** `railkv payments differences`, `close` and `resume-sales`: what an operator does about money that railkv cannot settle by itself. */
+import type { Command } from 'commander';
+import { formatAmount } from '../../../client/currency.js';
+import { type OpenDifferences, parseOrderReference } from '../../../client/index.js';
+import { formatElapsed, plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { isoIn } from '../../../text/time-zones.js';
+import { type Cli, examples } from '../../cli.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { buyerOf, buyerOption, clusterOptions, parseCount, timezoneOption } from '../../options.js';
+import { renderTable, right } from '../../output/table.js';
+
+const LIMIT_MAX = 1_000;
+
+export function addDifferences(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('differences')
+    .description(
+      'List open differences and chargebacks, and the buyers of lost orders who have not been notified.',
+    )
+    .option('--limit <count>', `maximum length of each list, up to ${LIMIT_MAX}`, '100');
+  clusterOptions(timezoneOption(command))
+    .addHelpText('after', examples(['railkv payments differences']))
+    .action((values: { readonly limit: string }) =>
+      cli.run(command, 'reads', async (invocation) => {
+        const limit = parseCount(values.limit, '--limit', 1, LIMIT_MAX);
+        const client = await invocation.client();
+        return listed(await client.payments.differences({ ...invocation.call, limit }), invocation);
+      }),
+    );
+}
+
+function listed(
+  { differences, unnotified, more }: OpenDifferences,
+  { colours, terminal, timezone }: Invocation,
+): Result {
+  const age = (ms: number): string => formatElapsed(Math.max(0, terminal.now() - ms));
+  const open = differences.map((each) => [
+    age(each.sinceMs),
+    each.payment,
+    each.buyer,
+    each.reference,
+    each.what,
+  ]);
+  const untold = unnotified.map((each) => [
+    age(each.atMs),
+    each.buyer,
+    formatAmount(each.amount, each.currency),
+    each.reference,
+    each.failure ?? 'not sent yet',
+  ]);
+  const [first] = differences;
+  return {
+    human: [
+      ...(open.length > 0 ? [renderTable(['AGE', 'PAYMENT', 'BUYER', 'ORDER', 'WHAT'], open, colours)] : []),
+      ...(untold.length > 0
+        ? [
+            renderTable(
+              ['AGE', 'BUYER', right('REFUNDED'), 'LOST ORDER', 'WHY NOT NOTIFIED'],
+              untold,
+              colours,
+            ),
+          ]
+        : []),
+    ].join('\n'),
+    aside: `${plural(open.length, 'open difference')}, ${plural(untold.length, 'buyer')} not notified${more ? '; there are more than --limit' : ''}\n`,
+    ...(first && {
+      next: `railkv payments reconcile repairs what it can; after settling a difference yourself: railkv payments close ${shellWord(first.payment)} --note TEXT`,
+    }),
+    json: {
+      differences: differences.map(({ sinceMs, ...each }) => ({ ...each, since: isoIn(timezone, sinceMs) })),
+      unnotified: unnotified.map(({ atMs, failure = null, ...each }) => ({
+        ...each,
+        failure,
+        refundedAt: isoIn(timezone, atMs),
+      })),
+      more,
+    },
+  };
+}
+
+const CLOSE_NOTES = `An order reference closes the order's failed refunds, which can then no longer be retried. The buyer can read that note. A
+payment id closes the payment's open differences, which reconciliation then neither reports nor repairs. The command moves no
+money, and cannot be undone. The service writes the note and your name to its audit log.`;
+
+export function addClose(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('close')
+    .description(
+      'Record that you have settled a failed refund, a chargeback or another difference outside railkv.',
+    )
+    .argument(
+      '<subject>',
+      'the reference of an order with a failed refund, or the id of a payment with a difference',
+    )
+    .requiredOption('--note <text>', 'how it was settled, in at most 200 characters');
+  clusterOptions(buyerOption(command))
+    .addHelpText(
+      'after',
+      examples(
+        [
+          "railkv payments close jinghu/G1/2026-12-01/4711 --buyer alice --note 'paid by bank transfer'",
+          "railkv payments close stripe:cs_live_a1B2 --note 'dispute lost, written off'",
+        ],
+        CLOSE_NOTES,
+      ),
+    )
+    .action((subject: string, values: { readonly note: string; readonly buyer?: string }) =>
+      cli.run(command, 'changes', async ({ client, call }) => {
+        const { payments } = await client();
+        const { note } = values;
+        if (parseOrderReference(subject) === undefined) {
+          await payments.closeDifference(subject, note, call);
+          return { human: `closed the differences of ${subject}\n`, json: { payment: subject, note } };
+        }
+        const { money } = await payments.closeRefunds(subject, note, { ...call, ...buyerOf(values) });
+        const debts = (money?.debts ?? []).map((debt) => ({ ...debt }));
+        return {
+          human: `closed the failed refunds of ${subject}\n`,
+          json: { reference: subject, note, debts },
+        };
+      }),
+    );
+}
+
+const RESUME_NOTES = `Use it only if reconciliation cannot finish, for example while a provider cannot list its payments. The buyers of lost
+orders still hold genuine tickets and have not been notified, and their seats may be sold again.`;
+
+export function addResumeSales(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('resume-sales')
+    .description('After a restore, take orders although the payments have not been reconciled yet.')
+    .requiredOption('--reason <text>', 'why the sale cannot wait, for the audit log');
+  clusterOptions(command)
+    .addHelpText(
+      'after',
+      examples(["railkv payments resume-sales --reason 'the provider is down'"], RESUME_NOTES),
+    )
+    .action(({ reason }: { readonly reason: string }) =>
+      cli.run(command, 'changes', async ({ client, call }) => {
+        const unreconciled = await (await client()).payments.resumeSales(reason, call);
+        return {
+          human: unreconciled
+            ? 'orders are taken again\n'
+            : 'no restore is waiting for reconciliation: nothing was changed\n',
+          ...(unreconciled && {
+            next: 'refund the lost orders as soon as you can: railkv payments reconcile',
+          }),
+          json: { unreconciled },
+        };
+      }),
+    );
+}

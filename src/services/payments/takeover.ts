@@ -1,0 +1,212 @@
+/**
+ * Tracks how a restored cluster takes over the payments of the cluster that it replaces.
+ *
+ * A restored cluster and its original have the same orders, and the original may still be selling, as in a restore drill. Listing
+ * the original under `services.formerly` is therefore not enough to move its money. The takeover has two steps, which
+ * `railkv payments reconcile` performs and which are stored in the restore record:
+ *
+ * 1. The former cluster is found to be gone. Until then, none of its payments is closed or refunded.
+ * 2. All its payments since the snapshot have been compared. Until then no order is taken, unless an operator resumes the sale.
+ *
+ * A cluster without a restore record of its own, or without `services.formerly`, has no takeover.
+ */
+import { z } from 'zod';
+import type { Clock } from '../../env/env.js';
+import { RailkvError } from '../../proto/errors.js';
+import { parseOrderReference } from '../../proto/order-reference.js';
+import { RESTORE_KEYS } from '../../proto/restore-record.js';
+import { SEAL_AFTER_MS } from '../../proto/run-limits.js';
+import { type RecordStore, StoredRecords } from '../stored-records.js';
+import type { PaymentClusters } from './payments.js';
+import type { PaymentProvider, ProviderPayment } from './provider.js';
+
+const recordSchema = z.object({
+  from: z.string(),
+  savedMs: z.number(),
+  restoredMs: z.number(),
+  addresses: z.array(z.string()),
+  /** When the former cluster was found to be gone. */
+  goneMs: z.number().optional(),
+  reconciledMs: z.number().optional(),
+  /** When an operator resumed the sale without waiting for reconciliation. */
+  resumedMs: z.number().optional(),
+});
+export type Restore = z.output<typeof recordSchema>;
+
+/**
+ * Checks the address of a former node. `gone` means that nothing listens there, or that a node of this cluster does. A timeout is
+ * `unknown`, because a firewall and a lost machine look the same.
+ */
+export type ProbeNode = (address: string) => Promise<'gone' | 'listening' | 'unknown'>;
+
+/**
+ * Payments count as made after a snapshot from this long before it was complete, because its groups were saved one after another and
+ * clocks differ. That is safe, because the snapshot has every order that was paid within a day before its group was saved.
+ */
+const SAVE_MS_MAX = 12 * 3_600_000;
+/** A cluster that has created a payment this recently is running, whatever an operator says. */
+const SELLING_MS = 10 * 60_000;
+
+/** The payments whose orders a restore may have lost, and those that the former cluster may have archived. */
+export class LostPeriod {
+  /** @param earlier The unreconciled restores through which the snapshot's own cluster came into being. */
+  constructor(
+    readonly restore: Restore,
+    private readonly earlier: readonly Restore[],
+    private readonly formerly: readonly string[],
+    private readonly nowMs: number,
+  ) {}
+
+  get sinceMs(): number {
+    return Math.min(...[this.restore, ...this.earlier].map(({ savedMs }) => savedMs - SAVE_MS_MAX));
+  }
+
+  /** Whether the payment was made to a former cluster after the last snapshot of that cluster. */
+  includes({ order: { cluster }, paid }: ProviderPayment): boolean {
+    const { savedMs } = this.earlier.find(({ from }) => from === cluster) ?? this.restore;
+    return this.formerly.includes(cluster) && paid !== undefined && paid.atMs >= savedMs - SAVE_MS_MAX;
+  }
+
+  /** Whether the former cluster lived long enough to archive the payment's run after the snapshot. */
+  mayBeArchived(payment: ProviderPayment): boolean {
+    const dateMs = Date.parse(parseOrderReference(payment.order.reference)?.date ?? '');
+    return this.includes(payment) && dateMs + SEAL_AFTER_MS <= (this.restore.goneMs ?? this.nowMs);
+  }
+}
+
+export class Takeover {
+  readonly #records: StoredRecords<Restore>;
+  /** The record as it was last read, or null if there is none. Its steps are never undone, so a step that it shows needs no new read. */
+  #known: Restore | null | undefined;
+
+  constructor(
+    kv: RecordStore,
+    private readonly clusters: PaymentClusters,
+    private readonly clock: Clock,
+    private readonly probeNode: ProbeNode = async () => 'unknown',
+  ) {
+    this.#records = new StoredRecords(kv, RESTORE_KEYS, recordSchema);
+    if (clusters.formerly.length === 0) this.#known = null;
+  }
+
+  /** Returns the restore record, unless there is none or it satisfies `isDone`. */
+  async #unless(isDone: (restore: Restore) => boolean): Promise<Restore | undefined> {
+    if (this.#known === null || (this.#known !== undefined && isDone(this.#known))) return undefined;
+    const restore = await this.#records.get(this.clusters.own);
+    this.#known = restore ?? null;
+    return restore === undefined || isDone(restore) ? undefined : restore;
+  }
+
+  /** Returns the restore record if reconciliation has yet to run. */
+  unreconciled(): Promise<Restore | undefined> {
+    return this.#unless(({ reconciledMs }) => reconciledMs !== undefined);
+  }
+
+  /** @throws RailkvError SALE_CLOSED until reconciliation has run or an operator has resumed the sale */
+  async checkSalesOpen(): Promise<void> {
+    if (await this.#unless(({ reconciledMs, resumedMs }) => (reconciledMs ?? resumedMs) !== undefined))
+      throw new RailkvError(
+        'SALE_CLOSED',
+        'no orders are taken, because the cluster was restored from a snapshot and its payments are not reconciled yet: an operator must run railkv payments reconcile',
+        { metadata: { cause: 'restore' } },
+      );
+  }
+
+  /** @throws RailkvError SERVER_BUSY if the payment belongs to a former cluster that may still be running */
+  async checkMayChange({ id, order: { cluster } }: ProviderPayment): Promise<void> {
+    if (cluster !== this.clusters.own && (await this.#unless(({ goneMs }) => goneMs !== undefined)))
+      throw new RailkvError(
+        'SERVER_BUSY',
+        `payment ${id} belongs to cluster ${cluster}, which may still be running, so no money was moved: run railkv payments reconcile`,
+      );
+  }
+
+  async lostPeriod(): Promise<LostPeriod | undefined> {
+    if (this.#known === null) return undefined;
+    const { own, formerly } = this.clusters;
+    const records = await this.#records.all();
+    const restore = records.get(own);
+    const earlier = [...records.values()].filter(
+      (each) => each !== restore && each.reconciledMs === undefined,
+    );
+    return restore && new LostPeriod(restore, earlier, formerly, this.clock.wallMs());
+  }
+
+  /**
+   * Records that the former cluster is gone, unless that is known already. The evidence is that nothing listens at the addresses of
+   * its nodes, and that it has created no payment since the restore.
+   * @param confirmed The id of the cluster that an operator declares to be gone. It settles every doubt except a current sale.
+   * @throws RailkvError INVALID_REQUEST if the former cluster may be running
+   */
+  async confirmGone(providers: readonly PaymentProvider[], confirmed: string): Promise<void> {
+    const restore = await this.#unless(({ goneMs }) => goneMs !== undefined);
+    if (restore === undefined) return;
+    const { from, addresses } = restore;
+    const refusal = (why: string): RailkvError =>
+      new RailkvError('INVALID_REQUEST', `nothing was reconciled, because ${why}`, {
+        metadata: { cluster: from },
+      });
+    if (!this.clusters.formerly.includes(from))
+      throw refusal(
+        `this cluster was restored from cluster ${from}, which services.formerly does not list: if this cluster replaces it, add that id and restart the services`,
+      );
+    if (confirmed !== '' && confirmed !== from)
+      throw refusal(`this cluster was restored from cluster ${from}, not from ${confirmed}: check the id`);
+    const latest = await this.#latestSale(providers, restore);
+    const sale =
+      latest &&
+      `cluster ${latest.cluster} created payment ${latest.id} at ${new Date(latest.atMs).toISOString()}, after the restore`;
+    if (latest && Math.abs(this.clock.wallMs() - latest.atMs) < SELLING_MS)
+      throw refusal(
+        `${sale}, so it is still selling: in a drill, do not reconcile; otherwise stop its services and wait 10 minutes`,
+      );
+    const doubt = confirmed === '' ? (sale ?? (await this.#doubtAbout(addresses))) : undefined;
+    if (doubt !== undefined)
+      throw refusal(
+        `cluster ${from} may still be running (${doubt}): in a drill, do not reconcile; if it will never run again, add --former-gone ${from}`,
+      );
+    await this.#note('goneMs');
+  }
+
+  async #doubtAbout(addresses: readonly string[]): Promise<string | undefined> {
+    const states = await Promise.all(addresses.map((address) => this.probeNode(address)));
+    const [listening, unknown] = [
+      addresses[states.indexOf('listening')],
+      addresses[states.indexOf('unknown')],
+    ];
+    if (listening !== undefined) return `its node address ${listening} accepts connections`;
+    return unknown && `its node address ${unknown} neither accepts nor refuses connections`;
+  }
+
+  /** Returns the newest payment that a former cluster created after the restore. */
+  async #latestSale(
+    providers: readonly PaymentProvider[],
+    { restoredMs }: Restore,
+  ): Promise<{ readonly id: string; readonly cluster: string; readonly atMs: number } | undefined> {
+    let latest: { id: string; cluster: string; atMs: number } | undefined;
+    for (const provider of providers)
+      for await (const { id, order, createdMs, paid } of provider.list(restoredMs)) {
+        const atMs = createdMs ?? paid?.atMs ?? 0;
+        if (this.clusters.formerly.includes(order.cluster) && atMs > (latest?.atMs ?? restoredMs))
+          latest = { id, cluster: order.cluster, atMs };
+      }
+    return latest;
+  }
+
+  noteReconciled(): Promise<void> {
+    return this.#note('reconciledMs');
+  }
+
+  /** Lets the order service take orders before reconciliation has run. @returns false if no restore is waiting for reconciliation */
+  async resumeSales(): Promise<boolean> {
+    if ((await this.unreconciled()) === undefined) return false;
+    await this.#note('resumedMs');
+    return true;
+  }
+
+  async #note(step: 'goneMs' | 'reconciledMs' | 'resumedMs'): Promise<void> {
+    await this.#records.update(this.clusters.own, (restore) =>
+      restore[step] === undefined ? { ...restore, [step]: this.clock.wallMs() } : undefined,
+    );
+  }
+}
