@@ -33,6 +33,7 @@ import type {
   ClusterNode,
   GroupChange,
   GroupChangeProgress,
+  NodeProbe,
   NodeStatus,
   NodeTraffic,
   RecoveryRequest,
@@ -364,6 +365,12 @@ export interface KvApi {
 export interface ClusterApi {
   /** Returns the cluster's id, nodes and defaults, as recorded by the placement driver. */
   describe(options?: CallOptions): Promise<Cluster>;
+
+  /**
+   * Sends one request to every known node, and returns which of them this client can use. It takes at most two seconds and never
+   * throws, so it suits an application's readiness check.
+   */
+  probe(): Promise<readonly NodeProbe[]>;
 
   /** Lists the nodes of the cluster, without those that were removed. */
   nodes(options?: CallOptions): Promise<readonly ClusterNode[]>;

@@ -72,6 +72,7 @@ export const FAULT_KINDS = [
   'fares-unmatched',
   'rules-rejected',
   'passenger-key-differs',
+  'node-unreachable',
   'provider-unreachable',
   'provider-refuses',
   'restore-stops-sales',
@@ -93,6 +94,8 @@ export interface Fault {
   readonly cause: string;
   /** The step that the operator should take. */
   readonly next: string;
+  /** The node that the fault concerns, if any. */
+  readonly node?: string;
 }
 
 export interface HasFaults {

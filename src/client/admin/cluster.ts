@@ -12,6 +12,7 @@ import type {
   ClusterNode,
   GroupChange,
   GroupChangeProgress,
+  NodeProbe,
   NodeStatus,
   NodeTraffic,
   RecoveryRequest,
@@ -21,6 +22,7 @@ import type {
   ScrubProgress,
   ServiceStatus,
 } from '../routing/cluster-types.js';
+import { probeNode } from '../routing/node-probe.js';
 import type { Placement } from '../routing/placement.js';
 import { changeGroup } from './change-group.js';
 import { serviceStatus } from './service-status.js';
@@ -40,6 +42,18 @@ export class ClusterCalls implements ClusterApi {
 
   describe(options: CallOptions = {}): Promise<Cluster> {
     return this.placement.cluster(this.context.readDeadline(options));
+  }
+
+  async probe(): Promise<readonly NodeProbe[]> {
+    const { directory } = this.context;
+    const probes = [...directory.nodes].map(async ([nodeId, address]) => {
+      const error = await probeNode(this.context, address);
+      return { nodeId, address, ...(error && { error }) };
+    });
+    // A response may have shown that a node was removed or has moved.
+    return (await Promise.all(probes)).filter(
+      ({ nodeId, address }) => directory.addressOf(nodeId) === address,
+    );
   }
 
   async nodes(options: CallOptions = {}): Promise<readonly ClusterNode[]> {

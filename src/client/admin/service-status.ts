@@ -25,7 +25,8 @@ export async function serviceStatus(
     return {
       services,
       ...(certificateUntilMs > 0 && { certificateUntilMs }),
-      faults: faults.map(({ kind, cause, next }) => ({
+      faults: faults.map(({ kind, cause, next, node }) => ({
+        ...(node && { node }),
         kind: kind ?? '',
         cause: cause ?? '',
         next: next ?? '',

@@ -156,7 +156,13 @@ export class Orders implements OrdersApi {
       ...(options.barcodes && { barcodes: true }),
       ...(options.skipProvider && { skipProvider: true }),
     };
-    const placed = await this.services.ask(ORDERS.get, request, options);
+    const placed = await this.services.ask(
+      ORDERS.get,
+      { ...request, needsProvider: true },
+      options,
+      undefined,
+      request,
+    );
     const barcodes = placed.barcodes.map(({ passengerId, code }) => ({
       passengerId: passengerId ?? '',
       code: code ?? '',

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
+import { pb } from '../../proto/index.js';
+import { notReadyError } from '../../proto/not-ready.js';
 import { CALLS, NOTIFICATIONS, ORDERS, PAYMENTS, PLACEMENT } from '../../proto/services.js';
 import { addressOf, NODES } from '../testing/fake-cluster.js';
-import { testClient } from '../testing/test-client.js';
-import { SERVICES_REFRESH_MS, UNSUPPORTED_MS } from './service-directory.js';
+import { PURCHASE, testClient } from '../testing/test-client.js';
+import { AVOID_MS_MAX, SERVICES_REFRESH_MS, UNSUPPORTED_MS } from './service-directory.js';
 
 const MESSAGE = { id: 'jinghu/G1/2026-12-01/o1#1', state: 'told', kind: 'sold', revision: 1 };
 
@@ -51,6 +53,55 @@ describe('a call of a service', () => {
   });
 });
 
+describe('a sick process', () => {
+  const REFERENCE = 'jinghu/G1/2026-12-01/o1';
+
+  it('does not use up the call, which tells the next process that the order may exist', async () => {
+    const { railkv, run, cluster } = await withServices('a.test:1', 'b.test:1');
+    const keyUses: pb.KeyUse[] = [];
+    cluster.answer(ORDERS.place, ({ keyUse }) =>
+      keyUses.push(keyUse) === 1 ? ('silence' as never) : { order: { state: 'held' } },
+    );
+    expect(await run(railkv.orders.place(PURCHASE))).toMatchObject({ order: { state: 'held' } });
+    expect(keyUses).toEqual([pb.KeyUse.KEY_USE_NEW, pb.KeyUse.KEY_USE_OPEN]);
+  });
+
+  it('is avoided for longer after each failure, and gets its share again when it has recovered', async () => {
+    const { railkv, run, cluster, clock, asked } = await withServices('a.test:1', 'sick.test:1');
+    let isSick = true;
+    cluster.answer(NOTIFICATIONS.listMessages, (_, address) => {
+      if (isSick && address === 'sick.test:1') throw notReadyError('nodes', 'no node can be used');
+      return { messages: [] };
+    });
+    const callsToIt = async (seconds: number): Promise<number> => {
+      const before = asked().length;
+      for (let call = 0; call < 10 * seconds; call += 1) {
+        await run(railkv.messages.list({ timeoutMs: 50 }));
+        await clock.advance(100);
+      }
+      return asked()
+        .slice(before)
+        .filter((address) => address === 'sick.test:1').length;
+    };
+    expect(await callsToIt(20)).toBe(5); // After 0, 1, 3, 7 and 15 seconds.
+    isSick = false;
+    await clock.advance(AVOID_MS_MAX);
+    expect(await callsToIt(1)).toBe(5);
+  });
+
+  it('returns the stored order if no process reaches the provider', async () => {
+    const { railkv, run, cluster } = await withServices('a.test:1', 'b.test:1');
+    const needs: boolean[] = [];
+    cluster.answer(ORDERS.get, ({ needsProvider }) => {
+      needs.push(needsProvider);
+      if (needsProvider) throw notReadyError('provider', 'the payment provider does not respond');
+      return { order: { state: 'held' } };
+    });
+    expect(await run(railkv.orders.get(REFERENCE))).toMatchObject({ order: { state: 'held' } });
+    expect(needs).toEqual([true, false]);
+  });
+});
+
 describe('the payments API', () => {
   it.each(['retryRefunds', 'payBackAgain'] as const)('retries failed refunds with %s', async (method) => {
     const { railkv, run, cluster } = await withServices('a.test:1');
@@ -90,6 +141,24 @@ describe('the list of services', () => {
       await run(railkv.cluster.describe()); // calls to nodes must not shift the turn
     }
     expect(asked().slice(2).sort()).toEqual(['a.test:1', 'a.test:1', 'b.test:1', 'b.test:1']);
+  });
+
+  it('comes from the other nodes if one node is cut off from the services', async () => {
+    const { railkv, run, cluster } = await withServices();
+    const lists = [[], [], ['a.test:1']];
+    cluster.answer(PLACEMENT.getCluster, () => ({
+      clusterId: 'test',
+      revision: 1,
+      services: lists.shift() ?? [],
+    }));
+    expect(await run(railkv.messages.list())).toHaveLength(1);
+  });
+
+  it('is empty once its last process has stopped', async () => {
+    const { railkv, run, cluster, services } = await withServices('a.test:1');
+    await run(railkv.messages.list());
+    cluster.down.add(services.pop()!);
+    await expect(run(railkv.messages.list())).rejects.toMatchObject({ reason: 'SERVICES_AWAY' });
   });
 
   it('keeps a process that answers while a restarted node lists none', async () => {

@@ -1,19 +1,27 @@
 /**
- * Calls the order, payment and notification services. Every call is idempotent, and is retried at another process if one does not
- * respond. The frequent calls share a batching stream to each process.
+ * Calls the order, payment and notification services. Every call is idempotent, and is retried at another process if one is slow,
+ * unreachable or not ready. The frequent calls share a batching stream to each process.
  */
 import { RailkvError } from '../../proto/errors.js';
-import { CALLS, type Method, STREAMED_CALLS } from '../../proto/services.js';
+import { isNotReady } from '../../proto/not-ready.js';
+import { CALLS, type Method, NOTIFICATIONS, ORDERS, PAYMENTS, STREAMED_CALLS } from '../../proto/services.js';
 import type { CallOptions } from '../call-options.js';
 import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
 import { CallStream } from '../delivery/call-stream.js';
 import { callWithRetries } from '../retry/retrying.js';
 import type { Placement } from '../routing/placement.js';
+import { Hedging } from './hedging.js';
 import { ServiceDirectory } from './service-directory.js';
 
 /** The timeout is long because a service may have to call a bank or a mail server. */
 const ATTEMPT_MS = 30_000;
+/** A call also tries another process after this time, or after half of its timeout if that is shorter. */
+const HEDGE_MS = 2_500;
+/** The methods that are never hedged, because they may take long, and a concurrent attempt could send a message twice or race. */
+const LONG_CALLS: ReadonlySet<string> = new Set(
+  [NOTIFICATIONS.resend, ORDERS.eraseBuyer, PAYMENTS.payBackAgain].map(({ path }) => path),
+);
 
 export class ServiceCalls {
   readonly #directory: ServiceDirectory;
@@ -30,6 +38,7 @@ export class ServiceCalls {
   /**
    * @param request It is encoded again for each attempt, so `failed` may modify it.
    * @param failed Called for each failed attempt, unless the process does not implement the method.
+   * @param lastResort Replaces `request` in an attempt after which no other process is left to try.
    * @throws RailkvError SERVICES_AWAY.
    */
   ask<Q, DQ extends Q, R, DR extends R>(
@@ -37,21 +46,36 @@ export class ServiceCalls {
     request: Q,
     options: CallOptions,
     failed: (error: RailkvError) => void = () => {},
+    lastResort = request,
   ): Promise<DR> {
-    const deadline = this.context.commandDeadline(options);
+    const { context } = this;
+    const { path } = method;
+    const deadline = context.commandDeadline(options);
     const unsupported = new Set<string>();
-    return callWithRetries<DR>(this.context, deadline, {
+    const hedging = new Hedging<DR>(
+      context.env.clock,
+      Math.min(HEDGE_MS, deadline.timeoutMs / 2),
+      (address) => {
+        this.#directory.markFailed(address, false);
+        return context.budget.take(); // The budget keeps hedging from doubling the load of processes that are all overloaded.
+      },
+    );
+    return callWithRetries<DR>(context, deadline, {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
-        const address = await this.#directory.choose(method.path, tried, unsupported, deadline);
+        const address = await this.#directory.choose(path, tried, unsupported, deadline);
+        const hasOther = this.#directory.untried(path, tried).some((other) => other !== address);
+        const message = hasOther ? request : lastResort;
         return {
           address,
-          send: (attempt) => this.#send(address, method, request, attempt, unsupported),
+          send: (attempt) =>
+            hedging.attempt(address, hasOther && !LONG_CALLS.has(path), () =>
+              this.#send(address, method, message, attempt, unsupported),
+            ),
           learn: (error) => {
             // A process that lacks this method is not down, and the attempt had no effect.
-            if (unsupported.has(address)) this.context.directory.markAvailable(address);
-            else failed(error);
-            return false;
+            if (!unsupported.has(address)) failed(error);
+            return isNotReady(error); // Another process may be ready, so the call does not wait.
           },
         };
       },
@@ -68,9 +92,14 @@ export class ServiceCalls {
     options: CallOptions,
   ): AsyncGenerator<DR, void, undefined> {
     const deadline = this.context.commandDeadline(options);
-    const unsupported = new Set<string>();
+    const passed = new Set<string>();
+    let refusal: RailkvError | undefined;
     for (let begun = false; ; ) {
-      const address = await this.#directory.choose(method.path, unsupported, unsupported, deadline);
+      const address = await this.#directory
+        .choose(method.path, passed, passed, deadline)
+        .catch((error: unknown) => {
+          throw refusal ?? error;
+        });
       try {
         const attempt = deadline.attempt(this.context.metadata);
         for await (const answer of this.context.transport.serverStream(address, method, request, attempt)) {
@@ -80,8 +109,9 @@ export class ServiceCalls {
         return;
       } catch (error) {
         if (begun || !(error instanceof RailkvError)) throw error;
-        if (error.retry !== 'elsewhere' && error.reason !== 'NOT_IMPLEMENTED') throw error;
-        unsupported.add(address);
+        if (isNotReady(error)) refusal = error;
+        else if (error.retry !== 'elsewhere' && error.reason !== 'NOT_IMPLEMENTED') throw error;
+        passed.add(address);
       }
     }
   }
@@ -91,7 +121,7 @@ export class ServiceCalls {
     this.#streams.clear();
   }
 
-  /** Converts NOT_IMPLEMENTED to a retryable error, because a process may run only some of the services. */
+  /** Records the health of the process. Converts NOT_IMPLEMENTED to a retryable error, because a process may run only some of the services. */
   async #send<Q, DQ extends Q, R, DR extends R>(
     address: string,
     method: Method<Q, DQ, R, DR>,
@@ -100,8 +130,12 @@ export class ServiceCalls {
     unsupported: Set<string>,
   ): Promise<DR> {
     try {
-      return await this.#call(address, method, request, attempt);
+      const response = await this.#call(address, method, request, attempt);
+      this.#directory.markResponded(address);
+      return response;
     } catch (error) {
+      if (error instanceof RailkvError && (isGone(error) || isNotReady(error)))
+        this.#directory.markFailed(address, isGone(error));
       if (!isNotImplemented(error)) throw error;
       unsupported.add(address);
       this.#directory.markLacking(address, method.path);
@@ -149,6 +183,8 @@ export class ServiceCalls {
     return stream;
   }
 }
+
+const isGone = ({ reason }: RailkvError): boolean => reason === 'UNREACHABLE' || reason === 'SHUTTING_DOWN';
 
 const isNotImplemented = (error: unknown): boolean =>
   error instanceof RailkvError && error.reason === 'NOT_IMPLEMENTED';

@@ -1,5 +1,7 @@
 /** Types of the cluster API: nodes, routes, and the status that a node reports about itself. */
+
 import type { Epoch } from '../../proto/epoch.js';
+import type { RailkvError } from '../../proto/errors.js';
 import type { SalesMode } from '../../proto/placement-names.js';
 import type { KeyRange } from '../../proto/range-map.js';
 
@@ -60,6 +62,18 @@ export interface ServiceFault {
   readonly cause: string;
   /** The step that the operator should take. */
   readonly next: string;
+  /** For the kind `node-unreachable`, the id of that node. */
+  readonly node?: string;
+}
+
+/** Whether this client can use one node. */
+export interface NodeProbe {
+  /** The node's id. */
+  readonly nodeId: string;
+  /** The node's client address. */
+  readonly address: string;
+  /** Why the node cannot be used, such as UNREACHABLE or WRONG_CLUSTER. Absent if it can. */
+  readonly error?: RailkvError;
 }
 
 /** One member of a Raft group. */

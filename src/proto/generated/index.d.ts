@@ -21787,6 +21787,9 @@ export namespace railkv {
             /** ServiceFault next. */
             next: string;
 
+            /** ServiceFault node. */
+            node: string;
+
             /**
              * Creates a new ServiceFault instance using the specified properties.
              * @param [properties] Properties to set
@@ -21827,6 +21830,9 @@ export namespace railkv {
 
                 /** ServiceFault next */
                 next?: (string|null);
+
+                /** ServiceFault node */
+                node?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22718,6 +22724,9 @@ export namespace railkv {
             /** GetPlacedRequest skipProvider. */
             skipProvider: boolean;
 
+            /** GetPlacedRequest needsProvider. */
+            needsProvider: boolean;
+
             /** GetPlacedRequest onPhone. */
             onPhone: boolean;
 
@@ -22767,6 +22776,9 @@ export namespace railkv {
 
                 /** GetPlacedRequest skipProvider */
                 skipProvider?: (boolean|null);
+
+                /** GetPlacedRequest needsProvider */
+                needsProvider?: (boolean|null);
 
                 /** GetPlacedRequest onPhone */
                 onPhone?: (boolean|null);

@@ -55530,6 +55530,7 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [kind] ServiceFault kind
              * @property {string|null} [cause] ServiceFault cause
              * @property {string|null} [next] ServiceFault next
+             * @property {string|null} [node] ServiceFault node
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -55586,6 +55587,14 @@ export const railkv = $root.railkv = (() => {
             ServiceFault.prototype.next = "";
 
             /**
+             * ServiceFault node.
+             * @member {string} node
+             * @memberof railkv.v1.ServiceFault
+             * @instance
+             */
+            ServiceFault.prototype.node = "";
+
+            /**
              * Creates a new ServiceFault instance using the specified properties.
              * @function create
              * @memberof railkv.v1.ServiceFault
@@ -55623,6 +55632,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.cause);
                 if (message.next != null && message.next !== "")
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.next);
+                if (message.node != null && message.node !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.node);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -55692,6 +55703,15 @@ export const railkv = $root.railkv = (() => {
                                 message.next = value;
                             else
                                 delete message.next;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.node = value;
+                            else
+                                delete message.node;
                             continue;
                         }
                     }
@@ -57804,6 +57824,7 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [barcodes] GetPlacedRequest barcodes
              * @property {string|null} [returnUrl] GetPlacedRequest returnUrl
              * @property {boolean|null} [skipProvider] GetPlacedRequest skipProvider
+             * @property {boolean|null} [needsProvider] GetPlacedRequest needsProvider
              * @property {boolean|null} [onPhone] GetPlacedRequest onPhone
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -57877,6 +57898,14 @@ export const railkv = $root.railkv = (() => {
             GetPlacedRequest.prototype.skipProvider = false;
 
             /**
+             * GetPlacedRequest needsProvider.
+             * @member {boolean} needsProvider
+             * @memberof railkv.v1.GetPlacedRequest
+             * @instance
+             */
+            GetPlacedRequest.prototype.needsProvider = false;
+
+            /**
              * GetPlacedRequest onPhone.
              * @member {boolean} onPhone
              * @memberof railkv.v1.GetPlacedRequest
@@ -57928,6 +57957,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 12, wireType 0 =*/96).bool(message.skipProvider);
                 if (message.onPhone != null && message.onPhone !== false)
                     writer.uint32(/* id 20, wireType 0 =*/160).bool(message.onPhone);
+                if (message.needsProvider != null && message.needsProvider !== false)
+                    writer.uint32(/* id 30, wireType 0 =*/240).bool(message.needsProvider);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -58015,6 +58046,15 @@ export const railkv = $root.railkv = (() => {
                                 message.skipProvider = value;
                             else
                                 delete message.skipProvider;
+                            continue;
+                        }
+                    case 30: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.needsProvider = value;
+                            else
+                                delete message.needsProvider;
                             continue;
                         }
                     case 20: {

@@ -14,6 +14,7 @@ import {
 import { type StreamedMethod, takeCalls } from '../../edge/grpc/call-stream.js';
 import { decodeRequest, serverStreamHandler, unaryHandler } from '../../edge/grpc/method-handlers.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
+import type { RailkvError } from '../../proto/errors.js';
 import type { Caller } from '../../proto/principal.js';
 import {
   CALLS,
@@ -41,6 +42,8 @@ export interface ServicesServerParts extends CallListenerParts {
   readonly limits: CallListenerLimits & StreamLimits;
   /** Returns the current faults of the process. */
   readonly faults: () => readonly Fault[];
+  /** Returns the error for a call that needs a dependency which the process cannot reach now. */
+  readonly refusal?: (needs: 'nodes' | 'provider') => RailkvError | undefined;
   /** Returns when the process's certificate expires, in milliseconds since the epoch. */
   readonly certificateUntilMs?: (() => number) | undefined;
 }
@@ -53,7 +56,10 @@ export class ServicesServer {
   readonly #streams: BatchStreams;
   readonly #streamed: StreamedMethod[] = [];
 
-  constructor(parts: ServicesServerParts, { orders, payments, notifications, rooms }: ServedHere) {
+  constructor(
+    private readonly parts: ServicesServerParts,
+    { orders, payments, notifications, rooms }: ServedHere,
+  ) {
     const names = [
       ...(orders ? ['railkv.v1.Orders'] : []),
       ...(orders && rooms ? ['railkv.v1.Rooms'] : []),
@@ -121,7 +127,12 @@ export class ServicesServer {
       identifyPassengers: this.#serve(ORDERS.identifyPassengers, 'query', (...call) =>
         orders.identifyPassengers(...call),
       ),
-      get: this.#serve(ORDERS.get, 'query', (...call) => orders.get(...call)),
+      get: this.#serve(ORDERS.get, 'query', (caller, request, deadlineMs) => {
+        const refusal = request.skipProvider ? undefined : this.parts.refusal?.('provider');
+        if (refusal !== undefined && request.needsProvider) throw refusal;
+        if (refusal !== undefined) request.skipProvider = true;
+        return orders.get(caller, request, deadlineMs);
+      }),
       list: this.#serve(ORDERS.list, 'query', (...call) => orders.list(...call)),
       cancel: this.#serve(ORDERS.cancel, 'settle', (...call) => orders.cancel(...call)),
       quoteRefund: this.#serve(ORDERS.quoteRefund, 'query', (...call) => orders.quoteRefund(...call)),
@@ -140,12 +151,14 @@ export class ServicesServer {
   #paymentsHandlers(payments: PaymentsService, rooms: ServedHere['rooms']): Handlers<typeof PAYMENTS> {
     return {
       begin: this.#serve(PAYMENTS.begin, 'settle', async (caller, request, deadlineMs) => {
-        const begin = () => payments.begin(caller, request, deadlineMs);
+        const begin = async () => await this.#withProvider(payments).begin(caller, request, deadlineMs);
         // The name is checked first, because a buyer could otherwise hide an overload among calls under invented names.
         return await (rooms ? rooms.watchPayment(actingFor(caller, request.buyer).caller, begin) : begin());
       }),
-      look: this.#serve(PAYMENTS.look, 'query', (...call) => payments.look(...call)),
-      payBackAgain: this.#serve(PAYMENTS.payBackAgain, 'settle', (...call) => payments.payBackAgain(...call)),
+      look: this.#serve(PAYMENTS.look, 'query', (...call) => this.#withProvider(payments).look(...call)),
+      payBackAgain: this.#serve(PAYMENTS.payBackAgain, 'settle', (...call) =>
+        this.#withProvider(payments).payBackAgain(...call),
+      ),
       listDifferences: this.#serve(PAYMENTS.listDifferences, 'settle', (...call) =>
         payments.listDifferences(...call),
       ),
@@ -158,9 +171,16 @@ export class ServicesServer {
         this.#listener.handlers,
         PAYMENTS.reconcile,
         'settle',
-        ({ caller }, request) => payments.reconcile(caller, request),
+        ({ caller }, request) => this.#withProvider(payments).reconcile(caller, request),
       ),
     };
+  }
+
+  /** @throws RailkvError SERVER_BUSY if the process cannot reach the nodes or the provider. */
+  #withProvider(payments: PaymentsService): PaymentsService {
+    const refusal = this.parts.refusal?.('nodes') ?? this.parts.refusal?.('provider');
+    if (refusal !== undefined) throw refusal;
+    return payments;
   }
 
   #notificationsHandlers(notifications: NotificationsService): Handlers<typeof NOTIFICATIONS> {
@@ -176,9 +196,15 @@ export class ServicesServer {
   #serve<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
     method: Method<Request, Decoded, Response, DecodedResponse>,
     work: Work,
-    run: (caller: Caller, request: Decoded, deadlineMs: number) => Promise<Response>,
+    serve: (caller: Caller, request: Decoded, deadlineMs: number) => Promise<Response>,
   ): UntypedHandleCall {
     const { path, requestDeserialize, responseSerialize } = method;
+    const needsNodes = path !== MONITORING.serviceStatus.path;
+    const run: typeof serve = async (caller, request, deadlineMs) => {
+      const refusal = needsNodes ? this.parts.refusal?.('nodes') : undefined;
+      if (refusal !== undefined) throw refusal;
+      return await serve(caller, request, deadlineMs);
+    };
     if (STREAMED_CALLS.has(path))
       this.#streamed.push({
         path,

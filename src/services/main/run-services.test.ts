@@ -7,7 +7,7 @@ import { until } from '../../../test/until.js';
 import type { FollowOptions, RailkvClient } from '../../client/index.js';
 import { call, callerMetadata, testEnv } from '../../edge/grpc/testing.js';
 import { RailkvError } from '../../proto/errors.js';
-import { CLUSTER_METADATA, NOTIFICATIONS, ORDERS } from '../../proto/services.js';
+import { CLUSTER_METADATA, NOTIFICATIONS, ORDERS, PAYMENTS } from '../../proto/services.js';
 import type { Webhook } from '../services.js';
 import {
   type Notifications,
@@ -54,7 +54,7 @@ function clusterOf(clusterId: string, closed: string[] = [], host = '127.0.0.1')
   };
   const close = async (): Promise<void> => void closed.push('cluster');
   return {
-    cluster: { describe },
+    cluster: { describe, probe: async () => [] },
     rooms: { settings: async () => ({ revision: 1, rooms: [] }) },
     ledger: {
       follow: ({ address }: FollowOptions) => {
@@ -133,6 +133,31 @@ describe('a service process', () => {
     const health = (path: string): Promise<Response> => fetch(`http://${running.addresses.http}/${path}`);
     expect((await health('readyz')).status).toBe(200);
     expect(await (await health('metrics')).text()).toMatch(/^railkv_orders_placed_total 3$/m);
+  });
+
+  it('refuses payments without its provider, but still serves fares and stored orders', async () => {
+    const monitor = { isUnreachable: true, start() {}, async stop() {} };
+    const { payments, orders, notifications } = recording([]);
+    const running = await run({}, [], {
+      payments: (given) => ({ ...payments(given), monitor }),
+      orders: (...given) => ({
+        ...orders(...given),
+        get: async (_, { skipProvider }) => ({ price: skipProvider ? 1 : 2 }),
+      }),
+      notifications,
+    });
+    const client = clientOf(running);
+    const readiness = async (): Promise<string> =>
+      await (await fetch(`http://${running.addresses.http}/readyz`)).text();
+    const refusal = { reason: 'SERVER_BUSY', metadata: { not_ready: 'provider' } };
+    expect(await readiness()).toBe('the payment provider does not respond\n');
+    await expect(call(client, PAYMENTS.begin, {})).rejects.toMatchObject(refusal);
+    await expect(call(client, ORDERS.get, { needsProvider: true })).rejects.toMatchObject(refusal);
+    expect(await call(client, ORDERS.get, {})).toMatchObject({ price: 1 });
+    await call(client, ORDERS.fares, {});
+    monitor.isUnreachable = false;
+    expect(await readiness()).toBe('ready\n');
+    expect(await call(client, ORDERS.get, { needsProvider: true })).toMatchObject({ price: 2 });
   });
 
   it('advertises a reachable address to buyers and banks instead of a wildcard', async () => {

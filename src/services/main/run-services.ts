@@ -3,12 +3,14 @@
  * orders' outbox. It stores nothing on disk, so any number of processes can share the work, and a crash at any moment loses
  * nothing.
  */
+import { ClusterWatch } from '../../client/admin/cluster-watch.js';
 import type { Following, RailkvClient } from '../../client/index.js';
 import { formatAddress, isLoopback, isWildcardHost, parseAddress } from '../../edge/address.js';
 import { Admission, type AdmissionLimits } from '../../edge/admission/admission.js';
 import type { ClientSecurity } from '../../edge/grpc/call-listener.js';
 import { HttpServer, type Post } from '../../edge/http/http-server.js';
-import type { Env } from '../../env/env.js';
+import type { Env, Timer } from '../../env/env.js';
+import { fail } from '../../env/invariant.js';
 import { ORDERS } from '../../proto/services.js';
 import { ServicesServer, type ServicesServerParts } from '../grpc/services-server.js';
 import { ServicesMetrics } from '../http/metrics.js';
@@ -28,6 +30,7 @@ import type {
   Worker,
 } from '../services.js';
 import { type ConnectClusterOptions, connectCluster } from './connect-cluster.js';
+import { Readiness } from './readiness.js';
 
 export const SERVICE_NAMES = ['orders', 'payments', 'notifications'] as const;
 export type ServiceName = (typeof SERVICE_NAMES)[number];
@@ -41,11 +44,13 @@ export interface ServiceDependencies {
   readonly http: string;
 }
 
+type Monitor = Worker & { readonly isUnreachable: boolean };
+
 export type Payments = PaymentsService &
   TakesWebhooks &
   Partial<HasMetrics & HasFaults> &
   Worker &
-  ChecksPrices & { readonly monitor?: Worker };
+  ChecksPrices & { readonly monitor?: Monitor };
 export type Orders = OrdersService & Partial<HasMetrics & HasFaults & Worker>;
 export type Notifications = NotificationsService & Partial<HasMetrics & HasFaults> & Worker;
 
@@ -101,6 +106,9 @@ export async function runServices(
   }
 }
 
+/** How often the status of grpc.health.v1 is brought up to date with the readiness. */
+const SERVING_MS = 500;
+
 const hostOf = (address: string): string => parseAddress(address)?.host ?? '';
 /** Whether the address is reachable only from this machine. */
 const isHere = (address: string): boolean => isLoopback(hostOf(address));
@@ -125,7 +133,10 @@ class ServicesRun {
   readonly #http: HttpServer;
   readonly #webhooks: WebhookListener | undefined;
   /** Probes the payment providers. It also runs in a process that serves orders without payments. */
-  #monitor: Worker | undefined;
+  #monitor: Monitor | undefined;
+  #watch: ClusterWatch | undefined;
+  #readiness: Readiness | undefined;
+  #servingTimer: Timer | undefined;
   readonly #metrics: ServicesMetrics;
   readonly #admission: Admission;
   #railkv: RailkvClient | undefined;
@@ -151,12 +162,20 @@ class ServicesRun {
       nowMs: clock.monotonicMs,
       random: () => random.next(),
     });
-    const posted = (post: Post) => this.#made.payments && postedWebhook(this.#made.payments, post, env.log);
+    const takeWebhook: TakesWebhooks['takeWebhook'] = async (webhook, admit) => {
+      const refusal = this.#readiness?.refusal('nodes');
+      if (refusal !== undefined) throw refusal;
+      return await (this.#made.payments ?? fail('this process serves no payments')).takeWebhook(
+        webhook,
+        admit,
+      );
+    };
+    const posted = (post: Post) => this.#made.payments && postedWebhook({ takeWebhook }, post, env.log);
     if (options.webhookListener !== undefined && options.only.has('payments'))
       this.#webhooks = new WebhookListener(options.webhookListener, posted, env);
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: this.#metrics.contentType, text: await this.#metrics.text() }),
-      notReady: () => this.#notReady,
+      notReady: () => this.#whyNotReady(),
       posted,
     });
   }
@@ -186,6 +205,10 @@ class ServicesRun {
     // down, which can happen at any time.
     const recorder = orders && this.makers.fareRecorder?.(surroundings);
     await recorder?.record();
+    this.#watch = new ClusterWatch(railkv.cluster, env);
+    this.#watch.start();
+    const readiness = new Readiness(this.#watch, this.#monitor);
+    this.#readiness = readiness;
     const auditLog = env.log.child({}, { level: 'info' }); // audit records are written at every log level
     this.#listener = new ServicesServer(
       {
@@ -200,6 +223,7 @@ class ServicesRun {
         audit: (line) => auditLog.info({ ...line }, 'administrative action'),
         security: options.security,
         faults: () => this.#faults(),
+        refusal: (needs) => readiness.refusal(needs),
         certificateUntilMs: options.certificateUntilMs,
       },
       this.#made,
@@ -217,7 +241,7 @@ class ServicesRun {
       );
     else this.#registration = railkv.ledger.follow({ kinds: [], atOnce: 1, address }, async () => {});
     this.#notReady = undefined;
-    this.#listener.setServing(true);
+    this.#updateServing();
     const services = SERVICE_NAMES.filter((name) => options.only.has(name)).join(', ');
     env.log.info({ cluster: clusterId, services, client, http, webhooks }, 'services listening');
     return { env, addresses: { client, http, ...(webhooks && { webhooks }) }, stop: () => this.stop() };
@@ -251,14 +275,25 @@ class ServicesRun {
    */
   async #close(): Promise<void> {
     this.#notReady = 'the services are shutting down';
+    this.#watch?.stop();
+    this.#servingTimer?.cancel();
     await this.#registration?.stop();
     await Promise.all([this.#listener?.stop(), ...this.#working.map((worker) => worker.stop?.())]);
     await this.#railkv?.close();
     await Promise.all([this.#http.close(), this.#webhooks?.close(), this.#monitor?.stop()]);
   }
 
+  #whyNotReady(): string | undefined {
+    return this.#notReady ?? this.#readiness?.notReady();
+  }
+
+  #updateServing(): void {
+    this.#listener?.setServing(this.#whyNotReady() === undefined);
+    this.#servingTimer = this.env.clock.after(SERVING_MS, () => this.#updateServing());
+  }
+
   #faults(): Fault[] {
-    return this.#reporting.flatMap((each) => each?.faults?.() ?? []);
+    return [this.#readiness, ...this.#reporting].flatMap((each) => each?.faults?.() ?? []);
   }
 
   #figures(): MetricSample[] {

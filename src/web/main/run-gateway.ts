@@ -3,6 +3,7 @@
  * It stores nothing, so any number of gateways can serve one cluster, and a crash loses nothing.
  */
 import { randomBytes, X509Certificate } from 'node:crypto';
+import { ClusterWatch } from '../../client/admin/cluster-watch.js';
 import type { RailkvClient } from '../../client/index.js';
 import { HttpServer, type ServerCertificate } from '../../edge/http/http-server.js';
 import { describe } from '../../env/describe.js';
@@ -77,6 +78,7 @@ class GatewayRun {
   readonly #http: HttpServer;
   readonly #listeners: WebListener[] = [];
   readonly #clients: RailkvClient[] = [];
+  readonly #watches: ClusterWatch[] = [];
   #poller: ClusterPoller | undefined;
   #reload: Timer | undefined;
   #httpsUntilMs: number | undefined;
@@ -94,7 +96,8 @@ class GatewayRun {
     }));
     this.#http = new HttpServer({
       metrics: async () => ({ contentType: registry.contentType, text: await registry.metrics() }),
-      notReady: () => this.#notReady,
+      notReady: () =>
+        this.#notReady ?? this.#watches.find(({ notReady }) => notReady !== undefined)?.notReady,
     });
   }
 
@@ -120,6 +123,9 @@ class GatewayRun {
     const { clock, log } = this.env;
     const railkv = await site.connect();
     this.#clients.push(railkv);
+    const watch = new ClusterWatch(railkv.cluster, this.env);
+    this.#watches.push(watch);
+    watch.start();
     const settings = { ...site, trustedProxies, limits, certificate: this.#readCertificate() };
     const listener = await WebListener.open(settings, clock, this.#metrics);
     this.#listeners.push(listener);
@@ -188,6 +194,7 @@ class GatewayRun {
     this.#notReady = 'the gateway is shutting down';
     this.#reload?.cancel();
     this.#poller?.stop();
+    for (const watch of this.#watches) watch.stop();
     await Promise.all(this.#listeners.map((listener) => listener.close(DRAIN_MS)));
     await Promise.all([...this.#clients.map((client) => client.close()), this.#http.close()]);
   }

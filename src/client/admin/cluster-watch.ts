@@ -1,0 +1,67 @@
+/** Probes the nodes continuously, so that a service process or a gateway knows whether it is ready, and which nodes it cannot use. */
+import type { Env, Timer } from '../../env/env.js';
+import type { RailkvError } from '../../proto/errors.js';
+import type { ClusterApi } from '../api.js';
+
+/** The pause between two rounds of probes. It is shorter while a node fails, so that its return is noticed soon. */
+const PAUSE_MS = { calm: 2_000, failing: 500 } as const;
+/** A node is lost once its probes have failed for this long, so that a restart or one slow response does not count. */
+const LOST_MS = 4_000;
+
+export interface LostNode {
+  readonly nodeId: string;
+  readonly address: string;
+  readonly error: RailkvError;
+}
+
+export class ClusterWatch {
+  /** The nodes that this process cannot use. */
+  lost: readonly LostNode[] = [];
+  /** Why this process can use no node, or undefined if it can use one. */
+  notReady: string | undefined;
+  /** For each failing node, when its first failed probe began, in monotonic milliseconds. */
+  #failingSinceMs = new Map<string, number>();
+  #timer: Timer | undefined;
+  #stopped = false;
+
+  constructor(
+    private readonly cluster: Pick<ClusterApi, 'probe'>,
+    private readonly env: Pick<Env, 'clock' | 'log'>,
+  ) {}
+
+  /** Call it once the client has connected. The process counts as ready until the probes show otherwise. */
+  start(): void {
+    const pauseMs = this.#failingSinceMs.size === 0 ? PAUSE_MS.calm : PAUSE_MS.failing;
+    if (!this.#stopped) this.#timer = this.env.clock.after(pauseMs, () => void this.#probe());
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#timer?.cancel();
+  }
+
+  async #probe(): Promise<void> {
+    const { clock, log } = this.env;
+    const beganMs = clock.monotonicMs();
+    const probes = await this.cluster.probe();
+    if (this.#stopped) return;
+    const failing = probes.flatMap(({ error, ...node }) => (error ? [{ ...node, error }] : []));
+    const sinceMs = ({ nodeId }: LostNode): number => this.#failingSinceMs.get(nodeId) ?? beganMs;
+    this.lost = failing.filter((node) => isForeign(node) || clock.monotonicMs() - sinceMs(node) >= LOST_MS);
+    this.#failingSinceMs = new Map(failing.map((node) => [node.nodeId, sinceMs(node)]));
+    const notReady = this.lost.length === probes.length ? whyNotReady(this.lost) : undefined;
+    if (notReady !== undefined && this.notReady === undefined)
+      log.warn({ why: notReady }, 'lost the cluster');
+    if (notReady === undefined && this.notReady !== undefined) log.info({}, 'reached the cluster again');
+    this.notReady = notReady;
+    this.start();
+  }
+}
+
+export const isForeign = ({ error }: LostNode): boolean => error.reason === 'WRONG_CLUSTER';
+
+function whyNotReady(lost: readonly LostNode[]): string | undefined {
+  const foreign = lost.find(isForeign);
+  if (foreign === undefined) return lost[0] && `no node can be used: ${lost[0].error.message}`;
+  return `another cluster, ${foreign.error.metadata['cluster'] ?? 'whose id is unknown'}, responds at ${foreign.address}: if it is a restored cluster that replaces the old one, restart this process (services need its id in services.clusterId), and otherwise correct the addresses`;
+}
