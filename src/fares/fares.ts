@@ -28,6 +28,7 @@ export class Fares {
   readonly #pairs = new Map<string, PairFare[]>();
   readonly #positions = new Map<string, Position[]>();
   readonly #rates: ReadonlyMap<string, Rate>;
+  readonly #lineNames: ReadonlyMap<string, string>;
 
   /**
    * @param isSample True for railkv's sample fares. An unknown line in them is never taken for a mistyped name of an existing
@@ -47,6 +48,7 @@ export class Fares {
         append(this.#pairs, key(id, pair.from, pair.to, classKey(pair.class)), pair);
     for (const position of table.positions)
       for (const id of idsOf(position.line)) append(this.#positions, key(id, position.station), position);
+    this.#lineNames = new Map(names.lines.map(({ line, name }) => [line, name]));
     this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
   }
 
@@ -129,7 +131,10 @@ export class Fares {
   }
 
   #byFeed(journey: Journey): Quote | undefined {
-    const found = this.table.feed?.of(journey);
+    const named = (stop: FareStop) => ({ ...stop, feedNames: this.#names(stop) });
+    const lineName = this.#lineNames.get(journey.line);
+    const described = { ...journey, lineName, from: named(journey.from), to: named(journey.to) };
+    const found = this.table.feed?.of(described);
     if (found === undefined) return undefined;
     return 'why' in found ? { kind: 'missing', why: found.why } : { kind: 'fare', amount: found.amount };
   }

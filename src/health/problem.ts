@@ -25,6 +25,7 @@ export const PROBLEM_KINDS = [
   'timetable-ended',
   'nothing-on-sale',
   'window-short',
+  'ambiguous-trains',
   'search-failed',
   'orders-unattended',
   'money-late',

@@ -1,7 +1,9 @@
 /** Finds the reasons, other than failed nodes, why passengers cannot buy: a missing service, or a timetable with nothing on sale. */
 import { type Line, type RailkvClient, RailkvError } from '../client/index.js';
+import type { AmbiguousTrains } from '../proto/ambiguous-trains.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
+import { ambiguousProblems, findAmbiguous } from './ambiguous-trains.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view.js';
 import { type Blocker, findBlocker } from './on-sale.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
@@ -26,6 +28,8 @@ export interface SalesView extends OutboxView {
   readonly blocker: Blocker | RailkvError | undefined;
   /** Present if runs are on sale, but only for the next few days. */
   readonly emptyDates?: EmptyDates | undefined;
+  /** The trains that imports have not published, because they may already be on sale. */
+  readonly ambiguous?: readonly AmbiguousTrains[];
 }
 
 /** Adds the service processes and the state of the timetable to a view of the nodes. */
@@ -55,7 +59,7 @@ export async function viewSales(
       timeoutMs,
     });
     const emptyDates = blocker === undefined ? await findEmptyDates(client, lines, nowMs, call) : undefined;
-    return { ...known, lines, blocker, emptyDates };
+    return { ...known, lines, blocker, emptyDates, ambiguous: await findAmbiguous(client, nowMs, call) };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return { ...known, lines, blocker: error };
@@ -73,6 +77,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...serviceProblems([...view.services, ...(view.disconnected ?? [])]),
   ...expiringCertificates(view.services, clusterTimeMs(view)),
   ...timetableProblems(view),
+  ...ambiguousProblems(view.ambiguous),
 ];
 
 /** Whether passengers can buy only through the order and payment services. */

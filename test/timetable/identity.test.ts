@@ -1,8 +1,9 @@
 /** Tests that trains, stations and lines keep their published identity when a feed changes. */
 import { describe, expect, it } from 'vitest';
 import { renderTally, unpublishedAdvice } from '../../src/cli/commands/timetable/import-report.js';
-import { readAmbiguous } from '../../src/timetable/match/ambiguity-record.js';
+import { ambiguousProblems, findAmbiguous } from '../../src/health/ambiguous-trains.js';
 import type { Tally } from '../../src/timetable/publish/tally.js';
+import { DEFAULTS } from '../../src/timetable/testing/feeds.js';
 import { type Feed, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
 const NEXT_WEEK = '2026-12-08';
@@ -197,9 +198,12 @@ describe('an ambiguous train', () => {
       'u1 (08:05 from Stop A on 2026-12-01) may be the published train t1',
     );
     expect(unpublishedAdvice(tally).next).toContain('--match TRAIN=PUBLISHED');
-    expect([...(await readAmbiguous(railway.client.kv)).values()]).toMatchObject([
-      { line: 'main', count: 1 },
+    const problems = async (nowMs: number) =>
+      ambiguousProblems(await findAmbiguous(railway.client, nowMs, {}));
+    expect(await problems(DEFAULTS.nowMs)).toMatchObject([
+      { kind: 'ambiguous-trains', message: expect.stringContaining('u1 (08:05') },
     ]);
+    expect(await problems(Date.parse(NEXT_WEEK))).toEqual([]);
     expect(outcome(await railway.import(after, decide('mistyped')))).toBe('u1 ambiguous');
     const decided = await railway.import(after, decide('t2'));
     expect(outcome(decided)).toBe('t2 to 485, t1 missing');

@@ -77,5 +77,5 @@ function countJourneys(fares: FeedFares, plan: TimetablePlan): JourneyCounts {
 }
 
 const UNKNOWN_TRAIN = {
-  why: 'the route of the train is unknown, because --number-by and --line-by both replace its ids',
+  why: 'the feed has no trip with its times, its number or its route',
 };

@@ -8,15 +8,10 @@ import { formatAmount } from '../../client/currency.js';
 import { plural } from '../../text/format.js';
 import { type FeedSource, openFeed } from '../feed-source.js';
 import { TimetableError } from '../finding.js';
-import type { FareRules, LegTimes, NoPrice, Price, SoldFares } from './fare-rules.js';
+import type { FareRules, Leg, LegTimes, NoPrice, Price, SoldFares } from './fare-rules.js';
 import { readFaresV1 } from './fares-v1.js';
 import { readFaresV2 } from './fares-v2.js';
-import { FeedJourneys, type Journey } from './feed-journeys.js';
-
-export type TimedJourney = Journey & {
-  readonly from: Pick<LegTimes, 'departureMs'>;
-  readonly to: Pick<LegTimes, 'arrivalMs'>;
-};
+import { FeedJourneys, type Journey, type TrainLeg } from './feed-journeys.js';
 
 export interface FeedFares {
   readonly version: 1 | 2;
@@ -26,7 +21,7 @@ export interface FeedFares {
   /** The names of the stations at which the feed's trips call. */
   readonly stations: readonly string[];
   /** Returns one passenger's fare, or why the journey has none. The result is undefined for a journey of another timetable. */
-  of(journey: TimedJourney): Price | NoPrice | undefined;
+  of(journey: Journey): Price | NoPrice | undefined;
 }
 
 /** A file whose name only resembles one of these is an error, because ignoring a misnamed fare file could change prices. */
@@ -84,19 +79,37 @@ async function faresOf(feed: FeedSource, rules: FareRules, version: 1 | 2): Prom
     of(journey) {
       const legs = journeys.legsOf(journey);
       if (legs.length === 0) return undefined;
-      const found = legs.flatMap((leg) => {
-        const matches = rules.match(leg, {
-          departureMs: journey.from.departureMs,
-          arrivalMs: journey.to.arrivalMs,
-        });
-        return matches.length > 0 ? matches : [NO_RULE];
-      });
-      return agreedPrice(found, currency);
+      const times = { departureMs: journey.from.departureMs, arrivalMs: journey.to.arrivalMs };
+      return agreedPrice(
+        legs.map((leg) => priceOfLeg(rules, leg, times, currency)),
+        currency,
+      );
     },
   };
 }
 
 const NO_RULE: NoPrice = { why: 'no fare rule of the feed applies' };
+
+/** A journey across several trips of a through train costs the one fare that covers it on all their routes, or else the sum of their fares. */
+function priceOfLeg(rules: FareRules, leg: TrainLeg, times: LegTimes, currency: string): Price | NoPrice {
+  const priceOf = (each: Leg, at: LegTimes): Price | NoPrice => agreedPrice(rules.match(each, at), currency);
+  const { sections = [] } = leg;
+  const whole = priceOf(leg, times);
+  const isSame = (other: Price | NoPrice): boolean =>
+    'at' in whole ? 'at' in other && other.at === whole.at : whole !== NO_RULE;
+  if (sections.every(({ route }) => isSame(priceOf({ ...leg, route }, times)))) return whole;
+  const prices: Price[] = [];
+  for (const section of sections) {
+    const price = priceOf(section, {
+      departureMs: section.from === leg.from ? times.departureMs : undefined,
+      arrivalMs: section.to === leg.to ? times.arrivalMs : undefined,
+    });
+    if ('why' in price) return price;
+    prices.push(price);
+  }
+  const amount = prices.reduce((sum, price) => sum + price.amount, 0);
+  return { amount, currency, at: prices.map(({ at }) => at).join(' + ') };
+}
 
 function agreedPrice(found: readonly (Price | NoPrice)[], currency: string): Price | NoPrice {
   let agreed: Price | undefined;

@@ -1,9 +1,10 @@
 /** Formats the results of an import as text and JSON, with the next step. */
 
 import type { RunKey } from '../../../client/index.js';
+import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { describeAmbiguity, RESOLVE_AMBIGUITY } from '../../../timetable/match/ambiguity-record.js';
+import { describeAmbiguity } from '../../../timetable/match/ambiguity-record.js';
 import { IMPORT_REASON } from '../../../timetable/publish/plan-difference.js';
 import { nameOf } from '../../../timetable/publish/published-runs.js';
 import { refusedRuns, type Tally } from '../../../timetable/publish/tally.js';

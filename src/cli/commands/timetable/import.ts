@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { RailkvError } from '../../../client/index.js';
 import type { SoldFares } from '../../../fares/fare-table.js';
+import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
@@ -11,7 +12,6 @@ import { UsageError } from '../../../text/usage-error.js';
 import { exceededDays } from '../../../timetable/amend/cancellation-limit.js';
 import { previewChanges, type RunChanges } from '../../../timetable/amend/run-changes.js';
 import { checkFeedFares, type FareCoverage } from '../../../timetable/fares/fare-coverage.js';
-import { RESOLVE_AMBIGUITY } from '../../../timetable/match/ambiguity-record.js';
 import { matchFeed } from '../../../timetable/match/match-feed.js';
 import {
   type ExceededLimit,

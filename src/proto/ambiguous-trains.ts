@@ -1,0 +1,36 @@
+/**
+ * The plain keys in which an import records its ambiguous trains, so that `railkv status` can report them. There is one key for each
+ * date and line. The keys are not under `railkv/`, because the role `railway` may not write there.
+ */
+import { z } from 'zod';
+
+export const AMBIGUOUS_KEYS = {
+  from: 'railkv-timetable/ambiguous/',
+  to: 'railkv-timetable/ambiguous0',
+} as const;
+
+const schema = z.object({ line: z.string(), date: z.string(), count: z.number(), example: z.string() });
+export type AmbiguousTrains = z.output<typeof schema>;
+
+export const RESOLVE_AMBIGUITY =
+  'for each train, import its dates with --amend --match TRAIN=PUBLISHED if it is that published train, or with --match TRAIN=new if it is another train';
+
+/** Returns the records of a scan of `AMBIGUOUS_KEYS`, by key. A value that another program wrote is ignored. */
+export async function readAmbiguous(
+  pairs: AsyncIterable<{ readonly key: string; readonly value: Uint8Array }>,
+): Promise<ReadonlyMap<string, AmbiguousTrains>> {
+  const records = new Map<string, AmbiguousTrains>();
+  for await (const { key, value } of pairs) {
+    const record = schema.safeParse(parseJson(new TextDecoder().decode(value))).data;
+    if (record !== undefined) records.set(key, record);
+  }
+  return records;
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
