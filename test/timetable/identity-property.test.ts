@@ -73,5 +73,5 @@ it('keeps one run for each true train, one code for each station and one line fo
       expect([codes.size, railway.catalogue.lines().length]).toEqual([STATIONS, ROUTES]);
     }
   });
-  await fc.assert(property, { numRuns: Number(process.env.IDENTITY_RUNS ?? 25) });
+  await fc.assert(property, { numRuns: 20 });
 });

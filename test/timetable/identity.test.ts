@@ -141,6 +141,14 @@ describe('a train', () => {
     );
   });
 
+  it('keeps its number if a whole series moves by its interval', async () => {
+    const series = (first: number) =>
+      [0, 1, 2].map((at) => trip(`t${at}`, `A ${first + 10 * at}, B ${first + 10 * at + 30}`, `10${at}`));
+    expect(outcome(await (await railwayWith(series(480))).import({ trips: series(490) }))).toBe(
+      '100 to 490, 101 to 500, 102 to 510',
+    );
+  });
+
   it('is reported if it stays on sale under its former number', async () => {
     const tally = await (await railwayWith(NUMBERED)).import({
       trips: [trip('t1', EARLY, '201'), NUMBERED[1]!],

@@ -67,7 +67,7 @@ export class FeedJourneys {
   readonly #byId: ReadonlyMap<string, readonly FeedStation[]>;
   /** The calls by the time of day of their departure. */
   readonly #byDeparture: ReadonlyMap<number, readonly Call[]>;
-  readonly #dayStartsMs = new Map<number, number>();
+  readonly #dayStartsMs = new Map<string, number>();
 
   /** @param agencies The ids and names of the feed's agencies, after which lines can be named. */
   private constructor(
@@ -184,7 +184,7 @@ export class FeedJourneys {
   /** @returns seconds since the start of the local day, or NaN */
   #timeOfDay(atMs: number | undefined): number {
     if (atMs === undefined) return Number.NaN;
-    const startMs = entryOf(this.#dayStartsMs, Math.floor(atMs / QUARTER_HOUR_MS), () =>
+    const startMs = entryOf(this.#dayStartsMs, String(Math.floor(atMs / QUARTER_HOUR_MS)), () =>
       dayStartMs(dateIn(this.timezone, atMs), this.timezone),
     );
     return ((atMs - startMs) / 1_000 + DAY_S) % DAY_S;

@@ -97,6 +97,7 @@ class DayMatcher {
       ...parts.flatMap((part) => this.#evidenceFor(part)),
     ];
     this.#doubt(this.#pairExact());
+    this.#followShiftedNumbers();
     this.#pairChanged();
     const trains = given.flatMap((train) => (inParts.includes(train) ? this.#partsToKeep(train) : [train]));
     this.#doubtLeftovers(trains);
@@ -175,6 +176,30 @@ class DayMatcher {
     ];
     for (const test of tests) this.#pairs.settle(exact.filter(test));
     return this.#pairs.settle(exact);
+  }
+
+  /**
+   * If a series of trains is shifted by its interval, each has the old times of the next. The times alone would cancel the first
+   * run and add the last train, so the numbers decide if they explain the whole series.
+   */
+  #followShiftedNumbers(): void {
+    const { ofFeed, ofPublished } = this.#pairs;
+    const shifted = groupBy(
+      this.#evidence.filter(
+        (each) => each.byNumber && each.feed.hasNumber && each.isNear && each.published.isOwn,
+      ),
+      ({ published }) => [published],
+    );
+    for (const first of this.runs.filter((run) => !ofPublished.has(run))) {
+      const series: Evidence[] = [];
+      for (let run: PublishedRun | undefined = first; run !== undefined; ) {
+        const [next, ...others]: Evidence[] = shifted.get(run) ?? [];
+        if (next === undefined || others.length > 0 || series.includes(next)) break;
+        series.push(next);
+        run = ofFeed.get(next.feed);
+        if (run === undefined && series.length > 1) for (const each of series) this.#pairs.add(each);
+      }
+    }
   }
 
   #pairChanged(): void {
