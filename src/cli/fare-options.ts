@@ -1,5 +1,6 @@
 /** The options with which a railway names the fares that it sells, if its GTFS feed offers several for one journey. */
 import { Option } from 'commander';
+import type { SoldFares } from '../fares/fare-table.js';
 
 const collect = (id: string, earlier: readonly string[] = []): string[] => [...earlier, id];
 
@@ -10,4 +11,10 @@ export const soldFareOptions = (): Option[] => [
     "charge only this fare_product_id of a feed's fares (repeatable)",
   ).argParser(collect),
   new Option('--fare-medium <id>', "charge the prices for this fare_media_id of a feed's fares"),
+];
+
+/** Returns the options that pass the same choice to another command. */
+export const soldFareArguments = ({ fareProduct = [], fareMedium }: SoldFares): string[] => [
+  ...fareProduct.flatMap((id) => ['--fare-product', id]),
+  ...(fareMedium === undefined ? [] : ['--fare-medium', fareMedium]),
 ];

@@ -141,6 +141,11 @@ describe('a layout file that is wrong', () => {
       'l.yaml:4:18: layouts.one.coaches.0.coach: a coach is',
     ],
     ['has a coach number of four digits', file(COACH.replace('1', '1000')), 'coach numbers go from 1 to 999'],
+    [
+      'has its rows in quotes',
+      file(COACH.replace('2', '"2"')),
+      'rows: the number of rows is 1 to 99, without quotes',
+    ],
     ['has too many coaches', file(COACH.replace('1', '101-133')), '33 coaches, at most 32'],
     ['has no rules', `layouts:\n  one: { coaches: [${COACH}] }\n`, 'rules'],
     ['is no YAML', 'layouts: [', 'l.yaml:1:'],

@@ -73,11 +73,14 @@ const coachNumbers = z.string(NOT_A_COACH).transform((value, context): number[] 
   return Array.from({ length: last - first + 1 }, (_, at) => first + at);
 });
 
+const NOT_A_CLASS = 'a class is one word of 1 to 32 letters';
+const NOT_ROWS = `the number of rows is 1 to ${ROWS_MAX}, without quotes`;
+
 const coach = z
   .strictObject({
     coach: coachNumbers,
-    class: z.string().regex(/^[\p{L}\p{N}_-]{1,32}$/u, 'a class is one word of 1 to 32 letters'),
-    rows: z.int().min(1).max(ROWS_MAX),
+    class: z.string(NOT_A_CLASS).regex(/^[\p{L}\p{N}_-]{1,32}$/u, NOT_A_CLASS),
+    rows: z.int(NOT_ROWS).min(1, NOT_ROWS).max(ROWS_MAX, NOT_ROWS),
     letters,
     windows: letters.optional(),
     aisles: letters.optional(),

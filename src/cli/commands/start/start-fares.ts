@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import type { FareOrigin } from '../../../fares/fare-origin.js';
 import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { soldFareArguments } from '../../fare-options.js';
 import type { RememberedFeed } from './remembered-feed.js';
 
 export interface FareValues {
@@ -54,15 +55,8 @@ export const usesSandboxBank = ({ config }: ClusterFile): boolean =>
   (config.services?.payments?.provider ?? 'sandbox') === 'sandbox';
 
 /** Returns the options of `railkv services` that select these fares. Fares in the cluster file take precedence. */
-export function fareArguments(
-  { fares, isTrial, fareProduct = [], fareMedium }: FareOrigin,
-  { config }: ClusterFile,
-): string[] {
+export function fareArguments({ fares, isTrial, ...sold }: FareOrigin, { config }: ClusterFile): string[] {
   const origin =
     fares === undefined ? ['--no-fares'] : [isTrial === true ? '--trial-fares' : '--fares', resolve(fares)];
-  return [
-    ...(config.services?.fares === undefined ? origin : []),
-    ...fareProduct.flatMap((id) => ['--fare-product', id]),
-    ...(fareMedium === undefined ? [] : ['--fare-medium', fareMedium]),
-  ];
+  return [...(config.services?.fares === undefined ? origin : []), ...soldFareArguments(sold)];
 }

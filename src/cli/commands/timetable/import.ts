@@ -24,7 +24,7 @@ import { readSource } from '../../../timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { type Cli, examples } from '../../cli.js';
-import { soldFareOptions } from '../../fare-options.js';
+import { soldFareArguments, soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { noProgress, startProgress } from '../../output/progress.js';
@@ -54,6 +54,7 @@ interface Feed {
   readonly path: string;
   readonly plan: TimetablePlan;
   readonly fares: FareCoverage;
+  readonly sold: SoldFares;
 }
 
 const NOTES = `If an import is interrupted, run it again: it skips the runs that are already published. Trains and stations are recognised
@@ -124,7 +125,7 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   const consent = consentOf(values);
   const source = sourceOptions(path, { ...values, layout: layoutFor(values, invocation) }, terminal.now());
   const plan = await readSource({ ...source, lines: values.line, railway: flags.railway });
-  const feed = { path, plan, fares: await checkFeedFares(path, plan, values) };
+  const feed = { path, plan, sold: values, fares: await checkFeedFares(path, plan, values) };
   const { saleOf, warnings } = await saleSchedule(rules, plan, source.encoding);
   for (const warning of warnings) invocation.note(`warning: ${warning}\n`);
   const how = { ...flags, saleOf, decisions: decisionsOf(values.match ?? [], plan) };
@@ -287,10 +288,11 @@ async function checkAgainstCluster(
   }
 }
 
-function renderFeed({ path, plan, fares }: Feed): string {
+function renderFeed({ path, plan, fares, sold }: Feed): string {
+  const words = [path, ...soldFareArguments(sold)].map(shellWord).join(' ');
   const use =
     fares.kind === 'usable'
-      ? [`to charge them, run the order service with the feed: railkv services --fares ${shellWord(path)}`]
+      ? [`to charge them, run the order service with the feed: railkv services --fares ${words}`]
       : [];
   const lines = fares.kind === 'none' ? [] : [...describeFares(fares), ...use];
   return `${renderOutline(plan)}${lines.map((line) => `${line}\n`).join('')}`;

@@ -17,14 +17,14 @@ const CANDIDATES_MAX = 24;
 
 /** Journeys that can be bought, which a visitor who knows no station can open with one click. */
 export class Starters {
+  /** The candidates have their own cache, so that an outage of the order service does not repeat the costly search for them. */
+  readonly #candidates: LoadCache<readonly SampleJourney[]>;
   readonly #cache: LoadCache<readonly SampleJourney[]>;
 
   constructor(private readonly shop: Shop) {
-    this.#cache = new LoadCache(shop.gateway.clock, {
-      ttlMs: JOURNEYS_MS,
-      bytesMax: 65_536,
-      bytesOf: () => 1,
-    });
+    const options = { ttlMs: JOURNEYS_MS, bytesMax: 65_536, bytesOf: () => 1 };
+    this.#candidates = new LoadCache(shop.gateway.clock, options);
+    this.#cache = new LoadCache(shop.gateway.clock, options);
   }
 
   /**
@@ -41,11 +41,16 @@ export class Starters {
     }
   }
 
-  async #load(): Promise<readonly SampleJourney[]> {
+  async #loadCandidates(): Promise<readonly SampleJourney[]> {
     const journeys = await this.shop.gateway.railkv.tickets.sampleJourneys({ limit: CANDIDATES_MAX });
     // An empty list is thrown as an error, because the cache keeps an error for only a second. Journeys then appear as soon as
     // the first trains are published.
     if (journeys.length === 0) throw new RailkvError('RUN_NOT_FOUND', 'no train will run');
+    return journeys;
+  }
+
+  async #load(): Promise<readonly SampleJourney[]> {
+    const journeys = await this.#candidates.get('', () => this.#loadCandidates());
     const found: SampleJourney[] = [];
     for (let at = 0; at < journeys.length && found.length < JOURNEYS_SHOWN; at += JOURNEYS_SHOWN) {
       const batch = journeys.slice(at, at + JOURNEYS_SHOWN);
