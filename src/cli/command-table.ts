@@ -20,6 +20,8 @@ const COMMANDS: Readonly<Record<string, () => Promise<AddCommand>>> = {
   maintenance: async () => (await import('./commands/maintenance.js')).addMaintenance,
   config: async () => (await import('./commands/config/config.js')).addConfig,
   cert: async () => (await import('./commands/cert/cert.js')).addCert,
+  deploy: async () => (await import('./commands/deploy/deploy.js')).addDeploy,
+  install: async () => (await import('./commands/deploy/install.js')).addInstall,
   init: async () => (await import('./commands/init.js')).addInit,
   serve: async () => (await import('./commands/serve.js')).addServe,
   services: async () => (await import('./commands/services/services.js')).addServices,

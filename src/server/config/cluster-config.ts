@@ -3,10 +3,8 @@
  *
  * The file only bootstraps a cluster. Once the cluster runs, its replicated state defines the members and quorums.
  */
-import { isCollection, isMap, isScalar, LineCounter, type ParsedNode, parseDocument } from 'yaml';
-import type { z } from 'zod';
 import type { SalesMode } from '../../proto/placement-names.js';
-import { type Complaint, ConfigError } from './config-error.js';
+import { ConfigDocument } from './config-document.js';
 import { crossChecks } from './cross-checks.js';
 import { DEFAULT_LIMITS, type Limits } from './limits.js';
 import { clusterSchema, type LOG_LEVELS, type RawCluster } from './schema.js';
@@ -61,45 +59,26 @@ export interface ClusterConfig {
   readonly web: ConfiguredWeb | undefined;
 }
 
-type Path = readonly (string | number)[];
-
-/** Finds the line and column of a path's key or value in the text. */
-type Locate = (path: Path, what: 'key' | 'value') => { line: number; column: number };
-
 /** @throws ConfigError With all errors that were found, in file order. */
 export function parseClusterConfig(text: string, file: string): ClusterConfig {
-  const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
-  const syntax = [...document.errors, ...document.warnings].map((problem): Complaint => {
-    const { line, col } = lines.linePos(problem.pos[0]);
-    return { file, line, column: col, path: '', message: `is not valid YAML: ${problem.message}` };
-  });
-  if (syntax.length > 0) throw new ConfigError(syntax);
-  if (document.contents === null)
-    throw new ConfigError([
-      { file, line: 1, column: 1, path: '', message: 'the file is empty: see docs/configuration.md' },
-    ]);
+  const document = new ConfigDocument(text, file);
+  if (document.has(['deploy'])) document.refuse([{ path: ['deploy'], at: 'key', message: FOR_DEPLOY }]);
+  return clusterConfigOf(document, document.data);
+}
 
-  const locate = locator(document.contents, lines);
-  const parsed = clusterSchema.safeParse(document.toJS());
-  if (!parsed.success) {
-    const found = parsed.error.issues.flatMap(findings).map((finding) => {
-      const missing = finding.path.length > 0 && !document.hasIn(finding.path);
-      return missing ? { ...finding, message: `is missing: it ${finding.message}` } : finding;
-    });
-    throw complaints(file, found, locate);
-  }
-  const raw = parsed.data;
+const FOR_DEPLOY =
+  "is read only by railkv deploy: use the cluster file that it wrote for this machine, /etc/railkv/cluster.yaml, or the one in the operator's folder (docs/deploy.md)";
+
+/**
+ * @param data The content of `document`, to which the caller may have added keys.
+ * @throws ConfigError
+ */
+export function clusterConfigOf(document: ConfigDocument, data: unknown): ClusterConfig {
+  const raw = document.parse(clusterSchema, data);
   const ackQuorum = raw.cluster.ackQuorum ?? Math.floor(raw.cluster.replicas / 2) + 1;
   const limits = Object.freeze({ ...DEFAULT_LIMITS, ...definedOf(raw.limits) });
-  const crossed = crossChecks(raw, ackQuorum, limits);
-  if (crossed.length > 0)
-    throw complaints(
-      file,
-      crossed.map(({ path, message }) => ({ path, message, at: 'value' as const })),
-      locate,
-    );
-  return freeze(raw, ackQuorum, limits, file);
+  document.refuse(crossChecks(raw, ackQuorum, limits));
+  return freeze(raw, ackQuorum, limits, document.file);
 }
 
 export function findNode(config: ClusterConfig, id: string): ConfiguredNode | undefined {
@@ -143,56 +122,6 @@ function freeze(raw: RawCluster, ackQuorum: number, limits: Limits, file: string
 function defaultPlacementCount(nodes: number): number {
   if (nodes <= 2) return nodes;
   return nodes < 5 ? 3 : 5;
-}
-
-interface Finding {
-  readonly path: Path;
-  readonly message: string;
-  /** Which part of the entry is wrong. */
-  readonly at: 'key' | 'value';
-}
-
-function findings(issue: z.core.$ZodIssue): Finding[] {
-  const path = issue.path.filter((part) => typeof part !== 'symbol');
-  if (issue.code !== 'unrecognized_keys') return [{ path, message: issue.message, at: 'value' }];
-  return issue.keys.map((key) => ({
-    path: [...path, key],
-    message: 'is not a key that railkv knows: correct or remove it (docs/configuration.md lists them all)',
-    at: 'key',
-  }));
-}
-
-function complaints(file: string, found: readonly Finding[], locate: Locate): ConfigError {
-  const all = found.map(({ path, message, at }): Complaint => {
-    const { line, column } = locate(path, at);
-    return { file, line, column, path: path.join('.'), message };
-  });
-  all.sort((a, b) => a.line - b.line || a.column - b.column);
-  return new ConfigError(all);
-}
-
-/** A path that is missing from the file is reported at its nearest existing parent. */
-function locator(root: ParsedNode | null, lines: LineCounter): Locate {
-  return (path, what) => {
-    let node: unknown = root;
-    let offset = root?.range[0] ?? 0;
-    for (const [depth, part] of path.entries()) {
-      if (!isCollection(node)) break;
-      if (what === 'key' && depth === path.length - 1 && isMap(node)) {
-        const key = node.items.find(
-          (item) => isScalar(item.key) && String(item.key.value) === String(part),
-        )?.key;
-        offset = isScalar(key) ? (key.range?.[0] ?? offset) : offset;
-        break;
-      }
-      node = node.get(part, true);
-      const range = (node as ParsedNode | undefined)?.range;
-      if (!range) break;
-      offset = range[0];
-    }
-    const { line, col } = lines.linePos(offset);
-    return { line, column: col };
-  };
 }
 
 function definedOf<T extends object>(object: T): { [K in keyof T]?: Exclude<T[K], undefined> } {

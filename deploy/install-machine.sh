@@ -1,0 +1,37 @@
+#!/bin/sh
+# Installs this folder, which `railkv deploy` wrote for one machine. Run it as root on that machine, which needs Node.js.
+# It unpacks railkv and runs `railkv install`, whose options it accepts (--help lists them). Running it again is safe.
+set -eu
+umask 022
+# `railkv deploy` fills in the directory under /opt and the package's path in it. They stay empty if the folder has no program.
+program=
+package=
+
+folder=$(cd "$(dirname "$0")" && pwd)
+root=${RAILKV_ROOT:-}
+previous=
+for argument in "$@"; do
+  case $previous in --root) root=$argument ;; esac
+  case $argument in --root=*) root=${argument#--root=} ;; esac
+  previous=$argument
+done
+fail() { echo "error: $1" >&2; exit 2; }
+
+[ -n "$root" ] || [ "$(id -u)" -eq 0 ] || fail "only root can install railkv: use sudo, or install under another directory with --root"
+command -v node > /dev/null || fail "node is not on the PATH: install Node.js 20.11 or later"
+if [ -z "$program" ]; then
+  [ -x "$root/usr/local/bin/railkv" ] || fail "this folder has no program, and $root/usr/local/bin/railkv is missing: install railkv there, or run railkv deploy without --no-program"
+  exec "$root/usr/local/bin/railkv" install "$folder" "$@"
+fi
+
+target=$root/opt/$program
+if [ ! -d "$target" ]; then
+  rm -rf "$target.partial"
+  mkdir -p "$target.partial"
+  tar -xzf "$folder/program.tgz" -C "$target.partial" --no-same-owner || fail "$folder/program.tgz cannot be unpacked: check the free space, and copy the folder again"
+  chmod -R a+rX,go-w "$target.partial"
+  chmod a+x "$target.partial/$package/dist/src/cli/main.js"
+  sync -f "$target.partial"
+  mv "$target.partial" "$target"
+fi
+exec node "$target/$package/dist/src/cli/main.js" install "$folder" "$@"

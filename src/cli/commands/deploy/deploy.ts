@@ -1,0 +1,207 @@
+/** `railkv deploy`: writes a complete folder for each machine from one cluster file. */
+import { join, relative, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type Command, Option } from 'commander';
+import type { Deployment } from '../../../deploy/plan/deployment.js';
+import type { CreateData } from '../../../deploy/plan/first-start.js';
+import type { FolderChanges } from '../../../deploy/plan/output-folder.js';
+import { type DeployReport, writeDeployment } from '../../../deploy/plan/write-deployment.js';
+import { loadFares } from '../../../fares/fare-folder.js';
+import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
+import { FileError } from '../../../text/file-error.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { TextFileError } from '../../../text/text-file.js';
+import { isoIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { type Cli, examples } from '../../cli.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { outputOption } from '../../options.js';
+import { renderTable, right } from '../../output/table.js';
+import { packageRoot } from '../../package-root.js';
+import { validityOf } from '../cert/cert-options.js';
+import { restoreSnapshot } from '../snapshot/restore.js';
+
+interface DeployValues {
+  readonly config?: string;
+  readonly out: string;
+  readonly days: string;
+  readonly renew?: true;
+  readonly restore?: string;
+  readonly adopt?: string;
+  readonly program: boolean;
+  readonly dryRun?: true;
+}
+
+const NOTES = `It writes FOLDER/machines/HOST for each machine, FOLDER/operator with the credentials for your own commands, and FOLDER/authority
+with the CAs and secrets. Back up authority, and never copy it to a machine. Copy each machine's folder there with any tool, and run its
+install.sh. The command itself contacts no machine.
+Run it again after you change the cluster file or upgrade railkv. It renews a certificate whose address has changed or that has less than
+a third of its validity left, and it never replaces a secret or a data directory. A node that is new in the file joins the running cluster.
+docs/deploy.md has an example of the file, and the steps of each procedure.`;
+
+export function addDeploy(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('deploy')
+    .helpGroup('Cluster:')
+    .description('Write a folder for each machine, with its configuration, certificates, data and units.')
+    .option('--config <file>', 'the cluster file (default: cluster.yaml here)')
+    .option('--out <folder>', 'the folder to write; use the same one every time', 'site')
+    .option('--dry-run', 'show what would change, and write nothing')
+    .option('--renew', 'renew all certificates now')
+    .option('--days <number>', 'validity of new certificates in days', '365')
+    .option('--restore <snapshot>', 'replace the cluster with a new one that has the data of this snapshot')
+    .addOption(
+      new Option(
+        '--adopt <cluster-id>',
+        'take over a cluster that was set up by hand, whose CAs are in FOLDER/authority',
+      ).conflicts('restore'),
+    )
+    .option('--no-program', 'leave railkv itself out, because the machines have it at /usr/local/bin/railkv');
+  outputOption(command)
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv deploy',
+          'railkv deploy --renew --dry-run',
+          'railkv deploy --config main.yaml --out /secure/main',
+          'railkv deploy --restore backup-2026-12-01',
+        ],
+        NOTES,
+      ),
+    )
+    .action((values: DeployValues) =>
+      cli.run(command, 'reads', async (invocation) => {
+        const { host, terminal } = invocation;
+        if (values.adopt !== undefined && !/^[A-Za-z0-9][\w.-]*$/.test(values.adopt))
+          throw new UsageError(
+            `'${values.adopt}' is not a valid cluster id`,
+            'use the id that railkv status shows',
+          );
+        const report = await writeDeployment({
+          file: values.config ?? DEFAULT_CONFIG,
+          output: values.out,
+          packageRoot: packageRoot(fileURLToPath(import.meta.url)),
+          version: host.version,
+          validity: validityOf(values, terminal.now()),
+          renewsAll: values.renew === true,
+          withProgram: values.program,
+          isDryRun: values.dryRun === true,
+          restore: values.restore === undefined ? undefined : restoreOf(invocation, values.restore),
+          adopt: values.adopt,
+          checkContents: checkFares,
+        });
+        return resultOf(report, values, invocation);
+      }),
+    );
+}
+
+function restoreOf(invocation: Invocation, snapshot: string): CreateData {
+  return async (config) =>
+    String(Object((await restoreSnapshot(invocation, snapshot, { config })).json).clusterId);
+}
+
+async function checkFares({ config, processes, base }: Deployment): Promise<void> {
+  const fares = config.services?.fares;
+  if (fares === undefined || processes.services.length === 0) return;
+  await loadFares(resolve(base, fares)).catch((error: unknown) => {
+    if (!(error instanceof FileError || error instanceof TextFileError)) throw error;
+    throw new UsageError(error.message, 'correct the fares, because the services would not start with them');
+  });
+}
+
+const countOf = ({ added, changed, removed }: FolderChanges): number =>
+  added.length + changed.length + removed.length;
+
+function resultOf(report: DeployReport, values: DeployValues, invocation: Invocation): Result {
+  const { clusterId, credentials, machines, removedMachines, operator, listeners, notes } = report;
+  const until = (ms: number): string => isoIn(invocation.timezone, ms);
+  return {
+    human: humanOf(report, values, invocation),
+    aside: notes.map((note) => `note: ${note}\n`).join(''),
+    ...nextOf(report, values),
+    json: {
+      clusterId: clusterId ?? null,
+      dryRun: values.dryRun === true,
+      credentials: credentials.map(({ name, change, why }) => ({ name, change, why: why ?? null })),
+      machines: machines.map(({ firstStarts, ...machine }) => ({
+        ...machine,
+        firstStarts: firstStarts.map(({ node, by, untilMs }) => ({ node, by, until: until(untilMs) })),
+      })),
+      removedMachines,
+      operator: { folder: resolve(values.out, 'operator'), ...operator },
+      ports: listeners.map(({ machine, host, port, serves, from }) => ({
+        machine,
+        host,
+        port,
+        serves,
+        from,
+      })),
+      notes,
+    },
+  };
+}
+
+function humanOf(
+  report: DeployReport,
+  { dryRun, out }: DeployValues,
+  { colours, terminal, timezone }: Invocation,
+): string {
+  const { clusterId = '(new)', credentials, machines, removedMachines, operator, listeners } = report;
+  const created = credentials.filter(({ change }) => change === 'created').map(({ name }) => name);
+  const describe = (changes: FolderChanges, isNew: boolean): string[] => {
+    if (isNew) return [`    new, ${plural(changes.added.length, 'file')}`];
+    if (countOf(changes) === 0) return ['    unchanged'];
+    return (['added', 'changed', 'removed'] as const).flatMap((kind) =>
+      changes[kind]
+        .filter((path) => path !== 'machine.json' || countOf(changes) === 1)
+        .map((path) => `    ${kind} ${path}`),
+    );
+  };
+  const lines = [
+    `cluster ${clusterId} in ${out}${dryRun ? ': this is a dry run, and nothing was written' : ''}`,
+    ...(created.length === 0 ? [] : [`  authority: created ${created.join(', ')}`]),
+    ...credentials.flatMap(({ name, why }) =>
+      why === undefined ? [] : `  authority: renewed the ${name}, because ${why}`,
+    ),
+    ...machines.flatMap((machine) => [
+      `  machines/${machine.name}: ${machine.roles.join(', ')}`,
+      ...describe(machine, machine.added.includes('machine.json')),
+      ...machine.firstStarts.map(
+        ({ node, by, untilMs }) =>
+          `    ${node} can ${by === 'join' ? 'join the cluster' : 'start from its initial data'} once, until ${isoIn(timezone, untilMs)}`,
+      ),
+    ]),
+    ...removedMachines.map((name) => `  machines/${name}: removed; stop the units on that machine yourself`),
+    '  operator: the credentials for your own commands',
+    ...describe(operator, operator.added.includes('env')),
+  ];
+  const rows = machines
+    .flatMap(({ name }) => listeners.filter(({ machine }) => machine === name))
+    .map(({ machine, port, serves, from }) => [machine, String(port), serves, from]);
+  return `${lines.join('\n')}\n\n${renderTable(['MACHINE', right('TCP PORT'), 'SERVES', 'OPEN IT TO'], rows, colours, terminal.columns)}`;
+}
+
+function nextOf(
+  { machines, createsData }: DeployReport,
+  { dryRun, out, restore }: DeployValues,
+): Pick<Result, 'next'> {
+  const changed = machines.filter((machine) => countOf(machine) > 0).map(({ name }) => name);
+  if (changed.length === 0) return {};
+  if (dryRun) return { next: 'run the command again without --dry-run' };
+  const path = (name: string): string =>
+    shellWord(resolve(out) === out ? join(out, name) : `./${relative('.', join(out, name))}`);
+  const install = restore === undefined ? 'install.sh' : 'install.sh --replace-data --restart';
+  const steps = [
+    `copy ${path('machines')}/HOST to ${changed.join(', ')}, and run its ${install} there as root`,
+    ...(createsData
+      ? [
+          `back up ${path('authority')}, and keep it off the machines`,
+          `for your own commands, run: . ${path('operator/env')}`,
+        ]
+      : []),
+    ...(restore === undefined ? [] : ['then follow the remaining steps of a restore: docs/deploy.md']),
+  ];
+  return { next: steps.join('\n') };
+}

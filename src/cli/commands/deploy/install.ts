@@ -1,0 +1,183 @@
+/** `railkv install`: installs a folder that `railkv deploy` wrote. The folder's install.sh unpacks railkv and runs this command. */
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import { RailkvError } from '../../../client/index.js';
+import {
+  type InstallOptions,
+  type InstallReport,
+  installMachine,
+} from '../../../deploy/install/install-machine.js';
+import type { MachineManifest, ManifestNode } from '../../../deploy/machine-manifest.js';
+import { nodeOf, readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { plural } from '../../../text/format.js';
+import { type Cli, examples } from '../../cli.js';
+import type { CliHost } from '../../host.js';
+import type { Result } from '../../invocation.js';
+import { outputOption } from '../../options.js';
+import { joinNode } from '../join/join-node.js';
+import { readFileJoin } from '../start/file-node.js';
+
+interface InstallValues {
+  readonly restart?: true;
+  readonly replaceData?: true;
+  readonly token?: string;
+  readonly root?: string;
+  readonly systemctl?: string;
+}
+
+/** How long a first installation waits for the other nodes, which are usually not running yet. */
+const ASK_MS = 3_000;
+const READY_MS = 120_000;
+
+const NOTES = `Run it as root, usually through the install.sh of the folder. It creates the user railkv, writes /etc/railkv and the systemd units, puts
+the data of a new node into /var/lib/railkv or joins the node to its cluster, and starts the units that are not running.
+Running it again is safe. It never replaces a node's data, and it refuses to start a node whose data is lost.
+Under --root, the paths in the units start with that directory, no user is created, and the machine's systemd is not called.`;
+
+export function addInstall(parent: Command, cli: Cli): void {
+  const command = parent
+    .command('install')
+    .helpGroup('Cluster:')
+    .description("Install a machine's folder that railkv deploy wrote.")
+    .argument('<folder>', 'the copy of the folder on this machine')
+    .option('--restart', "restart this machine's processes one at a time; do this on one machine at a time")
+    .option('--replace-data', "after a restore: stop the nodes, and move the old cluster's data aside")
+    .option('--token <file>', "an operator's token for a node that joins, if the folder's token has expired")
+    .option('--root <directory>', 'install under this directory instead of / (env RAILKV_ROOT)')
+    .addOption(
+      new Option('--systemctl <program>', 'run this program instead of systemctl (env RAILKV_SYSTEMCTL)'),
+    );
+  outputOption(command)
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv install /root/railkv',
+          'railkv install /root/railkv --restart',
+          'railkv install site/machines/m1 --root /tmp/trial',
+        ],
+        NOTES,
+      ),
+    )
+    .action((path: string, values: InstallValues) =>
+      cli.run(command, 'changes', async ({ host, terminal }) => {
+        const folder = resolve(path);
+        const report = await installMachine({
+          folder,
+          root: values.root ?? (terminal.env['RAILKV_ROOT'] || undefined),
+          systemctl: values.systemctl ?? (terminal.env['RAILKV_SYSTEMCTL'] || undefined),
+          nowMs: terminal.now(),
+          restarts: values.restart === true,
+          replacesData: values.replaceData === true,
+          token: values.token,
+          cluster: clusterOf(host, folder),
+        });
+        return resultOf(report);
+      }),
+    );
+}
+
+const seedsFor = ({ client }: ManifestNode, { seeds }: MachineManifest): string[] =>
+  seeds.filter((seed) => seed !== client);
+
+function clusterOf(host: CliHost, folder: string): InstallOptions['cluster'] {
+  const ca = join(folder, 'etc/certs/client-ca.crt');
+  /** Asks one node, and treats a node that gives no response as one that knows nothing. */
+  const hasHeard = async (seed: string, id: string, clusterId: string, token: string): Promise<boolean> => {
+    const call = { timeoutMs: ASK_MS };
+    try {
+      const client = await host.connect({
+        seeds: [seed],
+        caller: 'install',
+        readTimeoutMs: ASK_MS,
+        tls: { ca: readFileSync(ca, 'utf8') },
+        token,
+      });
+      try {
+        const cluster = await client.cluster.describe(call);
+        const asked = cluster.nodes.find(({ clientAddress }) => clientAddress === seed);
+        if (cluster.clusterId !== clusterId || asked === undefined) return false;
+        const { peers } = await client.cluster.nodeStatus(asked.nodeId, call);
+        return peers.some(({ nodeId, heard }) => nodeId === id && heard);
+      } finally {
+        await client.close();
+      }
+    } catch (error) {
+      if (error instanceof RailkvError) return false;
+      throw error;
+    }
+  };
+  return {
+    async isKnownToPeers(node, manifest, token) {
+      const heard = await Promise.all(
+        seedsFor(node, manifest).map((seed) => hasHeard(seed, node.id, manifest.clusterId, token)),
+      );
+      return heard.includes(true);
+    },
+    async join(node, manifest, clusterFile, token) {
+      const file = readClusterFile(clusterFile);
+      const request = readFileJoin(
+        { join: seedsFor(node, manifest).join(), ca, token },
+        file,
+        nodeOf(file, node.id),
+      );
+      await joinNode(request, host, file);
+    },
+    async awaitReady({ id, http }) {
+      const { terminal } = host;
+      for (const untilMs = terminal.now() + READY_MS; terminal.now() < untilMs; await terminal.pause(500)) {
+        const response = await fetch(`http://${http}/readyz`, { signal: AbortSignal.timeout(ASK_MS) }).catch(
+          () => undefined,
+        );
+        await response?.body?.cancel();
+        if (response?.ok) return;
+      }
+      throw new CommandFailed(
+        'UNAVAILABLE',
+        `${id} is not ready ${READY_MS / 1_000} s after its restart, so no further process was restarted`,
+        {
+          exitCode: EXIT.unavailable,
+          next: `read its log (journalctl -u railkv@${id}), and restart no other node until railkv status reports no problem`,
+        },
+      );
+    },
+  };
+}
+
+const DATA = {
+  kept: 'keeps its data',
+  initialised: 'has its initial data',
+  joined: 'has joined the cluster',
+} as const;
+
+function resultOf({ hasSystemd, unitDirectory, ...report }: InstallReport): Result {
+  const { machine, clusterId, changed, nodes, units, removedUnits, restarted, needsRestart } = report;
+  const listed = (what: string, names: readonly string[]): string[] =>
+    names.length === 0 ? [] : [`  ${what} ${names.join(', ')}`];
+  const lines = [
+    `installed ${machine} of cluster ${clusterId}: ${plural(changed.length, 'file')} changed`,
+    ...nodes.map(
+      ({ id, data, replaced }) =>
+        `  ${id} ${DATA[data]}${replaced === undefined ? '' : `; the old data is in ${replaced}`}`,
+    ),
+    ...listed(hasSystemd ? 'stopped and disabled' : 'to be stopped:', removedUnits),
+    ...listed(hasSystemd ? 'enabled and started' : 'to be started:', units),
+    ...listed('restarted', restarted),
+  ];
+  const next = hasSystemd
+    ? needsRestart &&
+      'the running processes use the changes only after a restart: run install.sh --restart, on one machine at a time'
+    : `no systemd manages this installation: ${needsRestart ? 'restart' : 'start'} the ExecStart commands of the units in ${unitDirectory} yourself`;
+  return {
+    human: `${lines.join('\n')}\n`,
+    ...(next && { next }),
+    json: {
+      ...report,
+      nodes: nodes.map((node) => ({ ...node, replaced: node.replaced ?? null })),
+      systemd: hasSystemd,
+    },
+  };
+}

@@ -1,0 +1,43 @@
+/** Reads and writes deployment.json, in which `railkv deploy` records the decisions that a later run must not make again. */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { readIfThere, writeDurably } from '../../server/main/durable-file.js';
+import { UsageError } from '../../text/usage-error.js';
+
+const FILE = 'deployment.json';
+export const RECORD_FORMAT = 1;
+
+const shape = z.object({
+  format: z.literal(RECORD_FORMAT),
+  name: z.string(),
+  clusterId: z.string(),
+  /** The ids of the clusters that restores have replaced. */
+  formerly: z.array(z.string()),
+  isAdopted: z.boolean(),
+  /** The settings with which the data directories were created. The file cannot change them afterwards. */
+  bootstrap: z.object({ replicas: z.int(), ackQuorum: z.int(), sales: z.string() }),
+  /** Every node that the cluster file has ever listed, so that no id gets a second first start. */
+  nodes: z.array(z.object({ id: z.string(), joins: z.boolean(), firstStartUntilMs: z.number() })),
+  /** The names of the generated secrets, so that a lost one is noticed and not replaced. */
+  secrets: z.array(z.string()),
+});
+
+export type DeploymentRecord = z.infer<typeof shape>;
+
+/** @throws UsageError if the file is invalid */
+export function readRecord(authority: string): DeploymentRecord | undefined {
+  const path = join(authority, FILE);
+  const text = readIfThere(path);
+  try {
+    return text === undefined ? undefined : shape.parse(JSON.parse(text));
+  } catch {
+    throw new UsageError(
+      `${path} is corrupt, or was written by a newer railkv`,
+      'restore it from your backup, or use the newer railkv',
+    );
+  }
+}
+
+export function writeRecord(authority: string, record: DeploymentRecord): void {
+  writeDurably(join(authority, FILE), `${JSON.stringify(record, undefined, 2)}\n`);
+}
