@@ -39,5 +39,5 @@ export function readRecord(authority: string): DeploymentRecord | undefined {
 }
 
 export function writeRecord(authority: string, record: DeploymentRecord): void {
-  writeDurably(join(authority, FILE), `${JSON.stringify(record, undefined, 2)}\n`);
+  writeDurably(join(authority, FILE), `${JSON.stringify(shape.parse(record), undefined, 2)}\n`);
 }

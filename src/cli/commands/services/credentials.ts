@@ -10,6 +10,7 @@ import type { ClientSecurity } from '../../../edge/grpc/call-listener.js';
 import type { Env } from '../../../env/env.js';
 import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';
+import { uncoveredHost } from '../../../server/main/certificate-hosts.js';
 import { clientSecurity } from '../../../server/main/client-security.js';
 import { CredentialFiles } from '../../../server/main/credential-files.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -33,12 +34,14 @@ const MAKE =
 /**
  * @param source The credential options and environment variables, as other commands accept them.
  * @param file The cluster file, if there is one.
+ * @param address The address to which nodes send buyers, for which the certificate must be valid.
  * @throws UsageError or NodeStartError if the credentials are missing or unusable
  */
 export function credentialsOfServices(
   source: SecuritySource,
   file: ClusterFile | undefined,
   env: Env,
+  address?: string,
 ): ServicesCredentials {
   const security = file?.config.security;
   const place = (path: string): string => resolve(dirname(file?.path ?? '.'), path);
@@ -54,13 +57,20 @@ export function credentialsOfServices(
   const key = source.key ?? keyOfShell ?? cert.replace(/(\.crt|\.pem)?$/, '.key');
   const files = new CredentialFiles(env, {
     client: { ca, cert, key },
+    address,
     tokens: security?.tokens && place(security.tokens),
     namedIn: 'of these services',
-    renewal: 'railkv cert client services --role service --host ADDRESS --force',
+    renewal: 'run railkv deploy again, or railkv cert client NAME --role service --force',
   });
   const tokenFile = source.token ?? source.env['RAILKV_TOKEN'] ?? '';
   const hasToken = tokenFile !== '';
   const cluster = file?.config.cluster.name ?? clusterIn(files.client.current.cert, cert);
+  const host = address && uncoveredHost(files.client.current.cert.toString(), address);
+  if (host)
+    throw new UsageError(
+      `${cert} is not valid for ${host}, so every call of a buyer to ${address} would fail`,
+      `give this process a certificate of its own: railkv cert client NAME --role service --host ${host}`,
+    );
   return {
     connect: { tls: presentTls(files, !hasToken), ...(hasToken && { token: tokenIn(tokenFile) }) },
     listen: clientSecurity(files, cluster, env),

@@ -13,6 +13,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { DEFAULT_LIMITS } from '../../../server/config/limits.js';
 import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
+import { secretFilesOf, warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import {
   exitOnSignalDuring,
@@ -156,7 +157,11 @@ async function serveWith(
     { ca, cert, key, token, cluster, config, env: terminal.env },
     file,
     env,
+    set.only.has('orders') || set.only.has('payments') ? (set.advertise ?? set.client) : undefined,
   );
+  const { barcodeKeyFrom, bankSecret, smtpPasswordFrom, queuePasswordFrom } = values;
+  const secrets = [barcodeKeyFrom, bankSecret, smtpPasswordFrom, queuePasswordFrom, token];
+  warnOfReadableSecrets(env.log, [...secrets, ...secretFilesOf(file?.config, 'services')]);
   if (credentials.listen === undefined && !isLoopback(parseAddress(set.client)?.host ?? ''))
     throw new UsageError(
       `${set.client} is not a loopback address, and services without certificates do not use TLS`,

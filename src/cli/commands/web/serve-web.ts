@@ -5,6 +5,7 @@ import { listenForStop } from '../../../env/stop-signals.js';
 import { readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { onParentGone } from '../../../local-cluster/parent-pipe.js';
 import type { CredentialFiles } from '../../../server/main/credential-files.js';
+import { secretFilesOf, warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { exitOnSignalDuring, type Serving, serveUntilStopped } from '../../../server/main/serve-node.js';
 import { readCertificate } from '../../../services/http/webhook-listener.js';
@@ -28,6 +29,7 @@ export async function serveWeb(values: WebValues, { terminal, caller }: Invocati
   const settings = webSettingsOf(values, file, terminal.env);
   const seeds = findSeeds({ cluster: values.cluster, config: file.path, env: terminal.env });
   const env = realEnv(file.config.logLevel, 'web');
+  warnOfReadableSecrets(env.log, secretFilesOf(file.config, 'web'));
   const credentials: CredentialFiles[] = [];
   const siteOf = (site: Site): SiteOptions | undefined => {
     const set = settings[site];

@@ -1,0 +1,211 @@
+/** Tests the folders that `railkv deploy` writes. It contacts no machine, so the addresses are from a range for documentation. */
+import { X509Certificate } from 'node:crypto';
+import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { filesIn } from '../../../deploy/folder-files.js';
+import { DAY_MS } from '../../../proto/dates.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { parseClusterConfig } from '../../../server/config/cluster-config.js';
+import { TrialSite } from '../../testing/trial-site.js';
+
+const node = (id: string, at: number, port = 1): string =>
+  `  - { id: ${id}, host: m${at}, peer: '192.0.2.${at}:710${port}', client: '192.0.2.${at}:720${port}', http: '192.0.2.${at}:730${port}' }\n`;
+
+const FILE = `cluster: { name: main, sales: paid }
+nodes:
+${node('n1', 1)}${node('n2', 2)}${node('n3', 3)}services:
+  fares: fares
+  mail: { server: 'smtps://railkv@mail.example', from: 'tickets@rail.example', passwordFrom: mail.password }
+web:
+  publicUrl: https://tickets.example
+  consoleUrl: https://console.example
+  oidc: { issuer: 'https://id.example', clientId: tickets, clientSecretFrom: 'env:OIDC_SECRET' }
+deploy:
+  services:
+    - { host: s1, client: '192.0.2.7:7401', http: '192.0.2.7:7402' }
+    - { host: s2, client: '192.0.2.8:7401', http: '192.0.2.8:7402' }
+  gateways:
+    - { host: w1, shop: '0.0.0.0:7500', http: '192.0.2.11:7502' }
+    - { host: w2, console: '192.0.2.12:7501', http: '192.0.2.12:7502' }
+  bank: { host: b1, listen: '192.0.2.9:7600' }
+  snapshots: { host: b1 }
+`;
+
+describe('railkv deploy', () => {
+  it('gives each machine only the secrets of its roles, and a certificate for its own address', async () => {
+    const site = new TrialSite(FILE);
+    const report = await site.deploy();
+    const secretsOf = (machine: string): string[] =>
+      filesIn(site.path(`site/machines/${machine}/etc`)).filter(
+        (path) =>
+          /key|secret/i.test(path) &&
+          (statSync(site.path(`site/machines/${machine}/etc/${path}`)).mode & 0o077) === 0,
+      );
+    expect(secretsOf('m2')).toEqual(['certs/n2.client.key', 'certs/n2.peer.key']);
+    expect(secretsOf('s2')).toEqual([
+      'certs/services-s2.key',
+      ...['bank.secret', 'barcodeKeyFrom', 'mail.passwordFrom', 'passengerKeyFrom'].map(
+        (key) => `secrets/services.${key}`,
+      ),
+    ]);
+    expect(secretsOf('w1')).toEqual(['certs/shop-w1.key', 'secrets/web.nameKey', 'secrets/web.sessionKeys']);
+    expect(secretsOf('w2')).toEqual(['certs/console-w2.key', 'secrets/web.sessionKeys']);
+    const everything = Object.values(site.contents('site/machines')).join();
+    for (const key of ['peer-ca.key', 'client-ca.key', 'token.key', 'operator.key'])
+      expect(everything).not.toContain(site.read(`site/authority/${key}`));
+    expect(statSync(site.path('site/machines/m1')).mode & 0o777).toBe(0o700);
+
+    const certificate = (path: string) => new X509Certificate(site.read(`site/machines/${path}`));
+    expect(certificate('m2/etc/certs/n2.client.crt').checkIP('192.0.2.2')).toBeDefined();
+    expect(certificate('s2/etc/certs/services-s2.crt').checkIP('192.0.2.8')).toBeDefined();
+    expect(certificate('w1/etc/certs/shop-w1.crt').checkHost('tickets.example')).toBeDefined();
+    const configOf = (machine: string) =>
+      parseClusterConfig(site.read(`site/machines/${machine}/etc/cluster.yaml`), machine);
+    expect(configOf('m1')).toMatchObject({
+      services: undefined,
+      web: undefined,
+      dataDirectory: '/var/lib/railkv',
+    });
+    expect(configOf('s2').services).toMatchObject({ clusterId: report.clusterId, client: '192.0.2.8:7401' });
+    expect(configOf('w2').web).toMatchObject({
+      console: '192.0.2.12:7501',
+      consoleCert: 'certs/console-w2.crt',
+    });
+    expect(site.read('site/machines/b1/etc/secrets/bank.secret')).toBe(
+      site.read('site/machines/s1/etc/secrets/services.bank.secret'),
+    );
+    expect(report.ports).toContainEqual({
+      machine: 'm3',
+      host: '192.0.2.3',
+      port: 7101,
+      serves: 'n3 Raft',
+      from: 'nodes',
+    });
+    expect(report.notes).toContain('w1 needs OIDC_SECRET in /etc/railkv/secrets.env, with mode 0600');
+  });
+
+  it('changes nothing in a second run, and in a dry run lists what a real run then changes', async () => {
+    const site = new TrialSite(FILE);
+    expect(await site.deploy('--dry-run')).toMatchObject({ clusterId: null });
+    expect(existsSync(site.path('site'))).toBe(false);
+    await site.deploy();
+    const before = site.contents('site');
+    site.nowMs += 60_000;
+    await site.deploy();
+    site.edit('192.0.2.8:7401', '192.0.2.18:7401');
+    const planned = await site.deploy('--dry-run');
+    expect(site.contents('site')).toEqual(before);
+    expect(planned.credentials).toEqual([
+      { name: 'certificate of services-s2', change: 'renewed', why: 'it was not valid for 192.0.2.18' },
+    ]);
+    expect((await site.deploy()).machines).toEqual(planned.machines);
+  });
+
+  it('renews certificates as they age, keeps every other secret, and withdraws the initial data after a day', async () => {
+    const site = new TrialSite(FILE);
+    const { clusterId } = await site.deploy();
+    const before = site.contents('site/authority');
+    site.nowMs += 2 * DAY_MS;
+    expect(await site.deploy()).toMatchObject({ clusterId, credentials: [] });
+    expect(filesIn(site.path('site/machines')).filter((path) => /data\/|\.token$/.test(path))).toEqual([]);
+    site.nowMs += 250 * DAY_MS;
+    await site.deploy();
+    const after = site.contents('site/authority');
+    expect(Object.keys(before).filter((name) => before[name] === after[name])).toEqual([
+      ...[
+        'bank.secret',
+        'barcode.key',
+        'barcode.pub',
+        'client-ca.crt',
+        'client-ca.key',
+        'deployment.json',
+        'name.key',
+      ],
+      ...['passenger.key', 'peer-ca.crt', 'peer-ca.key', 'session.keys', 'token.key', 'token.pub'],
+    ]);
+    expect(new X509Certificate(after['n1.client.crt'] ?? '').checkIP('192.0.2.1')).toBeDefined();
+  });
+
+  it('never creates a data directory again, and lets a new node join', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    rmSync(site.path('site/machines/m1'), { recursive: true });
+    site.edit('id: n3', 'id: n4');
+    const { machines } = await site.deploy();
+    expect(
+      machines.slice(0, 3).map(({ firstStarts }) => firstStarts.map(({ node, by }) => `${node} ${by}`)),
+    ).toEqual([[], ['n2 initial'], ['n4 join']]);
+    expect(['m1', 'm2', 'm3'].filter((name) => existsSync(site.path(`site/machines/${name}/data`)))).toEqual([
+      'm2',
+    ]);
+  });
+
+  it.each(['passenger.key', 'client-ca.key', 'deployment.json'])(
+    'refuses to go on without authority/%s',
+    async (name) => {
+      const site = new TrialSite(FILE);
+      await site.deploy();
+      rmSync(site.path(`site/authority/${name}`));
+      const before = site.contents('site');
+      const ran = await site.run();
+      expect([ran.code, site.contents('site')]).toEqual([EXIT.refused, before]);
+      expect(ran.stderr).toContain(name);
+    },
+  );
+
+  it('adopts a cluster with its own CAs, and creates neither data nor a passenger key for it', async () => {
+    const site = new TrialSite(FILE.replace(/ {2}oidc.*\n/, ''));
+    expect((await site.run('--adopt', 'main-0a1b2c3d')).stderr).toContain('lacks peer-ca.crt');
+    await site.railkv(['cert', 'ca', '--cluster-name', 'main', '--dir', site.path('site/authority')]);
+    await site.deploy('--adopt', 'main-0a1b2c3d');
+    expect(await site.deploy()).toMatchObject({ clusterId: 'main-0a1b2c3d', credentials: [] });
+    expect(filesIn(site.path('site')).filter((path) => /data\/|\.token$|passenger/.test(path))).toEqual([]);
+  });
+
+  it.each([
+    ['nodes:', 'insecure: true\nnodes:', '2:1 insecure: must be removed'],
+    ['host: m2, ', '', '4:5 nodes.1.host: must be the name of a machine'],
+    ['192.0.2.2:7201', '127.0.0.1:7201', '4:57 nodes.1.client: 127.0.0.1 is a loopback address'],
+    ['192.0.2.2:7101', '0.0.0.0:7101', 'nodes.1.peer: 0.0.0.0 is a wildcard'],
+    [
+      '192.0.2.8:7401',
+      '192.0.2.7:7401',
+      'deploy.services.1.client: 192.0.2.7 is an address of the machine s1',
+    ],
+    [
+      '192.0.2.11:7502',
+      '192.0.2.11:7500',
+      'deploy.gateways.0.http: deploy.gateways.0.shop uses port 7500 on w1 too',
+    ],
+    ['0.0.0.0:7500', '0.0.0.0:443', 'has port 443'],
+    [node('n3', 3), node('n3', 2, 2), 'nodes.2.host: m2 would hold 2 of the 3 replicas'],
+    [node('n2', 2), `${node('n4', 1, 2)}${node('n2', 2)}`, 'm1 would hold 2 of the 3 replicas of group 0'],
+    ['sales: paid', 'ackQuorum: 1', 'cluster.ackQuorum: is 1'],
+    ['host: s2', 'host: s1', 's1 is in this list twice'],
+    ['  fares: fares\n', '', 'services.fares: is missing'],
+    ['fares: fares', 'fares: .', 'services.fares: overlaps the output folder'],
+    ['mail.password', 'fares/fares.csv', 'services.fares: contains the secret of services.mail.passwordFrom'],
+    ['mail.password', 'typed-password', 'services.mail.passwordFrom: names a file that cannot be read'],
+    ["  bank: { host: b1, listen: '192.0.2.9:7600' }\n", '', 'the services need a payment provider'],
+    ['  consoleUrl: https://console.example\n', '', 'web.consoleUrl: must be the https URL'],
+    ['  snapshots:', '  snapshot:', '21:3 deploy.snapshot: is not a key'],
+  ])('refuses a file in which %j becomes %j, and writes nothing', async (from, to, complaint) => {
+    const site = new TrialSite(FILE.replace(from, to));
+    const ran = await site.run();
+    expect(ran.stderr).toContain(complaint);
+    expect([ran.code, existsSync(site.path('site'))]).toEqual([EXIT.usage, false]);
+  });
+
+  it('copies a changed folder of fares, and removes a file that it has lost', async () => {
+    const site = new TrialSite(FILE);
+    mkdirSync(site.path('fares/old'));
+    writeFileSync(site.path('fares/old/notes.md'), 'notes');
+    await site.deploy();
+    rmSync(site.path('fares/old'), { recursive: true });
+    cpSync(site.path('fares/README.md'), site.path('fares/NOTES.md'));
+    expect((await site.deploy()).machines.find(({ name }) => name === 's1')).toMatchObject({
+      added: ['etc/files/services.fares/NOTES.md'],
+      removed: ['etc/files/services.fares/old/notes.md'],
+    });
+  });
+});

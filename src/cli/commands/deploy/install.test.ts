@@ -1,0 +1,145 @@
+/** Installs the folder of a machine with two nodes under another root directory, with a stand-in for systemctl. */
+import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { freePorts } from '../../../../test/cluster/node-processes.js';
+import { type Cluster, RailkvError } from '../../../client/index.js';
+import { DAY_MS } from '../../../proto/dates.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import type { FakeApis } from '../../testing/fakes.js';
+import { sampleNode } from '../../testing/samples.js';
+import { TrialSite } from '../../testing/trial-site.js';
+
+const NO_NODE_RUNS: FakeApis = {
+  cluster: { describe: () => Promise.reject(new RailkvError('UNREACHABLE', 'no node responds')) },
+};
+
+async function deployed() {
+  const addresses = (await freePorts(6)).map((port) => `127.0.0.1:${port}`);
+  const node = (id: string, at: number): string =>
+    `  - { id: ${id}, host: m1, peer: '${addresses[at]}', client: '${addresses[at + 1]}', http: '${addresses[at + 2]}' }\n`;
+  const site = new TrialSite(
+    `cluster: { name: main, replicas: 2 }\nnodes:\n${node('n1', 0)}${node('n2', 3)}deploy:\n  acceptDataLoss: true\n  archive: { host: m1 }\n`,
+  );
+  writeFileSync(site.path('systemctl'), `#!/bin/sh\necho "$*" >> "$0.log"\n`, { mode: 0o755 });
+  const { clusterId } = await site.deploy();
+  const copy = (): void => cpSync(site.path('site/machines/m1'), site.path('copy'), { recursive: true });
+  const install = (options: readonly string[] = [], apis = NO_NODE_RUNS) => {
+    writeFileSync(site.path('systemctl.log'), '');
+    return site.railkv(
+      [
+        'install',
+        site.path('copy'),
+        '--root',
+        site.path('root'),
+        '--systemctl',
+        site.path('systemctl'),
+        ...options,
+      ],
+      apis,
+    );
+  };
+  copy();
+  return { site, clusterId, addresses, copy, install };
+}
+
+describe('railkv install', () => {
+  it('installs the files, the data and the units, and changes nothing the second time', async () => {
+    const { site, clusterId, copy, install } = await deployed();
+    expect(await install()).toMatchObject({ code: EXIT.ok });
+    expect(site.read('systemctl.log')).toBe(
+      'daemon-reload\nenable --now railkv@n1.service\nenable --now railkv@n2.service\nenable --now railkv-archive.timer\n',
+    );
+    const root = site.path('root');
+    expect(site.read('root/etc/systemd/system/railkv@.service')).toContain(
+      `ExecStart=${root}/usr/local/bin/railkv serve --config ${root}/etc/railkv/cluster.yaml --node %i`,
+    );
+    expect(site.read('root/etc/railkv/cluster.yaml')).toContain(`dataDirectory: ${root}/var/lib/railkv\n`);
+    expect(statSync(site.path('root/etc/railkv/certs/n2.peer.key')).mode & 0o777).toBe(0o600);
+    expect(statSync(site.path('root/var/lib/railkv/n2')).mode & 0o777).toBe(0o700);
+    expect(readdirSync(site.path(`copy/data/${clusterId}`))).toEqual([]);
+
+    writeFileSync(site.path('root/var/lib/railkv/n1/a-sale'), 'sold');
+    const before = site.contents('root');
+    copy();
+    expect(JSON.parse((await install(['-o', 'json'])).stdout)).toMatchObject({
+      changed: [],
+      needsRestart: false,
+    });
+    expect(site.contents('root')).toEqual(before);
+  });
+
+  it('asks for a restart only after a change that a process does not reload, and removes what the folder has lost', async () => {
+    const { site, copy, install } = await deployed();
+    await install();
+    await site.deploy('--renew');
+    copy();
+    expect((await install()).stderr).toBe('');
+    site.edit('  archive: { host: m1 }\n', 'logLevel: warn\n');
+    await site.deploy();
+    copy();
+    expect((await install()).stderr).toContain('install.sh --restart');
+    expect(site.read('systemctl.log')).toMatch(/^disable --now railkv-archive\.timer\n/);
+    expect(site.read('systemctl.log')).not.toContain('restart');
+    expect(existsSync(site.path('root/etc/railkv/certs/jobs-m1.key'))).toBe(false);
+  });
+
+  it('refuses a fresh copy of the initial data after the loss of the data disk', async () => {
+    const { site, copy, install } = await deployed();
+    await install();
+    rmSync(site.path('root/var'), { recursive: true });
+    await site.deploy();
+    copy();
+    const ran = await install(['--replace-data']);
+    expect(ran.stderr).toMatch(
+      /it was installed on this machine before[\s\S]*railkv node decommission n1 --lost/,
+    );
+    expect([ran.code, existsSync(site.path('root/var')), site.read('systemctl.log')]).toEqual([
+      EXIT.refused,
+      false,
+      '',
+    ]);
+  });
+
+  it('refuses the initial data on an empty machine if a peer has heard from the node, or a day has passed', async () => {
+    const { site, clusterId, addresses, install } = await deployed();
+    const cluster = {
+      clusterId,
+      nodes: [{ nodeId: 'n1', clientAddress: addresses[1] }],
+    } as unknown as Cluster;
+    const peers = [{ nodeId: 'n2', heard: true, silentMs: 60_000, clockOffsetMs: 0 }];
+    const apis = {
+      cluster: { describe: async () => cluster, nodeStatus: async () => sampleNode('n1', [], { peers }) },
+    };
+    expect((await install([], apis)).stderr).toMatch(
+      /n2 has no data in .*, and the other nodes have been in contact with it/,
+    );
+    site.nowMs += DAY_MS;
+    expect((await install()).stderr).toContain('its initial data directory has expired or was used');
+    expect(existsSync(site.path('root'))).toBe(false);
+  });
+
+  it("replaces another cluster's data only on request, and keeps it", async () => {
+    const { site, copy, install } = await deployed();
+    await install();
+    const old = site.contents('root/var/lib/railkv/n1');
+    rmSync(site.path('site'), { recursive: true });
+    await site.deploy();
+    copy();
+    expect((await install()).stderr).toContain('WRONG_CLUSTER');
+    expect(await install(['--replace-data'])).toMatchObject({ code: EXIT.ok });
+    expect(site.read('systemctl.log')).toMatch(/^stop railkv@n1\.service\nstop railkv@n2\.service\n/);
+    const aside = readdirSync(site.path('root/var/lib/railkv')).find((name) =>
+      name.startsWith('n1.replaced-'),
+    );
+    expect(site.contents(`root/var/lib/railkv/${aside}`)).toEqual(old);
+  });
+
+  it('refuses an incomplete copy', async () => {
+    const { site, install } = await deployed();
+    writeFileSync(site.path('copy/etc/certs/n2.client.crt'), '');
+    expect((await install()).stderr).toContain(
+      'n2.client.crt is missing or is not the file that railkv deploy wrote',
+    );
+    expect(existsSync(site.path('root'))).toBe(false);
+  });
+});
