@@ -75,7 +75,7 @@ export function nodeProblems(view: ClusterView): Problem[] {
   return [
     ...view.groups
       .filter((group) => leaderNodeOf(group, network) === undefined)
-      .map((group) => leaderless(group, unreachable, lost)),
+      .map((group) => leaderless(group, unreachable, lost, view.nodes)),
     ...view.groups.flatMap(damaged),
     ...view.groups.flatMap((group) => diverged(group, unreachable)),
     ...view.groups.flatMap((group) => withoutAckQuorum(group, unreachable, lost)),
@@ -91,8 +91,22 @@ export function nodeProblems(view: ClusterView): Problem[] {
 
 type Lost = ReadonlyMap<string, number>;
 
-function leaderless(group: GroupView, unreachable: ReadonlySet<string>, lost: Lost): Problem {
+function leaderless(
+  group: GroupView,
+  unreachable: ReadonlySet<string>,
+  lost: Lost,
+  nodes: readonly NodeView[],
+): Problem {
   const away = group.members.filter((node) => unreachable.has(node));
+  const hidden = nodes.find(({ node, silence }) => away.includes(node.nodeId) && hasWrongCertificate(silence))
+    ?.node.nodeId;
+  if (hidden !== undefined)
+    return {
+      kind: 'group-without-leader',
+      subject: `group ${group.group}`,
+      message: `group ${group.group} (${group.holds}) has no leader that clients can reach`,
+      next: `correct the certificate of ${hidden}, which may be its leader`,
+    };
   return {
     kind: 'group-without-leader',
     subject: `group ${group.group}`,
@@ -160,6 +174,10 @@ function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lo
   ];
 }
 
+/** Such a node runs and takes part in Raft, but it cannot report the fault itself, because no client can connect to it. */
+const hasWrongCertificate = (silence: NodeView['silence']): boolean =>
+  silence?.message.includes('its certificate is not valid for this address') === true;
+
 function unreachableNode({ node, status, silence }: NodeView, lost: Lost, network: Network): Problem[] {
   if (status !== undefined) return [];
   const epoch = lost.get(node.nodeId);
@@ -170,6 +188,15 @@ function unreachableNode({ node, status, silence }: NodeView, lost: Lost, networ
         subject: node.nodeId,
         message: `${node.nodeId} (${node.clientAddress}) was declared lost in recovery epoch ${epoch}: its groups continued without it, and it must not come back`,
         next: `remove it: railkv node decommission ${shellWord(node.nodeId)} --lost; wipe its directory, and let the machine join under a new name: railkv serve --join`,
+      },
+    ];
+  if (hasWrongCertificate(silence))
+    return [
+      {
+        kind: 'certificate',
+        subject: node.nodeId,
+        message: `the certificate of ${node.nodeId} is not valid for its address ${node.clientAddress}: no client can connect, so the lines that it leads are off sale`,
+        next: `run railkv deploy and install the node's folder, or replace the files: railkv cert node ${shellWord(node.nodeId)} --host ${shellWord(node.clientAddress.replace(/^\[|\]?:\d+$/g, ''))} --force`,
       },
     ];
   const cause = silence?.message ?? 'the cause is unknown';

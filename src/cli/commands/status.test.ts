@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { connectionHint } from '../../client/grpc/channel-credentials.js';
 import {
   type GroupStatus,
   type NodePicture,
@@ -128,6 +129,23 @@ describe('the nodes in railkv status', () => {
     expect(ran.stdout).toContain('problem: a certificate of n2 expires in 13 days');
     expect(ran.stdout).toContain('next: create a new one and replace the file: railkv cert node n3 --force');
     expect(ran.stdout).not.toContain('a certificate of n1');
+  });
+
+  it('are reported with the remedy if their certificate is not valid for their address', async () => {
+    const hint = connectionHint(
+      "IP: 127.0.0.1 is not in the cert's list; does not match certificate's altnames",
+      true,
+    );
+    const apis = clusterOf({ nodes: {} });
+    const nodeStatus = async (node: string) => {
+      if (node === 'n2') throw new RailkvError('UNREACHABLE', `the TLS handshake failed${hint}`);
+      return sampleNode(node, []);
+    };
+    const ran = await runWith(['status'], { ...apis, cluster: { ...apis.cluster, nodeStatus } });
+    expect(ran.code).toBe(EXIT.attention);
+    expect(ran.stdout).toContain('the certificate of n2 is not valid for its address 127.0.0.1:7202');
+    expect(ran.stdout).toContain('railkv cert node n2 --host 127.0.0.1 --force');
+    expect(ran.stdout).not.toContain('decommission');
   });
 
   it('name their versions where they differ', async () => {

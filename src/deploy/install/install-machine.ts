@@ -94,7 +94,11 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
   for (const unit of removedUnits) target.systemctl('disable', '--now', unit);
   for (const unit of starting.map(unitOf)) if (before.units.includes(unit)) target.systemctl('stop', unit);
   // This also detects a folder that was copied to the wrong machine, before its initial data is used up.
-  await checkPortsFree(starting.flatMap((node) => addressesOf(node, () => `in the cluster file, unless this machine is not ${machine}`)));
+  await checkPortsFree(
+    starting.flatMap((node) =>
+      addressesOf(node, () => `in the cluster file, unless this machine is not ${machine}`),
+    ),
+  );
 
   const installed = installFiles(folder, manifest, target, before.files);
   const changed = [...installed.changed, ...linkProgram(manifest, target)];
