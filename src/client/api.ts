@@ -44,7 +44,7 @@ import type {
   ServiceStatus,
 } from './routing/cluster-types.js';
 import type { StaffApi } from './staff/staff-api.js';
-import type { Amendment, Cancellation } from './types/amendment-requests.js';
+import type { Amendment, Backdating, Cancellation, SuspensionRequest } from './types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from './types/amendment-types.js';
 import type { DelayReport } from './types/delay-types.js';
 import type { BlockRequest, SeatMap } from './types/seat-types.js';
@@ -202,9 +202,13 @@ export interface TicketsApi {
    * Iterates over the runs of a line, sorted by train and date. Pages are fetched on demand, and `timeoutMs` applies to each
    * page.
    * @param options.date Lists only the runs with this date of origin.
+   * @param options.suspended Lists only the runs with `suspended` or `suspensionLifted`.
    * @throws RailkvError LINE_NOT_FOUND.
    */
-  runs(line: string, options?: ReadCallOptions & { readonly date?: string }): AsyncIterable<RunSummary>;
+  runs(
+    line: string,
+    options?: ReadCallOptions & { readonly date?: string; readonly suspended?: boolean },
+  ): AsyncIterable<RunSummary>;
 
   /** Lists all lines, sorted by their id (`line`). */
   lines(options?: CallOptions): Promise<readonly Line[]>;
@@ -288,6 +292,29 @@ export interface TicketsApi {
    * @throws RailkvError RUN_NOT_FOUND, PLAN_CHANGED, RUN_CANCELLED or VERSION_TOO_OLD.
    */
   cancelRun(cancellation: Cancellation, options?: CommandOptions): Promise<Amended>;
+
+  /**
+   * Corrects an amendment or a cancellation that took effect earlier than recorded. Orders that it then affects are adjusted.
+   * @throws RailkvError RUN_NOT_FOUND, INVALID_AMENDMENT or VERSION_TOO_OLD.
+   */
+  backdate(backdating: Backdating, options?: CommandOptions): Promise<Amended>;
+
+  /** Returns what `backdate` would do, and changes nothing. @throws RailkvError with the reasons of `backdate`. */
+  previewBackdate(backdating: Backdating, options?: ReadCallOptions): Promise<AmendmentPreview>;
+
+  /**
+   * Starts the reversible first stage of a cancellation. The sale stops, and buyers are notified and may return their tickets without
+   * a fee, but no order ends. `cancelRun` confirms it. The call changes nothing if the run is suspended or its suspension was lifted.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED, or VERSION_TOO_OLD if a node or a connected service is too old.
+   */
+  suspendRun(request: SuspensionRequest, options?: CommandOptions): Promise<void>;
+
+  /**
+   * Ends a suspension. The sale resumes, and buyers are notified.
+   * @param options.lift Overrules the source of the suspension: `suspendRun` has no effect until this is called without `lift`.
+   * @throws RailkvError RUN_NOT_FOUND, RUN_CANCELLED or VERSION_TOO_OLD.
+   */
+  resumeRun(run: RunKey, options?: CommandOptions & { readonly lift?: boolean }): Promise<void>;
 
   /**
    * Freezes a departed run permanently, so that it can be archived. It can still be read, but commands on it fail with RUN_RETIRED. The

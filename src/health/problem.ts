@@ -26,6 +26,8 @@ export const PROBLEM_KINDS = [
   'nothing-on-sale',
   'window-short',
   'ambiguous-trains',
+  'run-suspended',
+  'suspension-overdue',
   'search-failed',
   'orders-unattended',
   'money-late',

@@ -32,6 +32,7 @@ const NOTES: readonly string[] = [
   'versions-differ',
   'nothing-on-sale',
   'window-short',
+  'run-suspended',
   'fares-missing',
   'service-certificate',
 ];

@@ -1,6 +1,8 @@
 /** Finds the reasons, other than failed nodes, why passengers cannot buy: a missing service, or a timetable with nothing on sale. */
-import { type Line, type RailkvClient, RailkvError } from '../client/index.js';
+
+import { type Line, type RailkvClient, RailkvError, type RunSummary } from '../client/index.js';
 import type { AmbiguousTrains } from '../proto/ambiguous-trains.js';
+import { LEVEL_OF } from '../proto/versions.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { ambiguousProblems, findAmbiguous } from './ambiguous-trains.js';
@@ -18,6 +20,7 @@ import {
   type ServiceView,
   serviceProblems,
 } from './services.js';
+import { findSuspended, suspensionProblems } from './suspended-runs.js';
 
 export interface SalesView extends OutboxView {
   /** The service processes that are running, but that no node lists any more. */
@@ -30,6 +33,8 @@ export interface SalesView extends OutboxView {
   readonly emptyDates?: EmptyDates | undefined;
   /** The trains that imports have not published, because they may already be on sale. */
   readonly ambiguous?: readonly AmbiguousTrains[];
+  /** The runs with an unconfirmed cancellation. */
+  readonly suspended?: readonly RunSummary[];
 }
 
 /** Adds the service processes and the state of the timetable to a view of the nodes. */
@@ -59,7 +64,10 @@ export async function viewSales(
       timeoutMs,
     });
     const emptyDates = blocker === undefined ? await findEmptyDates(client, lines, nowMs, call) : undefined;
-    return { ...known, lines, blocker, emptyDates, ambiguous: await findAmbiguous(client, nowMs, call) };
+    const ambiguous = await findAmbiguous(client, nowMs, call);
+    const maySuspend = view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= LEVEL_OF.corrections);
+    const suspended = maySuspend ? await findSuspended(client, lines, call) : [];
+    return { ...known, lines, blocker, emptyDates, ambiguous, suspended };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return { ...known, lines, blocker: error };
@@ -70,7 +78,7 @@ const hasFares = ({ fares }: Line): boolean => fares !== undefined;
 
 /** Whether the problem only says how much is on sale, which is the railway's choice and not a fault. */
 export const isTimetableNote = ({ kind }: Problem): boolean =>
-  kind === 'nothing-on-sale' || kind === 'window-short';
+  kind === 'nothing-on-sale' || kind === 'window-short' || kind === 'run-suspended';
 
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
@@ -78,6 +86,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...expiringCertificates(view.services, clusterTimeMs(view)),
   ...timetableProblems(view),
   ...ambiguousProblems(view.ambiguous),
+  ...suspensionProblems(view.suspended ?? [], clusterTimeMs(view)),
 ];
 
 /** Whether passengers can buy only through the order and payment services. */

@@ -13,6 +13,7 @@ export function lifeCycleBodyOf(
     command.checked ??
     command.setBlock ??
     command.setRunning ??
+    command.suspend ??
     command.seal ??
     command.retire ??
     undefined

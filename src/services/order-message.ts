@@ -41,6 +41,7 @@ export function orderMessage(order: Order): pb.Order.$Properties {
     boughtDepartureMs: order.boughtTimes?.departureMs ?? 0,
     boughtArrivalMs: order.boughtTimes?.arrivalMs ?? 0,
     ...(order.delay && { delay: { ...order.delay } }),
+    ...(order.suspension && { suspension: { ...order.suspension } }),
   };
 }
 

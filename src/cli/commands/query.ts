@@ -20,7 +20,7 @@ import { onLocalDate, zoneOfOffers } from '../local-date.js';
 import { clusterOptions, readOption, timezoneOption } from '../options.js';
 import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';
-import { delayJson, describeDelay } from '../output/delay.js';
+import { delayJson, describeDelay, describeSuspension, suspensionJson } from '../output/delay.js';
 import { dateAndTime, onRequest, timeOfDay } from '../output/order.js';
 import { renderTable, right } from '../output/table.js';
 
@@ -166,6 +166,7 @@ function offerJson(offer: Offer, fares: TripFares | undefined, nowMs: number) {
     ...(offer.opensMs && { opens: isoIn(offer.from.timezone ?? offer.timezone, offer.opensMs) }),
     ...(offer.closesMs && { closes: isoIn(offer.from.timezone ?? offer.timezone, offer.closesMs) }),
     ...(offer.delay && { delay: delayJson(offer, offer.delay, offer.timezone) }),
+    ...(offer.suspension && { suspension: suspensionJson(offer.suspension, offer.timezone) }),
     departed: hasDeparted(offer, nowMs),
     classes: offer.classes.map((each) => ({
       ...each,
@@ -206,9 +207,14 @@ function sayBeside(answer: Answer, colours: Colours): string {
         : '',
     )
     .join('');
+  const suspended = found.offers
+    .map(({ run, suspension }) =>
+      suspension ? `${colours.red('suspended:')} ${run.train} is ${describeSuspension(suspension)}\n` : '',
+    )
+    .join('');
   const unpriced =
     typeof answer.fares === 'string' ? `${colours.yellow('without prices:')} ${answer.fares}\n` : '';
-  return `${delays}${requests}${others}${freshness(answer, read, colours)}${unpriced}${silent}`;
+  return `${suspended}${delays}${requests}${others}${freshness(answer, read, colours)}${unpriced}${silent}`;
 }
 
 function renderOffers(
@@ -289,6 +295,7 @@ function offerRow(
 function seatsLeft(offer: Offer, name: string, nowMs: number, colours: Colours): string {
   const found = offer.classes.find((each) => each.class === name);
   if (found === undefined) return colours.dim('-');
+  if (offer.suspension) return colours.red('suspended');
   if (hasDeparted(offer, nowMs)) return colours.dim('departed');
   if (offer.opensMs !== undefined && nowMs < offer.opensMs)
     return colours.yellow(`opens ${dateAndTime(offer.from.timezone ?? offer.timezone, offer.opensMs)}`);

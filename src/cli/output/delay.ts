@@ -1,5 +1,6 @@
-/** Formats the delay of a journey as text and as JSON. */
-import type { JourneyDelay, Offer } from '../../client/index.js';
+/** Formats the delay and the suspension of a journey as text and as JSON. */
+import type { JourneyDelay, Offer, Suspension } from '../../client/index.js';
+import { expectedMs } from '../../proto/expected-times.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import type { Json } from './json.js';
 
@@ -12,7 +13,7 @@ export const minutesLate = (delayS: number): string =>
 export function describeDelay(journey: Journey, delay: JourneyDelay, standard: string): string {
   const [fromZone, toZone] = [journey.from.timezone ?? standard, journey.to.timezone ?? standard];
   const expected = (zone: string, plannedMs: number, delayS: number): string =>
-    `${timeIn(zone, plannedMs + 1000 * delayS)} (${minutesLate(delayS)})`;
+    `${timeIn(zone, expectedMs(plannedMs, delayS))} (${minutesLate(delayS)})`;
   const day = dateIn(fromZone, delay.asOfMs);
   const asOf = `${day === dateIn(fromZone, journey.departureMs) ? '' : `${day} `}${timeIn(fromZone, delay.asOfMs)}`;
   const departs = expected(fromZone, journey.departureMs, delay.departureS);
@@ -25,9 +26,17 @@ export function delayJson(journey: Journey, delay: JourneyDelay, standard: strin
   return {
     departureS: delay.departureS,
     arrivalS: delay.arrivalS,
-    departure: isoIn(fromZone, journey.departureMs + 1000 * delay.departureS),
-    arrival: isoIn(toZone, journey.arrivalMs + 1000 * delay.arrivalS),
+    departure: isoIn(fromZone, expectedMs(journey.departureMs, delay.departureS)),
+    arrival: isoIn(toZone, expectedMs(journey.arrivalMs, delay.arrivalS)),
     reason: delay.reason ?? null,
     asOf: isoIn(fromZone, delay.asOfMs),
   };
 }
+
+export const describeSuspension = ({ reason }: Suspension): string =>
+  `reported as cancelled, which is not confirmed yet: ${reason}`;
+
+export const suspensionJson = ({ reason, atMs }: Suspension, timezone: string): Json => ({
+  reason,
+  at: isoIn(timezone, atMs),
+});

@@ -6,7 +6,7 @@ import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
-import { delayJson, describeDelay } from './delay.js';
+import { delayJson, describeDelay, describeSuspension, suspensionJson } from './delay.js';
 import type { Json } from './json.js';
 import { historyJson } from './order-history.js';
 import { renderTable, right } from './table.js';
@@ -46,6 +46,7 @@ export function orderJson(order: Order, standard: string): Json {
       },
     }),
     ...(order.delay && { delay: delayJson(order, order.delay, timezone) }),
+    ...(order.suspension && { suspension: suspensionJson(order.suspension, timezone) }),
     ...historyJson(order, timezone),
   };
 }
@@ -76,13 +77,20 @@ function amendments(order: Order, standard: string): readonly (readonly [string,
   const { withdrawn, boughtTimes, changes, state, money } = order;
   if (withdrawn !== undefined) return [['withdrawn by the railway', withdrawn]];
   const lines: [string, string][] = [];
+  const isRefundable =
+    state === 'sold' && money !== undefined && !order.tickets.some(({ checked }) => checked);
+  if (order.suspension)
+    lines.push([
+      'suspended',
+      `${describeSuspension(order.suspension)}${isRefundable ? '; refundable without a fee' : ''}`,
+    ]);
   if (order.delay && (state === 'sold' || state === 'held'))
     lines.push(['delayed', describeDelay(order, order.delay, standard)]);
   if (boughtTimes !== undefined) {
     const [fromZone, toZone] = [order.from.timezone ?? standard, order.to.timezone ?? standard];
     const { departureMs, arrivalMs } = boughtTimes;
     const times = `${dateAndTime(fromZone, departureMs)} - ${timeOfDay(toZone, dateIn(fromZone, departureMs), arrivalMs)}`;
-    const free = state === 'sold' && money !== undefined ? '; refundable without a fee until departure' : '';
+    const free = isRefundable ? '; refundable without a fee until departure' : '';
     lines.push(['retimed', `booked for ${times}${free}`]);
   }
   const reseated = changes?.findLast(({ kind }) => kind === 'reseated');

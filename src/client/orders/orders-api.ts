@@ -262,7 +262,7 @@ export interface RefundQuote {
   /** The percentage that applies after `goodUntilMs`. Absent if the buyer can get no refund after that. */
   readonly nextFeePercent?: number;
   /** Why the usual fee is not charged: the train is late, the railway has changed its times, or the order was paid a moment ago. */
-  readonly waiver?: 'delayed' | 'retimed' | 'just-paid';
+  readonly waiver?: 'delayed' | 'retimed' | 'just-paid' | 'suspended';
 }
 
 /** The contact details to which a buyer's notifications are sent. */

@@ -59,19 +59,35 @@ export function previewFrom(response: pb.PreviewAmendResponse): AmendmentPreview
   return { planVersion, changesPlan, notifies, ...effectsFrom(effects ?? {}), asOf: asOfFrom(asOf) };
 }
 
+/** The field `suspension` of a run, an offer or an order. */
+export function suspensionFrom({
+  suspension,
+}: Pick<pb.Order.$Properties, 'suspension'>): Pick<Order, 'suspension'> {
+  if (!suspension) return {};
+  const { reason, atMs, sinceMs } = suspension;
+  return { suspension: { reason: reason ?? '', atMs: atMs ?? 0, sinceMs: sinceMs ?? 0 } };
+}
+
 export function amendedRunFrom(
   response: pb.GetRunResponse,
-): Pick<RunDetail, 'sale' | 'amendments' | 'cancelled' | 'adjusting' | 'effects'> {
-  const { sale, cancelled, adjusting, effects } = response;
-  const amendments = response.amendments.map(({ version, reason, atMs }) => ({
+): Pick<
+  RunDetail,
+  'sale' | 'amendments' | 'cancelled' | 'adjusting' | 'effects' | 'suspension' | 'suspensionLifted'
+> {
+  const { sale, cancelled, adjusting, effects, suspensionLifted } = response;
+  const amendments = response.amendments.map(({ version, reason, atMs, sinceMs, droppedStops }) => ({
     version: version ?? 0,
     reason: reason ?? '',
     atMs: atMs ?? 0,
+    ...(sinceMs && { sinceMs }),
+    ...(droppedStops?.length && { droppedStops }),
   }));
   return {
     ...(sale && { sale: saleTimesFrom(sale) }),
     ...(amendments.length > 0 && { amendments }),
     ...(cancelled && { cancelled }),
+    ...suspensionFrom(response),
+    ...(suspensionLifted && { suspensionLifted }),
     ...(adjusting && { adjusting }),
     ...(effects && { effects: effectsFrom(effects) }),
   };

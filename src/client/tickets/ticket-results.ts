@@ -25,7 +25,13 @@ import type {
   StopUse,
   Ticket,
 } from '../types/ticket-types.js';
-import { amendedOrderFrom, amendedRunFrom, saleTimesToWire, sinceToWire } from './amendment-results.js';
+import {
+  amendedOrderFrom,
+  amendedRunFrom,
+  saleTimesToWire,
+  sinceToWire,
+  suspensionFrom,
+} from './amendment-results.js';
 import { journeyDelayFrom, runDelaysFrom } from './delay-results.js';
 import { ledgerFieldsFrom } from './money-results.js';
 
@@ -51,6 +57,7 @@ export function offerFrom(offer: pb.TrainOffer.$Properties, asOf: AsOf, nowMs: n
     ...(opensMs && { opensMs }),
     ...(closesMs && { closesMs }),
     ...(offer.delay && { delay: journeyDelayFrom(offer.delay) }),
+    ...suspensionFrom(offer),
     ...(planVersion && { planVersion }),
     classes: (offer.classes ?? []).map((each) => ({
       class: each.class ?? '',
@@ -132,6 +139,7 @@ export function orderFrom(order: Maybe<pb.Order.$Properties>): Order {
     ...ledgerFieldsFrom(order),
     ...amendedOrderFrom(order),
     ...(order.delay && { delay: journeyDelayFrom(order.delay) }),
+    ...suspensionFrom(order),
   };
 }
 
@@ -243,6 +251,8 @@ export function runSummaryFrom(run: pb.RunSummary.$Properties): RunSummary {
     ...(run.publishedHash && { publishedHash: run.publishedHash }),
     ...(run.planVersion && { planVersion: run.planVersion }),
     ...(run.cancelled && { cancelled: true }),
+    ...(run.suspended && { suspended: true }),
+    ...(run.suspensionLifted && { suspensionLifted: true }),
   };
 }
 

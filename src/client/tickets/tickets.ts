@@ -1,7 +1,7 @@
 /** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
 
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
@@ -19,7 +19,7 @@ import type { Commands, ResultMapping } from '../delivery/commands.js';
 import type { Reads } from '../delivery/reads.js';
 import { expiredError, runSubject } from '../delivery/unknown-outcome.js';
 import type { Placement } from '../routing/placement.js';
-import type { Amendment, Cancellation } from '../types/amendment-requests.js';
+import type { Amendment, Backdating, Cancellation, SuspensionRequest } from '../types/amendment-requests.js';
 import type { Amended, AmendmentPreview, SaleTimes } from '../types/amendment-types.js';
 import type { DelayReport } from '../types/delay-types.js';
 import type { BlockRequest, SeatMap } from '../types/seat-types.js';
@@ -43,7 +43,7 @@ import type {
   StationLines,
   Trip,
 } from '../types/ticket-types.js';
-import { previewFrom, saleTimesToWire } from './amendment-results.js';
+import { previewFrom, saleTimesToWire, sinceToWire } from './amendment-results.js';
 import { delaysToWire } from './delay-results.js';
 import { type OrderCommands, requireOrderAddress } from './order-commands.js';
 import { selectedPassengers } from './refund-selection.js';
@@ -173,7 +173,7 @@ export class Tickets implements TicketsApi {
 
   async *runs(
     line: string,
-    options: ReadCallOptions & { readonly date?: string } = {},
+    options: ReadCallOptions & { readonly date?: string; readonly suspended?: boolean } = {},
   ): AsyncGenerator<RunSummary, void, undefined> {
     const end = prefixEnd(lineKey(line));
     let at = lineKey(line);
@@ -188,12 +188,14 @@ export class Tickets implements TicketsApi {
           ...read,
           line,
           date: options.date ?? '',
+          onlySuspended: options.suspended ?? false,
           afterTrain: after.train,
           afterDate: after.date,
         }),
       );
       const page = response.runs.map(runSummaryFrom);
-      yield* page;
+      // An older node ignores the filter.
+      yield* options.suspended ? page.filter((each) => each.suspended ?? each.suspensionLifted) : page;
       const last = page.at(-1)?.run;
       if (response.more && last !== undefined) {
         after = { train: last.train, date: last.date };
@@ -309,6 +311,40 @@ export class Tickets implements TicketsApi {
     return await this.#amend(cancellation.run, cancellationFrom(cancellation), options);
   }
 
+  async backdate(backdating: Backdating, options: CommandOptions = {}): Promise<Amended> {
+    return await this.#amend(backdating.run, await this.#backdating(backdating, options), options);
+  }
+
+  async previewBackdate(backdating: Backdating, options: ReadCallOptions = {}): Promise<AmendmentPreview> {
+    return await this.#preview(backdating.run, await this.#backdating(backdating, options), options);
+  }
+
+  async #backdating(
+    { run: { line, train, date }, version, sinceMs }: Backdating,
+    options: CallOptions,
+  ): Promise<pb.Amend.$Properties> {
+    const amend = { run: { line, train, date }, backdatedVersion: version, ...sinceToWire(sinceMs) };
+    await this.#requireCorrections('the amendment would be backdated', options);
+    return amend;
+  }
+
+  async suspendRun({ run, reason, sinceMs }: SuspensionRequest, options: CommandOptions = {}): Promise<void> {
+    const action = pb.Suspend.Action.ACTION_SUSPEND;
+    await this.#suspend(run, { action, reason, ...sinceToWire(sinceMs) }, options);
+  }
+
+  async resumeRun(run: RunKey, options: CommandOptions & { readonly lift?: boolean } = {}): Promise<void> {
+    const { ACTION_LIFT, ACTION_RESUME } = pb.Suspend.Action;
+    await this.#suspend(run, { action: options.lift ? ACTION_LIFT : ACTION_RESUME }, options);
+  }
+
+  async #suspend(run: RunKey, fields: pb.Suspend.$Properties, options: CommandOptions): Promise<void> {
+    const { line, train, date } = run;
+    const suspend = { run: { line, train, date }, ...fields };
+    await this.#requireCorrections('the run would have a suspension', options);
+    await this.commands.execute(runSubject(run), { suspend }, options, NO_RESULT);
+  }
+
   async seal({ line, train, date }: RunKey, options: CallOptions = {}): Promise<void> {
     const run = { line, train, date };
     await this.#requireLifeCycle('the run would be sealed', options);
@@ -351,6 +387,10 @@ export class Tickets implements TicketsApi {
       (read) => ({ ...read, amend }),
     );
     return previewFrom(response);
+  }
+
+  #requireCorrections(what: string, options: CallOptions): Promise<void> {
+    return this.placement.requireLevel(LEVEL_OF.corrections, what, this.context.readDeadline(options));
   }
 
   #requireLifeCycle(what: string, options: CallOptions): Promise<void> {

@@ -37,8 +37,29 @@ export interface Cancellation {
   /** If given, the cancellation is rejected unless the run's plan has this version. */
   readonly baseVersion?: number;
   /**
-   * When the cancellation took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by that
-   * time are not changed. Set it if you enter a cancellation some time after it happened.
+   * When the cancellation took effect, in milliseconds since the epoch. Defaults to now, or to the `sinceMs` of the run's
+   * suspension. Tickets whose journeys had ended by that time are not changed. Set it if you enter a cancellation some time after it
+   * happened.
    */
+  readonly sinceMs?: number;
+}
+
+/** The correction of the time at which an amendment or a cancellation took effect. */
+export interface Backdating {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The plan version that the amendment created. `tickets.run` lists them in `amendments`. */
+  readonly version: number;
+  /** When the amendment took effect, in milliseconds since the epoch. A time that is not earlier than the recorded one changes nothing. */
+  readonly sinceMs: number;
+}
+
+/** A report that a run is cancelled, which may still be taken back. */
+export interface SuspensionRequest {
+  /** The run: one train on one date of origin. */
+  readonly run: RunKey;
+  /** The reason that passengers are given (1 to 200 characters). */
+  readonly reason: string;
+  /** When the cancellation takes effect if it is confirmed, in milliseconds since the epoch. Defaults to now. */
   readonly sinceMs?: number;
 }

@@ -26,6 +26,20 @@ export interface AmendmentSummary {
   readonly reason: string;
   /** When the amendment was made, in milliseconds since the epoch. */
   readonly atMs: number;
+  /** When it took effect, in milliseconds since the epoch. Absent for an amendment from below cluster level 18. */
+  readonly sinceMs?: number;
+  /** The indexes of the stops that it dropped. Absent if there are none. */
+  readonly droppedStops?: readonly number[];
+}
+
+/** The unconfirmed cancellation of a run. See `tickets.suspendRun`. */
+export interface Suspension {
+  /** The reason that passengers are given. */
+  readonly reason: string;
+  /** When the run was suspended, in milliseconds since the epoch. */
+  readonly atMs: number;
+  /** When the cancellation takes effect if it is confirmed, in milliseconds since the epoch. */
+  readonly sinceMs: number;
 }
 
 /** A number of orders and of their passengers. */

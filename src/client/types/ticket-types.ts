@@ -1,7 +1,7 @@
 /** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
 
 import type { AsOf, ReadCallOptions } from '../call-options.js';
-import type { AmendmentEffects, AmendmentSummary, SaleTimes } from './amendment-types.js';
+import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from './amendment-types.js';
 import type { JourneyDelay, RunDelays } from './delay-types.js';
 import type { FailedNotification, OrderChange, OrderMoney } from './money-types.js';
 
@@ -85,6 +85,8 @@ export interface Offer {
   readonly asOf: AsOf;
   /** Present if the journey is late. `departureMs` and `arrivalMs` remain the times of the timetable. */
   readonly delay?: JourneyDelay;
+  /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
+  readonly suspension?: Suspension;
 }
 
 /** The stop at one end of a journey. */
@@ -240,6 +242,8 @@ export interface Order {
   readonly boughtTimes?: { readonly departureMs: number; readonly arrivalMs: number };
   /** Present if the journey is late. `departureMs` and `arrivalMs` remain the times of the timetable. */
   readonly delay?: JourneyDelay;
+  /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
+  readonly suspension?: Suspension;
 }
 
 /**
@@ -342,7 +346,7 @@ export interface RunDetail extends RunPlan {
   /** The blocks and quotas, oldest first. Absent if there are none. */
   readonly blocks?: readonly SeatBlock[];
   /**
-   * False if the sale was closed with `setSale` or the run is cancelled. The opening and closing times in the field `sale` do not affect
+   * False if the sale was closed with `setSale` or the run is cancelled or suspended. The opening and closing times in the field `sale` do not affect
    * it, so it can be true while tickets are not on sale.
    */
   readonly open: boolean;
@@ -358,6 +362,10 @@ export interface RunDetail extends RunPlan {
   readonly effects?: AmendmentEffects;
   /** The latest report of delays. Absent if there has been none. */
   readonly delays?: RunDelays;
+  /** Present while the run is suspended. */
+  readonly suspension?: Suspension;
+  /** Present if a person has lifted a suspension that its source has not taken back. */
+  readonly suspensionLifted?: true;
   /** The seat counts of each class. */
   readonly inventory: readonly ClassInventory[];
   /** How fresh this data is. */
@@ -395,6 +403,10 @@ export interface RunSummary {
   readonly planVersion?: number;
   /** Present if the run is cancelled. */
   readonly cancelled?: true;
+  /** Present while the run is suspended. */
+  readonly suspended?: true;
+  /** Present if a person has lifted a suspension that its source has not taken back. */
+  readonly suspensionLifted?: true;
 }
 
 /** A station in the catalogue. */

@@ -107,7 +107,9 @@ function subjectOf(command: pb.Command): string {
 }
 
 /** @returns what an administrative command does to its run, with a leading space; empty for other commands */
-function detailOf({ setBlock, setSale, setRunning, amend }: pb.Command): string {
+function detailOf({ setBlock, setSale, setRunning, amend, suspend }: pb.Command): string {
+  if (suspend)
+    return [' invalid', ` suspended: ${suspend.reason}`, ' resumed', ' lifted'][suspend.action ?? 0] ?? '';
   if (setRunning) {
     const { arrivalS, departureS } = setRunning.delays ?? {};
     const largestS = [arrivalS ?? [], departureS ?? []].flat().reduce((a, b) => Math.max(a, b), 0);
@@ -117,6 +119,7 @@ function detailOf({ setBlock, setSale, setRunning, amend }: pb.Command): string 
     return setSale.sale ? ` times ${JSON.stringify(setSale.sale)}` : ` ${setSale.open ? 'open' : 'closed'}`;
   if (setBlock) return ` ${setBlock.release ? 'release' : 'block'} ${setBlock.block?.name}`;
   if (!amend) return '';
+  if (amend.backdatedVersion) return ` version ${amend.backdatedVersion} backdated to ${amend.sinceMs}`;
   return amend.cancel ? ` cancelled: ${amend.reason}` : ` from version ${amend.baseVersion}: ${amend.reason}`;
 }
 

@@ -185,6 +185,7 @@ export const COMMAND_ROLES: Readonly<Record<CommandKind, CommandRow>> = {
   setSale: { field: 11, roles: PUBLISHERS, audited: true, does: 'open and close sales' },
   amend: { field: 40, roles: PUBLISHERS, audited: true, does: 'amend and cancel trains' },
   setRunning: { field: 48, roles: PUBLISHERS, audited: true, does: 'report delays' },
+  suspend: { field: 62, roles: PUBLISHERS, audited: true, does: 'suspend and resume trains' },
   seal: { field: 60, roles: OPERATORS, audited: true, does: 'seal runs' },
   retire: { field: 61, roles: OPERATORS, audited: true, does: 'retire runs' },
   setBlock: { field: 55, roles: PUBLISHERS, audited: true, does: 'block and release seats' },

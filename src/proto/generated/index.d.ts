@@ -14739,8 +14739,11 @@ export namespace railkv {
             /** Command retire. */
             retire?: (railkv.v1.Retire.$Properties|null);
 
+            /** Command suspend. */
+            suspend?: (railkv.v1.Suspend.$Properties|null);
+
             /** Command body. */
-            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire");
+            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -14846,8 +14849,11 @@ export namespace railkv {
                 /** Command retire */
                 retire?: (railkv.v1.Retire.$Properties|null);
 
+                /** Command suspend */
+                suspend?: (railkv.v1.Suspend.$Properties|null);
+
                 /** Command body */
-                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire");
+                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -14879,9 +14885,10 @@ export namespace railkv {
               setRunning?: railkv.v1.SetRunning.$Shape|null;
               seal?: railkv.v1.Seal.$Shape|null;
               retire?: railkv.v1.Retire.$Shape|null;
+              suspend?: railkv.v1.Suspend.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null; suspend?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null; suspend?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape; suspend?: null }|{ body?: "suspend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend: railkv.v1.Suspend.$Shape })
             );
         }
 
@@ -15389,6 +15396,9 @@ export namespace railkv {
             /** Amend sinceMs. */
             sinceMs: number;
 
+            /** Amend backdatedVersion. */
+            backdatedVersion: number;
+
             /**
              * Creates a new Amend instance using the specified properties.
              * @param [properties] Properties to set
@@ -15444,6 +15454,9 @@ export namespace railkv {
 
                 /** Amend sinceMs */
                 sinceMs?: (number|null);
+
+                /** Amend backdatedVersion */
+                backdatedVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15652,6 +15665,182 @@ export namespace railkv {
 
             /** Shape of a SetRunning. */
             type $Shape = railkv.v1.SetRunning.$Properties;
+        }
+
+        /**
+         * Properties of a Suspend.
+         * @deprecated Use railkv.v1.Suspend.$Properties instead.
+         */
+        interface ISuspend extends railkv.v1.Suspend.$Properties {
+        }
+
+        /** Represents a Suspend. */
+        class Suspend {
+
+            /**
+             * Constructs a new Suspend.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Suspend.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Suspend run. */
+            run?: (railkv.v1.RunKey.$Properties|null);
+
+            /** Suspend action. */
+            action: railkv.v1.Suspend.Action;
+
+            /** Suspend reason. */
+            reason: string;
+
+            /** Suspend sinceMs. */
+            sinceMs: number;
+
+            /**
+             * Creates a new Suspend instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Suspend instance
+             */
+            static create(properties: railkv.v1.Suspend.$Shape): railkv.v1.Suspend & railkv.v1.Suspend.$Shape;
+            static create(properties?: railkv.v1.Suspend.$Properties): railkv.v1.Suspend;
+
+            /**
+             * Encodes the specified Suspend message. Does not implicitly {@link railkv.v1.Suspend.verify|verify} messages.
+             * @param message Suspend message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Suspend.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Suspend message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Suspend & railkv.v1.Suspend.$Shape} Suspend
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Suspend & railkv.v1.Suspend.$Shape;
+        }
+
+        namespace Suspend {
+
+            /** Properties of a Suspend. */
+            interface $Properties {
+
+                /** Suspend run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** Suspend action */
+                action?: (railkv.v1.Suspend.Action|null);
+
+                /** Suspend reason */
+                reason?: (string|null);
+
+                /** Suspend sinceMs */
+                sinceMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Suspend. */
+            type $Shape = railkv.v1.Suspend.$Properties;
+
+            /** Action enum. */
+            enum Action {
+
+                /** ACTION_UNSPECIFIED value */
+                ACTION_UNSPECIFIED = 0,
+
+                /** ACTION_SUSPEND value */
+                ACTION_SUSPEND = 1,
+
+                /** ACTION_RESUME value */
+                ACTION_RESUME = 2,
+
+                /** ACTION_LIFT value */
+                ACTION_LIFT = 3
+            }
+        }
+
+        /**
+         * Properties of a Suspension.
+         * @deprecated Use railkv.v1.Suspension.$Properties instead.
+         */
+        interface ISuspension extends railkv.v1.Suspension.$Properties {
+        }
+
+        /** Represents a Suspension. */
+        class Suspension {
+
+            /**
+             * Constructs a new Suspension.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Suspension.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Suspension reason. */
+            reason: string;
+
+            /** Suspension atMs. */
+            atMs: number;
+
+            /** Suspension sinceMs. */
+            sinceMs: number;
+
+            /**
+             * Creates a new Suspension instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Suspension instance
+             */
+            static create(properties: railkv.v1.Suspension.$Shape): railkv.v1.Suspension & railkv.v1.Suspension.$Shape;
+            static create(properties?: railkv.v1.Suspension.$Properties): railkv.v1.Suspension;
+
+            /**
+             * Encodes the specified Suspension message. Does not implicitly {@link railkv.v1.Suspension.verify|verify} messages.
+             * @param message Suspension message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Suspension.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Suspension message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Suspension & railkv.v1.Suspension.$Shape} Suspension
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Suspension & railkv.v1.Suspension.$Shape;
+        }
+
+        namespace Suspension {
+
+            /** Properties of a Suspension. */
+            interface $Properties {
+
+                /** Suspension reason */
+                reason?: (string|null);
+
+                /** Suspension atMs */
+                atMs?: (number|null);
+
+                /** Suspension sinceMs */
+                sinceMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Suspension. */
+            type $Shape = railkv.v1.Suspension.$Properties;
         }
 
         /**
@@ -17939,6 +18128,9 @@ export namespace railkv {
             /** Order delay. */
             delay?: (railkv.v1.JourneyDelay.$Properties|null);
 
+            /** Order suspension. */
+            suspension?: (railkv.v1.Suspension.$Properties|null);
+
             /**
              * Creates a new Order instance using the specified properties.
              * @param [properties] Properties to set
@@ -18054,6 +18246,9 @@ export namespace railkv {
 
                 /** Order delay */
                 delay?: (railkv.v1.JourneyDelay.$Properties|null);
+
+                /** Order suspension */
+                suspension?: (railkv.v1.Suspension.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -18919,6 +19114,9 @@ export namespace railkv {
             /** TrainOffer delay. */
             delay?: (railkv.v1.JourneyDelay.$Properties|null);
 
+            /** TrainOffer suspension. */
+            suspension?: (railkv.v1.Suspension.$Properties|null);
+
             /**
              * Creates a new TrainOffer instance using the specified properties.
              * @param [properties] Properties to set
@@ -19010,6 +19208,9 @@ export namespace railkv {
 
                 /** TrainOffer delay */
                 delay?: (railkv.v1.JourneyDelay.$Properties|null);
+
+                /** TrainOffer suspension */
+                suspension?: (railkv.v1.Suspension.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -19480,6 +19681,12 @@ export namespace railkv {
             /** GetRunResponse delays. */
             delays?: (railkv.v1.Delays.$Properties|null);
 
+            /** GetRunResponse suspension. */
+            suspension?: (railkv.v1.Suspension.$Properties|null);
+
+            /** GetRunResponse suspensionLifted. */
+            suspensionLifted: boolean;
+
             /**
              * Creates a new GetRunResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -19563,6 +19770,12 @@ export namespace railkv {
                 /** GetRunResponse delays */
                 delays?: (railkv.v1.Delays.$Properties|null);
 
+                /** GetRunResponse suspension */
+                suspension?: (railkv.v1.Suspension.$Properties|null);
+
+                /** GetRunResponse suspensionLifted */
+                suspensionLifted?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -19598,6 +19811,12 @@ export namespace railkv {
 
             /** AmendmentSummary atMs. */
             atMs: number;
+
+            /** AmendmentSummary sinceMs. */
+            sinceMs: number;
+
+            /** AmendmentSummary droppedStops. */
+            droppedStops: number[];
 
             /**
              * Creates a new AmendmentSummary instance using the specified properties.
@@ -19639,6 +19858,12 @@ export namespace railkv {
 
                 /** AmendmentSummary atMs */
                 atMs?: (number|null);
+
+                /** AmendmentSummary sinceMs */
+                sinceMs?: (number|null);
+
+                /** AmendmentSummary droppedStops */
+                droppedStops?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -20082,6 +20307,9 @@ export namespace railkv {
             /** ListRunsRequest afterDate. */
             afterDate: string;
 
+            /** ListRunsRequest onlySuspended. */
+            onlySuspended: boolean;
+
             /** ListRunsRequest limit. */
             limit: number;
 
@@ -20134,6 +20362,9 @@ export namespace railkv {
 
                 /** ListRunsRequest afterDate */
                 afterDate?: (string|null);
+
+                /** ListRunsRequest onlySuspended */
+                onlySuspended?: (boolean|null);
 
                 /** ListRunsRequest limit */
                 limit?: (number|null);
@@ -20203,6 +20434,12 @@ export namespace railkv {
 
             /** RunSummary cancelled. */
             cancelled: boolean;
+
+            /** RunSummary suspended. */
+            suspended: boolean;
+
+            /** RunSummary suspensionLifted. */
+            suspensionLifted: boolean;
 
             /**
              * Creates a new RunSummary instance using the specified properties.
@@ -20274,6 +20511,12 @@ export namespace railkv {
 
                 /** RunSummary cancelled */
                 cancelled?: (boolean|null);
+
+                /** RunSummary suspended */
+                suspended?: (boolean|null);
+
+                /** RunSummary suspensionLifted */
+                suspensionLifted?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -26002,6 +26245,12 @@ export namespace railkv {
                 /** RunDate cancelled. */
                 cancelled: boolean;
 
+                /** RunDate suspended. */
+                suspended: boolean;
+
+                /** RunDate suspensionLifted. */
+                suspensionLifted: boolean;
+
                 /**
                  * Creates a new RunDate instance using the specified properties.
                  * @param [properties] Properties to set
@@ -26054,6 +26303,12 @@ export namespace railkv {
 
                     /** RunDate cancelled */
                     cancelled?: (boolean|null);
+
+                    /** RunDate suspended */
+                    suspended?: (boolean|null);
+
+                    /** RunDate suspensionLifted */
+                    suspensionLifted?: (boolean|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -26211,6 +26466,12 @@ export namespace railkv {
             /** RunRow delayPass. */
             delayPass?: (railkv.v1.PassRow.$Properties|null);
 
+            /** RunRow suspension. */
+            suspension?: (railkv.v1.Suspension.$Properties|null);
+
+            /** RunRow suspensionLifted. */
+            suspensionLifted: boolean;
+
             /**
              * Creates a new RunRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -26282,6 +26543,12 @@ export namespace railkv {
                 /** RunRow delayPass */
                 delayPass?: (railkv.v1.PassRow.$Properties|null);
 
+                /** RunRow suspension */
+                suspension?: (railkv.v1.Suspension.$Properties|null);
+
+                /** RunRow suspensionLifted */
+                suspensionLifted?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -26329,6 +26596,12 @@ export namespace railkv {
 
             /** AmendmentRow stopsLeft. */
             stopsLeft: number;
+
+            /** AmendmentRow sinceMs. */
+            sinceMs: number;
+
+            /** AmendmentRow delays. */
+            delays?: (railkv.v1.Delays.$Properties|null);
 
             /**
              * Creates a new AmendmentRow instance using the specified properties.
@@ -26382,6 +26655,12 @@ export namespace railkv {
 
                 /** AmendmentRow stopsLeft */
                 stopsLeft?: (number|null);
+
+                /** AmendmentRow sinceMs */
+                sinceMs?: (number|null);
+
+                /** AmendmentRow delays */
+                delays?: (railkv.v1.Delays.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -26520,6 +26799,9 @@ export namespace railkv {
             /** PassRow afterRow. */
             afterRow: Uint8Array;
 
+            /** PassRow stage. */
+            stage: number;
+
             /**
              * Creates a new PassRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -26554,6 +26836,9 @@ export namespace railkv {
 
                 /** PassRow afterRow */
                 afterRow?: (Uint8Array|null);
+
+                /** PassRow stage */
+                stage?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -37157,7 +37157,8 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.SetRunning.$Properties|null} [setRunning] Command setRunning
              * @property {railkv.v1.Seal.$Properties|null} [seal] Command seal
              * @property {railkv.v1.Retire.$Properties|null} [retire] Command retire
-             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"} [body] Command body
+             * @property {railkv.v1.Suspend.$Properties|null} [suspend] Command suspend
+             * @property {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend"} [body] Command body
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -37196,9 +37197,10 @@ export const railkv = $root.railkv = (() => {
              *   setRunning?: railkv.v1.SetRunning.$Shape|null;
              *   seal?: railkv.v1.Seal.$Shape|null;
              *   retire?: railkv.v1.Retire.$Shape|null;
+             *   suspend?: railkv.v1.Suspend.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape })
+             *   ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null; suspend?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null; suspend?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape; suspend?: null }|{ body?: "suspend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend: railkv.v1.Suspend.$Shape })
              * )} railkv.v1.Command.$Shape
              */
 
@@ -37409,17 +37411,25 @@ export const railkv = $root.railkv = (() => {
              */
             Command.prototype.retire = null;
 
+            /**
+             * Command suspend.
+             * @member {railkv.v1.Suspend.$Properties|null|undefined} suspend
+             * @memberof railkv.v1.Command
+             * @instance
+             */
+            Command.prototype.suspend = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * Command body.
-             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|undefined} body
+             * @member {"publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend"|undefined} body
              * @memberof railkv.v1.Command
              * @instance
              */
             $Object.defineProperty(Command.prototype, "body", {
-                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "checked", "setBlock", "setRunning", "seal", "retire"]),
+                get: $util.oneOfGetter($oneOfFields = ["publish", "setSale", "purchase", "confirm", "cancel", "refund", "getOutcome", "openPayment", "paid", "unpaid", "moneyBack", "told", "kvPut", "kvDelete", "kvCompareAndSet", "kvDecrement", "amend", "checked", "setBlock", "setRunning", "seal", "retire", "suspend"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -37503,6 +37513,8 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.Seal.encode(message.seal, writer.uint32(/* id 60, wireType 2 =*/482).fork(), _depth + 1).ldelim();
                 if (message.retire != null)
                     $root.railkv.v1.Retire.encode(message.retire, writer.uint32(/* id 61, wireType 2 =*/490).fork(), _depth + 1).ldelim();
+                if (message.suspend != null)
+                    $root.railkv.v1.Suspend.encode(message.suspend, writer.uint32(/* id 62, wireType 2 =*/498).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -37717,6 +37729,13 @@ export const railkv = $root.railkv = (() => {
                                 break;
                             message.retire = $root.railkv.v1.Retire.decode(reader, reader.size(), $undefined, _depth + 1, message.retire);
                             if (members++ || _target) message.body = "retire";
+                            continue;
+                        }
+                    case 62: {
+                            if (wireType !== 2)
+                                break;
+                            message.suspend = $root.railkv.v1.Suspend.decode(reader, reader.size(), $undefined, _depth + 1, message.suspend);
+                            if (members++ || _target) message.body = "suspend";
                             continue;
                         }
                     }
@@ -38927,6 +38946,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<railkv.v1.Coach.$Properties>|null} [addCoaches] Amend addCoaches
              * @property {boolean|null} [cancel] Amend cancel
              * @property {number|null} [sinceMs] Amend sinceMs
+             * @property {number|null} [backdatedVersion] Amend backdatedVersion
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -39026,6 +39046,14 @@ export const railkv = $root.railkv = (() => {
             Amend.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * Amend backdatedVersion.
+             * @member {number} backdatedVersion
+             * @memberof railkv.v1.Amend
+             * @instance
+             */
+            Amend.prototype.backdatedVersion = 0;
+
+            /**
              * Creates a new Amend instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Amend
@@ -39075,6 +39103,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.cancel);
                 if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
                     writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.sinceMs);
+                if (message.backdatedVersion != null && message.backdatedVersion !== 0)
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.backdatedVersion);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39189,6 +39219,15 @@ export const railkv = $root.railkv = (() => {
                                 message.sinceMs = value;
                             else
                                 delete message.sinceMs;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.backdatedVersion = value;
+                            else
+                                delete message.backdatedVersion;
                             continue;
                         }
                     }
@@ -39673,6 +39712,425 @@ export const railkv = $root.railkv = (() => {
             };
 
             return SetRunning;
+        })();
+
+        v1.Suspend = (function() {
+
+            /**
+             * Properties of a Suspend.
+             * @typedef {Object} railkv.v1.Suspend.$Properties
+             * @property {railkv.v1.RunKey.$Properties|null} [run] Suspend run
+             * @property {railkv.v1.Suspend.Action|null} [action] Suspend action
+             * @property {string|null} [reason] Suspend reason
+             * @property {number|null} [sinceMs] Suspend sinceMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Suspend.
+             * @memberof railkv.v1
+             * @interface ISuspend
+             * @augments railkv.v1.Suspend.$Properties
+             * @deprecated Use railkv.v1.Suspend.$Properties instead.
+             */
+
+            /**
+             * Shape of a Suspend.
+             * @typedef {railkv.v1.Suspend.$Properties} railkv.v1.Suspend.$Shape
+             */
+
+            /**
+             * Constructs a new Suspend.
+             * @memberof railkv.v1
+             * @classdesc Represents a Suspend.
+             * @constructor
+             * @param {railkv.v1.Suspend.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Suspend = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Suspend run.
+             * @member {railkv.v1.RunKey.$Properties|null|undefined} run
+             * @memberof railkv.v1.Suspend
+             * @instance
+             */
+            Suspend.prototype.run = null;
+
+            /**
+             * Suspend action.
+             * @member {railkv.v1.Suspend.Action} action
+             * @memberof railkv.v1.Suspend
+             * @instance
+             */
+            Suspend.prototype.action = 0;
+
+            /**
+             * Suspend reason.
+             * @member {string} reason
+             * @memberof railkv.v1.Suspend
+             * @instance
+             */
+            Suspend.prototype.reason = "";
+
+            /**
+             * Suspend sinceMs.
+             * @member {number} sinceMs
+             * @memberof railkv.v1.Suspend
+             * @instance
+             */
+            Suspend.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new Suspend instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Suspend
+             * @static
+             * @param {railkv.v1.Suspend.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Suspend} Suspend instance
+             * @type {{
+             *   (properties: railkv.v1.Suspend.$Shape): railkv.v1.Suspend & railkv.v1.Suspend.$Shape;
+             *   (properties?: railkv.v1.Suspend.$Properties): railkv.v1.Suspend;
+             * }}
+             */
+            Suspend.create = function(properties) {
+                return new Suspend(properties);
+            };
+
+            /**
+             * Encodes the specified Suspend message. Does not implicitly {@link railkv.v1.Suspend.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Suspend
+             * @static
+             * @param {railkv.v1.Suspend.$Properties} message Suspend message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Suspend.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.run != null)
+                    $root.railkv.v1.RunKey.encode(message.run, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.action != null && message.action !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).int32(message.action);
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.reason);
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.sinceMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Suspend message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Suspend
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Suspend & railkv.v1.Suspend.$Shape} Suspend
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Suspend.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Suspend();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.run = $root.railkv.v1.RunKey.decode(reader, reader.size(), $undefined, _depth + 1, message.run);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.action = value;
+                            else
+                                delete message.action;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Action enum.
+             * @name railkv.v1.Suspend.Action
+             * @enum {number}
+             * @property {number} ACTION_UNSPECIFIED=0 ACTION_UNSPECIFIED value
+             * @property {number} ACTION_SUSPEND=1 ACTION_SUSPEND value
+             * @property {number} ACTION_RESUME=2 ACTION_RESUME value
+             * @property {number} ACTION_LIFT=3 ACTION_LIFT value
+             */
+            Suspend.Action = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "ACTION_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "ACTION_SUSPEND"] = 1;
+                values[valuesById[2] = "ACTION_RESUME"] = 2;
+                values[valuesById[3] = "ACTION_LIFT"] = 3;
+                return values;
+            })();
+
+            return Suspend;
+        })();
+
+        v1.Suspension = (function() {
+
+            /**
+             * Properties of a Suspension.
+             * @typedef {Object} railkv.v1.Suspension.$Properties
+             * @property {string|null} [reason] Suspension reason
+             * @property {number|null} [atMs] Suspension atMs
+             * @property {number|null} [sinceMs] Suspension sinceMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Suspension.
+             * @memberof railkv.v1
+             * @interface ISuspension
+             * @augments railkv.v1.Suspension.$Properties
+             * @deprecated Use railkv.v1.Suspension.$Properties instead.
+             */
+
+            /**
+             * Shape of a Suspension.
+             * @typedef {railkv.v1.Suspension.$Properties} railkv.v1.Suspension.$Shape
+             */
+
+            /**
+             * Constructs a new Suspension.
+             * @memberof railkv.v1
+             * @classdesc Represents a Suspension.
+             * @constructor
+             * @param {railkv.v1.Suspension.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Suspension = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Suspension reason.
+             * @member {string} reason
+             * @memberof railkv.v1.Suspension
+             * @instance
+             */
+            Suspension.prototype.reason = "";
+
+            /**
+             * Suspension atMs.
+             * @member {number} atMs
+             * @memberof railkv.v1.Suspension
+             * @instance
+             */
+            Suspension.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Suspension sinceMs.
+             * @member {number} sinceMs
+             * @memberof railkv.v1.Suspension
+             * @instance
+             */
+            Suspension.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new Suspension instance using the specified properties.
+             * @function create
+             * @memberof railkv.v1.Suspension
+             * @static
+             * @param {railkv.v1.Suspension.$Properties=} [properties] Properties to set
+             * @returns {railkv.v1.Suspension} Suspension instance
+             * @type {{
+             *   (properties: railkv.v1.Suspension.$Shape): railkv.v1.Suspension & railkv.v1.Suspension.$Shape;
+             *   (properties?: railkv.v1.Suspension.$Properties): railkv.v1.Suspension;
+             * }}
+             */
+            Suspension.create = function(properties) {
+                return new Suspension(properties);
+            };
+
+            /**
+             * Encodes the specified Suspension message. Does not implicitly {@link railkv.v1.Suspension.verify|verify} messages.
+             * @function encode
+             * @memberof railkv.v1.Suspension
+             * @static
+             * @param {railkv.v1.Suspension.$Properties} message Suspension message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Suspension.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reason != null && message.reason !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
+                if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.atMs);
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.sinceMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Suspension message from the specified reader or buffer.
+             * @function decode
+             * @memberof railkv.v1.Suspension
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {railkv.v1.Suspension & railkv.v1.Suspension.$Shape} Suspension
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Suspension.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.railkv.v1.Suspension();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.atMs = value;
+                            else
+                                delete message.atMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Suspension;
         })();
 
         v1.Delays = (function() {
@@ -45309,6 +45767,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [boughtDepartureMs] Order boughtDepartureMs
              * @property {number|null} [boughtArrivalMs] Order boughtArrivalMs
              * @property {railkv.v1.JourneyDelay.$Properties|null} [delay] Order delay
+             * @property {railkv.v1.Suspension.$Properties|null} [suspension] Order suspension
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -45568,6 +46027,14 @@ export const railkv = $root.railkv = (() => {
             Order.prototype.delay = null;
 
             /**
+             * Order suspension.
+             * @member {railkv.v1.Suspension.$Properties|null|undefined} suspension
+             * @memberof railkv.v1.Order
+             * @instance
+             */
+            Order.prototype.suspension = null;
+
+            /**
              * Creates a new Order instance using the specified properties.
              * @function create
              * @memberof railkv.v1.Order
@@ -45658,6 +46125,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 33, wireType 0 =*/264).uint64(message.boughtArrivalMs);
                 if (message.delay != null)
                     $root.railkv.v1.JourneyDelay.encode(message.delay, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
+                if (message.suspension != null)
+                    $root.railkv.v1.Suspension.encode(message.suspension, writer.uint32(/* id 46, wireType 2 =*/370).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -45940,6 +46409,12 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.delay = $root.railkv.v1.JourneyDelay.decode(reader, reader.size(), $undefined, _depth + 1, message.delay);
+                            continue;
+                        }
+                    case 46: {
+                            if (wireType !== 2)
+                                break;
+                            message.suspension = $root.railkv.v1.Suspension.decode(reader, reader.size(), $undefined, _depth + 1, message.suspension);
                             continue;
                         }
                     }
@@ -47991,6 +48466,7 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [closesMs] TrainOffer closesMs
              * @property {number|null} [planVersion] TrainOffer planVersion
              * @property {railkv.v1.JourneyDelay.$Properties|null} [delay] TrainOffer delay
+             * @property {railkv.v1.Suspension.$Properties|null} [suspension] TrainOffer suspension
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -48184,6 +48660,14 @@ export const railkv = $root.railkv = (() => {
             TrainOffer.prototype.delay = null;
 
             /**
+             * TrainOffer suspension.
+             * @member {railkv.v1.Suspension.$Properties|null|undefined} suspension
+             * @memberof railkv.v1.TrainOffer
+             * @instance
+             */
+            TrainOffer.prototype.suspension = null;
+
+            /**
              * Creates a new TrainOffer instance using the specified properties.
              * @function create
              * @memberof railkv.v1.TrainOffer
@@ -48256,6 +48740,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 19, wireType 0 =*/152).uint32(message.planVersion);
                 if (message.delay != null)
                     $root.railkv.v1.JourneyDelay.encode(message.delay, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
+                if (message.suspension != null)
+                    $root.railkv.v1.Suspension.encode(message.suspension, writer.uint32(/* id 46, wireType 2 =*/370).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -48471,6 +48957,12 @@ export const railkv = $root.railkv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.delay = $root.railkv.v1.JourneyDelay.decode(reader, reader.size(), $undefined, _depth + 1, message.delay);
+                            continue;
+                        }
+                    case 46: {
+                            if (wireType !== 2)
+                                break;
+                            message.suspension = $root.railkv.v1.Suspension.decode(reader, reader.size(), $undefined, _depth + 1, message.suspension);
                             continue;
                         }
                     }
@@ -49512,6 +50004,8 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.SeatMap.$Properties|null} [seatMap] GetRunResponse seatMap
              * @property {Array.<railkv.v1.Block.$Properties>|null} [blocks] GetRunResponse blocks
              * @property {railkv.v1.Delays.$Properties|null} [delays] GetRunResponse delays
+             * @property {railkv.v1.Suspension.$Properties|null} [suspension] GetRunResponse suspension
+             * @property {boolean|null} [suspensionLifted] GetRunResponse suspensionLifted
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -49685,6 +50179,22 @@ export const railkv = $root.railkv = (() => {
             GetRunResponse.prototype.delays = null;
 
             /**
+             * GetRunResponse suspension.
+             * @member {railkv.v1.Suspension.$Properties|null|undefined} suspension
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.suspension = null;
+
+            /**
+             * GetRunResponse suspensionLifted.
+             * @member {boolean} suspensionLifted
+             * @memberof railkv.v1.GetRunResponse
+             * @instance
+             */
+            GetRunResponse.prototype.suspensionLifted = false;
+
+            /**
              * Creates a new GetRunResponse instance using the specified properties.
              * @function create
              * @memberof railkv.v1.GetRunResponse
@@ -49755,6 +50265,10 @@ export const railkv = $root.railkv = (() => {
                         $root.railkv.v1.Block.encode(message.blocks[i], writer.uint32(/* id 31, wireType 2 =*/250).fork(), _depth + 1).ldelim();
                 if (message.delays != null)
                     $root.railkv.v1.Delays.encode(message.delays, writer.uint32(/* id 45, wireType 2 =*/362).fork(), _depth + 1).ldelim();
+                if (message.suspension != null)
+                    $root.railkv.v1.Suspension.encode(message.suspension, writer.uint32(/* id 46, wireType 2 =*/370).fork(), _depth + 1).ldelim();
+                if (message.suspensionLifted != null && message.suspensionLifted !== false)
+                    writer.uint32(/* id 47, wireType 0 =*/376).bool(message.suspensionLifted);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -49929,6 +50443,21 @@ export const railkv = $root.railkv = (() => {
                             message.delays = $root.railkv.v1.Delays.decode(reader, reader.size(), $undefined, _depth + 1, message.delays);
                             continue;
                         }
+                    case 46: {
+                            if (wireType !== 2)
+                                break;
+                            message.suspension = $root.railkv.v1.Suspension.decode(reader, reader.size(), $undefined, _depth + 1, message.suspension);
+                            continue;
+                        }
+                    case 47: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.suspensionLifted = value;
+                            else
+                                delete message.suspensionLifted;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -49957,6 +50486,8 @@ export const railkv = $root.railkv = (() => {
              * @property {number|null} [version] AmendmentSummary version
              * @property {string|null} [reason] AmendmentSummary reason
              * @property {number|null} [atMs] AmendmentSummary atMs
+             * @property {number|null} [sinceMs] AmendmentSummary sinceMs
+             * @property {Array.<number>|null} [droppedStops] AmendmentSummary droppedStops
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -49982,6 +50513,7 @@ export const railkv = $root.railkv = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const AmendmentSummary = function (properties) {
+                this.droppedStops = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -50011,6 +50543,22 @@ export const railkv = $root.railkv = (() => {
              * @instance
              */
             AmendmentSummary.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * AmendmentSummary sinceMs.
+             * @member {number} sinceMs
+             * @memberof railkv.v1.AmendmentSummary
+             * @instance
+             */
+            AmendmentSummary.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * AmendmentSummary droppedStops.
+             * @member {Array.<number>} droppedStops
+             * @memberof railkv.v1.AmendmentSummary
+             * @instance
+             */
+            AmendmentSummary.prototype.droppedStops = $util.emptyArray;
 
             /**
              * Creates a new AmendmentSummary instance using the specified properties.
@@ -50050,6 +50598,10 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.reason);
                 if (message.atMs != null && (typeof message.atMs === "object" ? message.atMs.low || message.atMs.high : message.atMs !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.atMs);
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.sinceMs);
+                if (message.droppedStops != null && message.droppedStops.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).uint32s(message.droppedStops);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -50119,6 +50671,29 @@ export const railkv = $root.railkv = (() => {
                                 message.atMs = value;
                             else
                                 delete message.atMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType === 2) {
+                                if (!(message.droppedStops && message.droppedStops.length))
+                                    message.droppedStops = [];
+                                reader.uint32s(message.droppedStops);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.droppedStops && message.droppedStops.length))
+                                message.droppedStops = [];
+                            message.droppedStops.push(reader.uint32());
                             continue;
                         }
                     }
@@ -51126,6 +51701,7 @@ export const railkv = $root.railkv = (() => {
              * @property {railkv.v1.ReadOptions.$Properties|null} [read] ListRunsRequest read
              * @property {string|null} [afterTrain] ListRunsRequest afterTrain
              * @property {string|null} [afterDate] ListRunsRequest afterDate
+             * @property {boolean|null} [onlySuspended] ListRunsRequest onlySuspended
              * @property {number|null} [limit] ListRunsRequest limit
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -51207,6 +51783,14 @@ export const railkv = $root.railkv = (() => {
             ListRunsRequest.prototype.afterDate = "";
 
             /**
+             * ListRunsRequest onlySuspended.
+             * @member {boolean} onlySuspended
+             * @memberof railkv.v1.ListRunsRequest
+             * @instance
+             */
+            ListRunsRequest.prototype.onlySuspended = false;
+
+            /**
              * ListRunsRequest limit.
              * @member {number} limit
              * @memberof railkv.v1.ListRunsRequest
@@ -51260,6 +51844,8 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.afterDate);
                 if (message.limit != null && message.limit !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.limit);
+                if (message.onlySuspended != null && message.onlySuspended !== false)
+                    writer.uint32(/* id 8, wireType 0 =*/64).bool(message.onlySuspended);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -51352,6 +51938,15 @@ export const railkv = $root.railkv = (() => {
                                 delete message.afterDate;
                             continue;
                         }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.onlySuspended = value;
+                            else
+                                delete message.onlySuspended;
+                            continue;
+                        }
                     case 7: {
                             if (wireType !== 0)
                                 break;
@@ -51399,6 +51994,8 @@ export const railkv = $root.railkv = (() => {
              * @property {string|null} [publishedHash] RunSummary publishedHash
              * @property {number|null} [planVersion] RunSummary planVersion
              * @property {boolean|null} [cancelled] RunSummary cancelled
+             * @property {boolean|null} [suspended] RunSummary suspended
+             * @property {boolean|null} [suspensionLifted] RunSummary suspensionLifted
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -51535,6 +52132,22 @@ export const railkv = $root.railkv = (() => {
             RunSummary.prototype.cancelled = false;
 
             /**
+             * RunSummary suspended.
+             * @member {boolean} suspended
+             * @memberof railkv.v1.RunSummary
+             * @instance
+             */
+            RunSummary.prototype.suspended = false;
+
+            /**
+             * RunSummary suspensionLifted.
+             * @member {boolean} suspensionLifted
+             * @memberof railkv.v1.RunSummary
+             * @instance
+             */
+            RunSummary.prototype.suspensionLifted = false;
+
+            /**
              * Creates a new RunSummary instance using the specified properties.
              * @function create
              * @memberof railkv.v1.RunSummary
@@ -51592,6 +52205,10 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.planVersion);
                 if (message.cancelled != null && message.cancelled !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.cancelled);
+                if (message.suspended != null && message.suspended !== false)
+                    writer.uint32(/* id 14, wireType 0 =*/112).bool(message.suspended);
+                if (message.suspensionLifted != null && message.suspensionLifted !== false)
+                    writer.uint32(/* id 15, wireType 0 =*/120).bool(message.suspensionLifted);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -51748,6 +52365,24 @@ export const railkv = $root.railkv = (() => {
                                 message.cancelled = value;
                             else
                                 delete message.cancelled;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.suspended = value;
+                            else
+                                delete message.suspended;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.suspensionLifted = value;
+                            else
+                                delete message.suspensionLifted;
                             continue;
                         }
                     }
@@ -66152,6 +66787,8 @@ export const railkv = $root.railkv = (() => {
                  * @property {string|null} [publishedHash] RunDate publishedHash
                  * @property {number|null} [planVersion] RunDate planVersion
                  * @property {boolean|null} [cancelled] RunDate cancelled
+                 * @property {boolean|null} [suspended] RunDate suspended
+                 * @property {boolean|null} [suspensionLifted] RunDate suspensionLifted
                  * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
                  */
 
@@ -66240,6 +66877,22 @@ export const railkv = $root.railkv = (() => {
                 RunDate.prototype.cancelled = false;
 
                 /**
+                 * RunDate suspended.
+                 * @member {boolean} suspended
+                 * @memberof railkv.v1.TrainRow.RunDate
+                 * @instance
+                 */
+                RunDate.prototype.suspended = false;
+
+                /**
+                 * RunDate suspensionLifted.
+                 * @member {boolean} suspensionLifted
+                 * @memberof railkv.v1.TrainRow.RunDate
+                 * @instance
+                 */
+                RunDate.prototype.suspensionLifted = false;
+
+                /**
                  * Creates a new RunDate instance using the specified properties.
                  * @function create
                  * @memberof railkv.v1.TrainRow.RunDate
@@ -66285,6 +66938,10 @@ export const railkv = $root.railkv = (() => {
                         writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.planVersion);
                     if (message.cancelled != null && message.cancelled !== false)
                         writer.uint32(/* id 7, wireType 0 =*/56).bool(message.cancelled);
+                    if (message.suspended != null && message.suspended !== false)
+                        writer.uint32(/* id 8, wireType 0 =*/64).bool(message.suspended);
+                    if (message.suspensionLifted != null && message.suspensionLifted !== false)
+                        writer.uint32(/* id 9, wireType 0 =*/72).bool(message.suspensionLifted);
                     if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                         for (let i = 0; i < message.$unknowns.length; ++i)
                             writer.raw(message.$unknowns[i]);
@@ -66390,6 +67047,24 @@ export const railkv = $root.railkv = (() => {
                                     message.cancelled = value;
                                 else
                                     delete message.cancelled;
+                                continue;
+                            }
+                        case 8: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.suspended = value;
+                                else
+                                    delete message.suspended;
+                                continue;
+                            }
+                        case 9: {
+                                if (wireType !== 0)
+                                    break;
+                                if (value = reader.bool())
+                                    message.suspensionLifted = value;
+                                else
+                                    delete message.suspensionLifted;
                                 continue;
                             }
                         }
@@ -66677,6 +67352,8 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [deleting] RunRow deleting
              * @property {railkv.v1.Delays.$Properties|null} [delays] RunRow delays
              * @property {railkv.v1.PassRow.$Properties|null} [delayPass] RunRow delayPass
+             * @property {railkv.v1.Suspension.$Properties|null} [suspension] RunRow suspension
+             * @property {boolean|null} [suspensionLifted] RunRow suspensionLifted
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -66815,6 +67492,22 @@ export const railkv = $root.railkv = (() => {
             RunRow.prototype.delayPass = null;
 
             /**
+             * RunRow suspension.
+             * @member {railkv.v1.Suspension.$Properties|null|undefined} suspension
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.suspension = null;
+
+            /**
+             * RunRow suspensionLifted.
+             * @member {boolean} suspensionLifted
+             * @memberof railkv.v1.RunRow
+             * @instance
+             */
+            RunRow.prototype.suspensionLifted = false;
+
+            /**
              * Creates a new RunRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.RunRow
@@ -66865,6 +67558,10 @@ export const railkv = $root.railkv = (() => {
                     $root.railkv.v1.Delays.encode(message.delays, writer.uint32(/* id 30, wireType 2 =*/242).fork(), _depth + 1).ldelim();
                 if (message.delayPass != null)
                     $root.railkv.v1.PassRow.encode(message.delayPass, writer.uint32(/* id 31, wireType 2 =*/250).fork(), _depth + 1).ldelim();
+                if (message.suspension != null)
+                    $root.railkv.v1.Suspension.encode(message.suspension, writer.uint32(/* id 32, wireType 2 =*/258).fork(), _depth + 1).ldelim();
+                if (message.suspensionLifted != null && message.suspensionLifted !== false)
+                    writer.uint32(/* id 33, wireType 0 =*/264).bool(message.suspensionLifted);
                 if (message.refundedMs != null && (typeof message.refundedMs === "object" ? message.refundedMs.low || message.refundedMs.high : message.refundedMs !== 0))
                     writer.uint32(/* id 40, wireType 0 =*/320).uint64(message.refundedMs);
                 if (message.sealed != null && message.sealed !== false)
@@ -67015,6 +67712,21 @@ export const railkv = $root.railkv = (() => {
                             message.delayPass = $root.railkv.v1.PassRow.decode(reader, reader.size(), $undefined, _depth + 1, message.delayPass);
                             continue;
                         }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            message.suspension = $root.railkv.v1.Suspension.decode(reader, reader.size(), $undefined, _depth + 1, message.suspension);
+                            continue;
+                        }
+                    case 33: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.suspensionLifted = value;
+                            else
+                                delete message.suspensionLifted;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -67047,6 +67759,8 @@ export const railkv = $root.railkv = (() => {
              * @property {boolean|null} [cancel] AmendmentRow cancel
              * @property {number|null} [stopsReached] AmendmentRow stopsReached
              * @property {number|null} [stopsLeft] AmendmentRow stopsLeft
+             * @property {number|null} [sinceMs] AmendmentRow sinceMs
+             * @property {railkv.v1.Delays.$Properties|null} [delays] AmendmentRow delays
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -67137,6 +67851,22 @@ export const railkv = $root.railkv = (() => {
             AmendmentRow.prototype.stopsLeft = 0;
 
             /**
+             * AmendmentRow sinceMs.
+             * @member {number} sinceMs
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.sinceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * AmendmentRow delays.
+             * @member {railkv.v1.Delays.$Properties|null|undefined} delays
+             * @memberof railkv.v1.AmendmentRow
+             * @instance
+             */
+            AmendmentRow.prototype.delays = null;
+
+            /**
              * Creates a new AmendmentRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.AmendmentRow
@@ -67184,6 +67914,10 @@ export const railkv = $root.railkv = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.stopsReached);
                 if (message.stopsLeft != null && message.stopsLeft !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.stopsLeft);
+                if (message.sinceMs != null && (typeof message.sinceMs === "object" ? message.sinceMs.low || message.sinceMs.high : message.sinceMs !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.sinceMs);
+                if (message.delays != null)
+                    $root.railkv.v1.Delays.encode(message.delays, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -67287,6 +68021,21 @@ export const railkv = $root.railkv = (() => {
                                 message.stopsLeft = value;
                             else
                                 delete message.stopsLeft;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.sinceMs = value;
+                            else
+                                delete message.sinceMs;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            message.delays = $root.railkv.v1.Delays.decode(reader, reader.size(), $undefined, _depth + 1, message.delays);
                             continue;
                         }
                     }
@@ -67619,6 +68368,7 @@ export const railkv = $root.railkv = (() => {
              * Properties of a PassRow.
              * @typedef {Object} railkv.v1.PassRow.$Properties
              * @property {Uint8Array|null} [afterRow] PassRow afterRow
+             * @property {number|null} [stage] PassRow stage
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -67659,6 +68409,14 @@ export const railkv = $root.railkv = (() => {
             PassRow.prototype.afterRow = $util.newBuffer([]);
 
             /**
+             * PassRow stage.
+             * @member {number} stage
+             * @memberof railkv.v1.PassRow
+             * @instance
+             */
+            PassRow.prototype.stage = 0;
+
+            /**
              * Creates a new PassRow instance using the specified properties.
              * @function create
              * @memberof railkv.v1.PassRow
@@ -67692,6 +68450,8 @@ export const railkv = $root.railkv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.afterRow != null && message.afterRow.length)
                     writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.afterRow);
+                if (message.stage != null && message.stage !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.stage);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -67743,6 +68503,15 @@ export const railkv = $root.railkv = (() => {
                                 message.afterRow = value;
                             else
                                 delete message.afterRow;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.stage = value;
+                            else
+                                delete message.stage;
                             continue;
                         }
                     }

@@ -149,7 +149,7 @@ export class NodeTicketsService implements TicketsService {
     return readResponse(core, request, deadlineMs, ({ machine }) => ({
       missing: () => missingPreview(machine, amend),
       read: () => ({
-        ...previewAmend(machine, amend, core.env.clock.wallMs()),
+        ...previewAmend(machine, amend, core.env.clock.wallMs(), core.view.level),
         notifies: core.gates.notesOrders,
       }),
     }));

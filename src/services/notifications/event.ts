@@ -67,6 +67,10 @@ export const eventSchema = z
         .object({ departureS: z.number(), arrivalS: z.number(), reason: z.string().optional() })
         .optional()
         .describe('how many seconds the departure and the arrival are late now; absent if both are on time'),
+      suspension: z
+        .object({ reason: z.string() })
+        .optional()
+        .describe('present while the train is reported as cancelled, and that is not confirmed'),
     }),
   })
   .meta({ title: 'A railkv order event (CloudEvents 1.0)' });
@@ -104,6 +108,7 @@ export function eventOf(message: Message, cluster: string): OrderEvent {
       ...(change.amount && { amount: change.amount, currency: currencyOf(message) }),
       ...(change.reason && { reason: change.reason }),
       ...(order.delay && { delay: delayOf(order.delay) }),
+      ...(order.suspension && { suspension: { reason: order.suspension.reason } }),
     },
   };
 }

@@ -1,8 +1,10 @@
 /** The fields that message templates can use, formatted in the buyer's language and with times local to the station. */
 import { formatAmount } from '../../client/currency.js';
 import { type OfferStop, parseOrderReference, type Ticket } from '../../client/index.js';
+import { expectedArrivalMs, expectedDepartureMs } from '../../proto/expected-times.js';
 import { dateIn, timeIn } from '../../text/time-zones.js';
 import type { Language } from '../contacts.js';
+import { promisedRefund } from '../free-refund.js';
 import { ticketsOf } from './event.js';
 import { currencyOf, type LossMessage, type Message } from './message.js';
 import { confirmsSeats, isLive } from './up-to-date.js';
@@ -43,17 +45,26 @@ export const FIELDS = {
   class: ({ order }, language) =>
     Object.hasOwn(CLASSES[language], order.class) ? (CLASSES[language][order.class] ?? '') : order.class,
   departure: ({ order: { from, departureMs } }) => timeAt(from, departureMs),
-  expected_arrival: ({ order: { to, arrivalMs, delay } }) =>
-    timeAt(to, arrivalMs + 1000 * (delay?.arrivalS ?? 0)),
-  expected_departure: ({ order: { from, departureMs, delay } }) =>
-    timeAt(from, departureMs + 1000 * (delay?.departureS ?? 0)),
+  expected_arrival: ({ order }) => timeAt(order.to, expectedArrivalMs(order)),
+  expected_departure: ({ order }) => timeAt(order.from, expectedDepartureMs(order)),
+  free_until: ({ order, change }) => {
+    const untilMs = promisedRefund(order, change.atMs)?.untilMs;
+    return untilMs ? timeAt(order.from, untilMs) : '';
+  },
   from: ({ order }) => order.from.name,
   passengers: (message, language) =>
     currentTickets(message)
       .map(({ passengerId }) => passengerId)
       .join(BETWEEN[language]),
-  reason: ({ kind, change, order }) => (kind === 'delayed' ? order.delay?.reason : change.reason) ?? '',
+  reason: ({ kind, change, order }) => {
+    if (kind === 'suspended') return order.suspension?.reason ?? '';
+    return (kind === 'delayed' ? order.delay?.reason : change.reason) ?? '';
+  },
   reference: ({ order }) => order.reference,
+  refundable: ({ order, change }) => {
+    const amount = promisedRefund(order, change.atMs)?.amount;
+    return amount === undefined ? '' : formatAmount(amount, order.money?.currency ?? '');
+  },
   returned: (message, language) =>
     ticketsOf(message)
       .filter((ticket) => !isCurrent(message, ticket))

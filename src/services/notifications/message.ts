@@ -16,6 +16,8 @@ export const MESSAGE_KINDS = [
   'retimed',
   'reseated',
   'delayed',
+  'suspended',
+  'resumed',
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 

@@ -9,7 +9,7 @@ import type { Message } from './message.js';
 
 /** Whether the message tells passengers that their tickets are valid. */
 export const confirmsSeats = ({ kind }: Message): boolean =>
-  kind === 'sold' || kind === 'retimed' || kind === 'reseated' || kind === 'delayed';
+  ['sold', 'retimed', 'reseated', 'delayed', 'suspended', 'resumed'].includes(kind);
 
 export const isLive = ({ state }: Ticket): boolean => state === 'sold' || state === 'held';
 
@@ -23,6 +23,8 @@ export function upToDate(message: Message): Message {
     const { amount: _amount, ...withoutAmount } = withdrawal ?? change;
     return { ...message, kind: withdrawal === undefined ? 'refunded' : 'withdrawn', change: withoutAmount };
   }
+  if (kind === 'suspended' || kind === 'resumed')
+    return { ...message, kind: order.suspension === undefined ? 'resumed' : 'suspended' };
   if (kind === 'refund failed') {
     const refunds = order.money?.debts.filter(({ amount }) => amount === change.amount) ?? [];
     const wasSent = order.changes?.slice(revision).some((later) => later.kind === 'money back') === true;

@@ -9,6 +9,7 @@
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
+import { hasArrived } from '../../proto/expected-times.js';
 import type { pb } from '../../proto/index.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
@@ -103,14 +104,12 @@ async function findUnsettled(
 }
 
 /** Returns the most serious reason why the order is unsettled, as `UnsettledOrder.cause` names it. */
-function causeOf(
-  { state, money, changes, told, untold, arrivalMs }: Order,
-  nowMs: number,
-): string | undefined {
+function causeOf(order: Order, nowMs: number): string | undefined {
+  const { state, money, changes, told, untold, suspension } = order;
   if (money?.debts.some((debt) => debt.state !== 'back' && debt.note === undefined)) return 'refund';
   if (state === 'held' || money?.state === 'open' || money?.state === 'closing') return 'payment';
   const isUndelivered =
     (told ?? 0) < (changes?.length ?? 0) || untold?.some(({ failure }) => failure !== NO_CONTACT);
   if (isUndelivered) return 'notification';
-  return state === 'sold' && arrivalMs > nowMs ? 'journey' : undefined;
+  return state === 'sold' && (suspension !== undefined || !hasArrived(order, nowMs)) ? 'journey' : undefined;
 }

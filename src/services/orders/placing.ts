@@ -63,7 +63,7 @@ export class Placing {
     call: CallOptions,
   ): Promise<Order> {
     const { rooms } = this.parts;
-    const intent = await this.#intentOf(request, call);
+    const intent = await this.#intentOf(request, tariff, call);
     return await this.#turns.take(buyer, call, async (left) => {
       if (!rooms.covers(intent.plan.run)) return await this.#place(buyer, intent, tariff, left);
       let turn: Turn | undefined;
@@ -184,7 +184,11 @@ export class Placing {
     }
   }
 
-  async #intentOf(request: pb.PlaceRequest.$Properties, call: CallOptions): Promise<OrderIntent> {
+  async #intentOf(
+    request: pb.PlaceRequest.$Properties,
+    { rules }: Tariff,
+    call: CallOptions,
+  ): Promise<OrderIntent> {
     const { key, price } = request;
     const purchase = request.purchaseWithChoices ?? request.purchase;
     if (!CALLER_SHAPE.test(key ?? ''))
@@ -199,7 +203,7 @@ export class Placing {
     const plan = await this.parts.plans.of(
       { line: run.line ?? '', train: run.train ?? '', date: run.date ?? '' },
       call,
-      (cached) => allowsPurchase(cached, purchase, this.parts.clock.wallMs()),
+      (cached) => allowsPurchase(cached, purchase, this.parts.clock.wallMs(), rules),
     );
     const [from, to] = [stopOf(plan, purchase.fromStop ?? 0), stopOf(plan, purchase.toStop ?? 0)];
     for (const [stop, station] of [

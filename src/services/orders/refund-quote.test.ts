@@ -1,6 +1,10 @@
 /** Tests the fields from which a client writes its own explanation of a refund fee. */
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import type { Order } from '../../client/index.js';
+import { readTemplates } from '../main/template-files.js';
+import { messagesOf } from '../notifications/message.js';
+import { orderOf } from '../notifications/testing/fake-ledger.js';
 import { type Quote, quoteRefund } from './refund-quote.js';
 import { readRules, refundTermsOf } from './rules.js';
 
@@ -49,3 +53,40 @@ it('states that the railway has retimed the train, or that it is late', () => {
   const delay = { departureS: 7_200, arrivalS: 7_200 };
   expect(fieldsOf(quoteAt(1, { delay }))).toEqual([0, -2, undefined, 'delayed']);
 });
+
+it('lets a passenger who still waits for a late train return the ticket', () => {
+  const delay = { departureS: 1_800, arrivalS: 1_800 };
+  expect(fieldsOf(quoteAt(-0.25, { delay }))).toEqual([20, -0.5, undefined, undefined]);
+  expect(fieldsOf(quoteAt(-0.25, { delay, boughtTimes: {} }))).toEqual([0, -0.5, undefined, 'retimed']);
+  expect(() => quoteAt(-0.5, { delay, boughtTimes: {} })).toThrow('departed');
+});
+
+it.each([
+  ['retimed', { boughtTimes: { departureMs: 1, arrivalMs: 2 } }, /without a fee/, [true, true, false]],
+  [
+    'suspended',
+    { suspension: { reason: 'storm', atMs: 1, sinceMs: 1 } },
+    /whole fare of/,
+    [true, true, true],
+  ],
+  ['resumed', {}, /without a fee|whole fare/, [false, false, false]],
+  ['delayed', {}, /without a fee|whole fare/, [false, false, false]],
+] as const)(
+  'grants the free refund exactly when the message %s promises it',
+  (kind, fields, promise, expected) => {
+    const templates = readTemplates(fileURLToPath(new URL('../../../examples/messages', import.meta.url)));
+    const money = { currency: 'EUR', fares: [1_000, 1_000], state: 'paid', paid: 2_000, debts: [] } as const;
+    const delay = { departureS: 1_800, arrivalS: 1_800, asOfMs: 1 };
+    const results = [-1, 0.25, 1].map((hoursLate) => {
+      const atMs = DEPARTURE_MS + hoursLate * HOUR;
+      const order = orderOf('o', [{ kind, atMs }], { money, delay, departureMs: DEPARTURE_MS, ...fields });
+      const isPromised = promise.test(templates.render(messagesOf(order, 'ann')[0]!, 'en').text);
+      try {
+        return [isPromised, quoteRefund(order, [], TERMS, atMs, false).fee === 0];
+      } catch {
+        return [isPromised, false];
+      }
+    });
+    expect(results).toEqual(expected.map((each) => [each, each]));
+  },
+);

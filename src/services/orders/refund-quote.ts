@@ -2,7 +2,9 @@
 import { formatAmount } from '../../client/currency.js';
 import type { Order, RefundQuote, RefundTerms } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
+import { expectedDepartureMs, hasDeparted } from '../../proto/expected-times.js';
 import { formatDuration } from '../../text/quantities.js';
+import { freeRefundOf } from '../free-refund.js';
 import { percentageOf } from '../rounding.js';
 
 export interface Quote {
@@ -79,24 +81,25 @@ export function quoteRefund(
   const paid = sum(fares);
   const quoted = { paid, currency, passengers };
   const inFull = { ...quoted, fee: 0, feePercent: 0, back: paid, free: false };
-  const delayedUntilMs = freeForDelayUntil(order, terms);
-  if (nowMs < delayedUntilMs) {
-    const rule = `without a fee while the train is at least ${formatDuration(terms.freeFromDelayMs ?? 0)} late`;
-    return { ...inFull, rule, goodUntilMs: delayedUntilMs, waiver: 'delayed' };
+  const free = freeRefundOf(order, nowMs, terms.freeFromDelayMs);
+  if (free !== undefined) {
+    const rule = {
+      suspended: 'without a fee while the train is reported as cancelled',
+      delayed: `without a fee while the train is at least ${formatDuration(terms.freeFromDelayMs ?? 0)} late`,
+      retimed: 'without a fee, because the railway changed the times',
+    }[free.waiver];
+    return { ...inFull, rule, goodUntilMs: free.untilMs, waiver: free.waiver };
   }
-  const leftMs = departureMs - nowMs;
-  if (leftMs <= 0)
+  if (hasDeparted(order, nowMs))
     throw new RailkvError(
       'DEPARTED',
       "the train has departed, so only the railway's staff can refund its tickets",
     );
+  // The fee depends on the timetable, so that a delay which shrinks again does not change it.
+  const leftMs = Math.max(0, departureMs - nowMs);
   const feeOf = (percent: number): number => sum(fares.map((fare) => percentageOf(fare, percent, currency)));
   const row = terms.fees.find(({ beforeMs }) => leftMs >= beforeMs);
   const fee = feeOf(row?.percent ?? 0);
-  if (order.boughtTimes !== undefined) {
-    const rule = 'without a fee, because the railway changed the times';
-    return { ...inFull, rule, goodUntilMs: departureMs, waiver: 'retimed' };
-  }
   const expiring = (goodUntilMs: number): Pick<Quote, 'goodUntilMs' | 'nextFeePercent'> => {
     if (goodUntilMs >= departureMs) return { goodUntilMs };
     const following = terms.fees.find(({ beforeMs }) => departureMs - goodUntilMs > beforeMs);
@@ -115,7 +118,7 @@ export function quoteRefund(
     };
   }
   const next = terms.fees.find(({ beforeMs }) => beforeMs < (row?.beforeMs ?? 0));
-  const untilMs = next === undefined ? departureMs : departureMs - (row?.beforeMs ?? 0);
+  const untilMs = next === undefined ? expectedDepartureMs(order) : departureMs - (row?.beforeMs ?? 0);
   const later =
     next === undefined
       ? ''
@@ -130,16 +133,6 @@ export function quoteRefund(
     ...expiring(untilMs),
     free: false,
   };
-}
-
-/**
- * The time until which a delay makes the refund free, or 0. It is the expected departure, because a passenger who waits on the platform
- * has not travelled yet.
- */
-function freeForDelayUntil({ delay, departureMs }: Order, { freeFromDelayMs }: RefundTerms): number {
-  if (delay === undefined || freeFromDelayMs === undefined) return 0;
-  const isLate = 1000 * Math.max(delay.departureS, delay.arrivalS) >= freeFromDelayMs;
-  return isLate ? departureMs + 1000 * delay.departureS : 0;
 }
 
 /** The time until which the order qualifies for a free refund: shortly after payment, and not too close to departure. */

@@ -1,13 +1,14 @@
 /**
  * Caches the plans of runs: their stops, times and classes. A cached plan is out of date after the run is amended. That cannot
- * cause a wrong sale, because the nodes check every purchase against the current plan. It could cause a wrong rejection, so the
- * plan is read again whenever the cached plan does not allow a request.
+ * cause a wrong sale, because the nodes check every purchase against the current plan. It could cause a wrong rejection or a
+ * short time to pay, so the plan is read again whenever the cached plan does not allow a request in full.
  */
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import type { FareStop } from '../../fares/fare-table.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { type Rules, timeToPayMs } from './rules.js';
 
 const KEPT_MAX = 10_000;
 const KEPT_MS = 10 * 60_000;
@@ -88,17 +89,22 @@ const planOf = ({ run, stops, dayStartMs, inventory, planVersion, sale }: RunDet
   classes: inventory.map((each) => each.class),
 });
 
-/** Whether the plan has the stations and the class of a purchase, and its sale has opened and its train has not left. */
+/**
+ * Whether the plan has the stations and the class of a purchase, its sale has opened, and its departure is not so near that it
+ * shortens the time to pay.
+ */
 export function allowsPurchase(
   { stops, classes }: Plan,
   wanted: pb.Purchase.$Properties,
   nowMs: number,
+  rules: Rules,
 ): boolean {
   const [from, to] = [stops[wanted.fromStop ?? 0], stops[wanted.toStop ?? 0]];
   if (from === undefined || to === undefined || !classes.includes(wanted.class ?? '')) return false;
   if ((wanted.fromStation || from.station) !== from.station) return false;
   if ((wanted.toStation || to.station) !== to.station) return false;
-  return from.opensMs <= nowMs && nowMs < from.departureMs;
+  const longestMs = Math.min(wanted.holdMs || Infinity, Math.max(...rules.timeToPay.map(({ time }) => time)));
+  return from.opensMs <= nowMs && timeToPayMs(rules, from.departureMs - nowMs) >= longestMs;
 }
 
 /** @throws RailkvError STATION_MISMATCH when the run has no such stop */

@@ -2,7 +2,9 @@
  * How late a run is at each stop, according to the latest report. A delay is an estimate that can shrink again, so it is not part of the
  * plan: the sale still ends at the timetabled departure, and no order ends because of a delay.
  */
+import type { TimedRun } from '../../proto/expected-times.js';
 import type { pb } from '../../proto/index.js';
+import { DELAY_S_MAX } from '../../proto/run-limits.js';
 import { mayAlight, mayBoard, type RunPlan } from './run-plan.js';
 
 /** A buyer is notified when the delay of the journey first reaches each of these, in seconds. An order thus gets at most four messages. */
@@ -26,6 +28,21 @@ export function delaysOf({ asOfMs, arrivalS, departureS, reason }: pb.Delays.$Pr
 /** The time of the report is kept, so that an older report cannot bring the delay back. */
 const onTime = (asOfMs: number): Delays => ({ asOfMs, arrivalS: [], departureS: [], reason: '' });
 
+/** A plan with its delays, in the form that `expected-times.ts` takes. */
+export const timedRun = (
+  { dayStartMs, stops }: RunPlan,
+  delays: pb.Delays.$Properties | null | undefined,
+): TimedRun => ({
+  dayStartMs,
+  stops,
+  delays: {
+    stops: (delays?.arrivalS ?? []).map((arrivalS, at) => ({
+      arrivalS,
+      departureS: delays?.departureS?.[at] ?? 0,
+    })),
+  },
+});
+
 /** How many of the notification thresholds a delay has reached. */
 export const delayStep = (delayS: number): number => DELAY_STEPS_S.filter((stepS) => delayS >= stepS).length;
 
@@ -48,17 +65,23 @@ export function journeyDelay(
 }
 
 /**
- * Carries a delay report over to an amended plan. If the amendment changes the times, the delays are cleared, because they were counted
- * from the old times.
+ * Carries a delay report over to an amended plan. Each late arrival and departure keeps its expected time, so its delay shrinks by
+ * as much as its time moves later. An undated amendment (see `train-progress.ts`) instead clears all delays if it changes a time.
  */
 export function delaysFor(delays: Delays, before: RunPlan, after: RunPlan): Delays {
-  const keepsTimes =
-    !after.cancelled &&
-    before.hasStationsOf(after.stops) &&
-    after.stops.every(
-      (stop, at) =>
-        (!mayBoard(stop) || after.departureMs(at) === before.departureMs(at)) &&
-        (!mayAlight(stop) || after.arrivalMs(at) === before.arrivalMs(at)),
-    );
+  if (after.cancelled || !before.hasStationsOf(after.stops)) return onTime(delays.asOfMs);
+  if (after.isDated) {
+    const carried = (time: 'arrivalS' | 'departureS'): number[] =>
+      delays[time].map((delayS, at) => {
+        const movedS = after.stops[at]![time] - before.stops[at]![time];
+        return delayS === 0 ? 0 : Math.min(DELAY_S_MAX, Math.max(0, delayS - movedS));
+      });
+    return delaysOf({ ...delays, arrivalS: carried('arrivalS'), departureS: carried('departureS') });
+  }
+  const keepsTimes = after.stops.every(
+    (stop, at) =>
+      (!mayBoard(stop) || after.departureMs(at) === before.departureMs(at)) &&
+      (!mayAlight(stop) || after.arrivalMs(at) === before.arrivalMs(at)),
+  );
   return keepsTimes ? delays : onTime(delays.asOfMs);
 }

@@ -48,6 +48,11 @@ export const ORDER_CHANGES_MAX = 100;
 export const OPENS_MS_MAX = 253_402_300_800_000;
 /** The most amendments that one run can have. A run that has reached the limit can still be cancelled. */
 export const AMENDMENTS_MAX = 16;
+/**
+ * The most suspensions of which the buyer of one order is notified. A feed that keeps changing its mind would otherwise fill the
+ * order's history, and leave no room for the message about a refund.
+ */
+export const SUSPENSION_MESSAGES_MAX = 8;
 export const AMENDMENT_REASON_LENGTH_MAX = 200;
 /** The most seats that a run can ever have had, including those that amendments removed. */
 export const SEAT_POSITIONS_MAX = 2 * RUN_SEATS_MAX;

@@ -84,10 +84,12 @@ function compare(replica: Replica, reference: ReferenceModel): void {
   for (const order of reference.orders) {
     const read = readOrder(replica, order);
     expect(seatsOf(read)).toEqual(order.tickets.map(({ seat }) => seat));
-    const news = (read.changes ?? []).filter(({ kind, reason }) => reason || kind === 'delayed');
+    const news = (read.changes ?? []).filter(
+      ({ kind, reason }) => reason || /delayed|suspended|resumed/.test(kind ?? ''),
+    );
     expect(news.map(({ kind }) => kind)).toEqual(order.news);
     expect([read.delay?.departureS ?? 0, read.delay?.arrivalS ?? 0]).toEqual(
-      reference.plan.delay(order.from, order.to),
+      reference.plan.delay(order, read.state === 'sold'),
     );
     expect(read.tickets?.map(({ state }) => state)).toEqual(order.tickets.map(({ state }) => state));
     const { money } = order;

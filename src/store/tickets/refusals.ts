@@ -148,6 +148,12 @@ export function refuseWith(reason: Reason, message: string, metadata: Record<str
 export const refuseCancelled = (why: string): Result =>
   refuseWith('RUN_CANCELLED', `this run is cancelled: ${why}`);
 
+/** It reuses the reason SALE_CLOSED, because a released SDK would treat an unknown reason as an unknown outcome. */
+export const refuseSuspended = (why: string): Result =>
+  refuseWith('SALE_CLOSED', `the sale is suspended, because this run is reported as cancelled: ${why}`, {
+    suspended: why,
+  });
+
 export const refuseChanging = (): Result =>
   refuseWith(
     'RUN_CHANGING',

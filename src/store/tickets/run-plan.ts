@@ -5,6 +5,7 @@
  */
 
 import { fail } from '../../env/invariant.js';
+import type { TrainProgress } from '../../proto/expected-times.js';
 import { pb } from '../../proto/index.js';
 import { hashOfPlan } from '../../proto/plan-hash.js';
 import { SeatLayout } from './seats/seat-layout.js';
@@ -123,15 +124,19 @@ export class RunPlan {
   readonly timezone: string;
   /** The amendments that lead to this version, oldest first. */
   readonly amendments: readonly pb.AmendmentRow.$Properties[];
+  /** Whether any amendment records when it took effect (see `train-progress.ts`). It selects the rules for adjusting orders. */
+  readonly isDated: boolean;
 
   /** @param publish must be valid. Only the method `amended` passes the other parameters. */
   constructor(
     readonly publish: pb.Publish.$Properties,
     private readonly earlier?: RunPlan,
-    amendment: pb.AmendmentRow.$Properties = {},
+    /** The amendment that created this version. It is empty for version 1. */
+    readonly amendment: pb.AmendmentRow.$Properties = {},
   ) {
     this.amendments = earlier === undefined ? [] : [...earlier.amendments, amendment];
     this.version = this.amendments.length + 1;
+    this.isDated = earlier?.isDated === true || (amendment.sinceMs ?? 0) > 0;
     this.dayStartMs = publish.dayStartMs ?? 0;
     this.timezone = publish.timezone ?? '';
     const { stops, coaches } = earlier === undefined ? publish : amendment;
@@ -146,6 +151,24 @@ export class RunPlan {
     return new RunPlan(this.publish, this, amendment);
   }
 
+  /** The same stops and seats, with another record of when the amendment that created `version` took effect. */
+  corrected(
+    version: number,
+    fields: Pick<pb.AmendmentRow.$Properties, 'sinceMs' | 'stopsReached' | 'stopsLeft'>,
+  ): RunPlan {
+    const earlier = this.earlier ?? fail('the published plan was corrected');
+    return version === this.version
+      ? earlier.amended({ ...this.amendment, ...fields })
+      : earlier.corrected(version, fields).amended(this.amendment);
+  }
+
+  /** Whether any amendment after `version` passes a test, which gets the plans before and after that amendment. */
+  someAmendment(version: number, test: (before: RunPlan, after: RunPlan) => boolean): boolean {
+    const { earlier } = this;
+    if (earlier === undefined || this.version <= version) return false;
+    return test(earlier, this) || earlier.someAmendment(version, test);
+  }
+
   /** This version of the plan or an earlier one. */
   at(version: number): RunPlan {
     if (version === this.version) return this;
@@ -154,17 +177,17 @@ export class RunPlan {
 
   /** The reason of the amendment that created this version. */
   get reason(): string {
-    return this.amendments.at(-1)?.reason ?? '';
+    return this.amendment.reason ?? '';
   }
 
   /** How far the train had come when the amendment that created this version took effect. */
-  get progress(): { readonly stopsReached: number; readonly stopsLeft: number } {
-    const amendment = this.amendments.at(-1);
-    return { stopsReached: amendment?.stopsReached ?? 0, stopsLeft: amendment?.stopsLeft ?? 0 };
+  get progress(): TrainProgress {
+    const { stopsReached, stopsLeft } = this.amendment;
+    return { stopsReached: stopsReached ?? 0, stopsLeft: stopsLeft ?? 0 };
   }
 
   get cancelled(): boolean {
-    return this.version > 1 && this.amendments.at(-1)?.cancel === true;
+    return this.amendment.cancel === true;
   }
 
   get hash(): string {

@@ -1,37 +1,114 @@
 /**
- * How far a train had come when an amendment took effect. It is stored with the amendment instead of being recomputed, for two
- * reasons. All orders must be treated alike, however long their adjustment takes. And the amendment may clear the delays from
- * which the position was computed.
+ * How far a train had come when an amendment took effect. It is stored with the amendment instead of being recomputed, so that all
+ * orders are treated alike, however long their adjustment takes.
+ *
+ * From CORRECTIONS_ENTRY_FORMAT on, an amendment is *dated*: it also stores when it took effect, and the delays that were known.
+ * Its progress can then be moved back, by an earlier time or by a report that the train was later than assumed. It never moves
+ * forward, because refunds cannot be undone.
  */
-import type { Delays } from './delays.js';
+import { expectedAt, progressAt, type TrainProgress } from '../../proto/expected-times.js';
+import type { pb } from '../../proto/index.js';
+import { type Delays, timedRun } from './delays.js';
 import type { RunPlan } from './run-plan.js';
 
-export interface TrainProgress {
-  /** The train has arrived at the stops with an index below this. */
-  readonly stopsReached: number;
-  /** The train has departed from the stops with an index below this. */
-  readonly stopsLeft: number;
+const NOT_STARTED: TrainProgress = { stopsReached: 0, stopsLeft: 0 };
+
+/** The fields of a dated amendment. Its own times play no part, because they apply only from `sinceMs` on. */
+export function dated(
+  sinceMs: number,
+  before: RunPlan,
+  delays: Delays | undefined,
+  after: RunPlan,
+): pb.AmendmentRow.$Properties {
+  if (!before.hasStationsOf(after.stops)) return { ...NOT_STARTED, sinceMs };
+  const known = delays?.arrivalS.length ? { arrivalS: delays.arrivalS, departureS: delays.departureS } : null;
+  return { ...progressAt(timedRun(before, delays), sinceMs), sinceMs, delays: known };
 }
 
 /**
- * Computes the train's progress at `atMs`. An arrival or departure counts as past only if it is past both in the earlier plan,
- * with its delays, and in the amended plan. Both are needed because an amendment that moves an arrival into the future shows that
- * the train has not arrived yet.
+ * The progress of an amendment in a group that does not use CORRECTIONS_ENTRY_FORMAT yet. An arrival or departure counts as past
+ * only if it is past both in the earlier plan, with its delays, and in the amended plan.
  */
-export function progressAt(
+export function undated(
   atMs: number,
   before: RunPlan,
   delays: Delays | undefined,
   after: RunPlan,
 ): TrainProgress {
-  if (!before.hasStationsOf(after.stops)) return { stopsReached: 0, stopsLeft: 0 };
+  if (!before.hasStationsOf(after.stops)) return NOT_STARTED;
+  const run = timedRun(before, delays);
   const countPast = (time: 'arrivalS' | 'departureS'): number => {
-    const next = before.stops.findIndex((stop, at) => {
-      const timeS = Math.max(stop[time] + (delays?.[time][at] ?? 0), after.stops[at]![time]);
-      return before.dayStartMs + 1000 * timeS > atMs;
-    });
+    const next = before.stops.findIndex(
+      (_, stop) => Math.max(expectedAt(run, stop, time), expectedAt(after, stop, time)) > atMs,
+    );
     return next < 0 ? before.stops.length : next;
   };
   const stopsReached = countPast('arrivalS');
   return { stopsReached, stopsLeft: Math.min(stopsReached, countPast('departureS')) };
+}
+
+/**
+ * Computes the progress of one amendment again, as if it had been entered with this time and after the present delays were
+ * reported. A present delay counts only at a stop that has not been retimed since, because it is measured from the present times.
+ */
+function progressAgain(
+  plan: RunPlan,
+  version: number,
+  sinceMs: number,
+  delays: Delays | undefined,
+): TrainProgress {
+  const [before, { amendment, progress }] = [plan.at(version - 1), plan.at(version)];
+  if (!before.hasStationsOf(plan.stops)) return progress;
+  const delaysS = (time: 'arrivalS' | 'departureS'): number[] =>
+    before.stops.map((stop, at) => {
+      const presentS = stop[time] === plan.stops[at]![time] ? (delays?.[time][at] ?? 0) : 0;
+      return Math.max(presentS, amendment.delays?.[time]?.[at] ?? 0);
+    });
+  const run = timedRun(before, { arrivalS: delaysS('arrivalS'), departureS: delaysS('departureS') });
+  const { stopsReached, stopsLeft } = progressAt(run, sinceMs);
+  return {
+    stopsReached: Math.min(stopsReached, progress.stopsReached),
+    stopsLeft: Math.min(stopsLeft, progress.stopsLeft),
+  };
+}
+
+/** @returns the plan in which an amendment took effect at `sinceMs`, or `plan` itself unless that is earlier than recorded */
+export function backdated(
+  plan: RunPlan,
+  version: number,
+  sinceMs: number,
+  delays: Delays | undefined,
+): RunPlan {
+  const { amendment } = plan.at(version);
+  if (sinceMs >= (amendment.sinceMs || amendment.atMs || 0)) return plan;
+  return plan.corrected(version, { ...progressAgain(plan, version, sinceMs, delays), sinceMs });
+}
+
+/** @returns the plan whose dated amendments take a new report of delays into account, or `plan` itself if none is affected */
+export function withDelays(plan: RunPlan, delays: Delays): RunPlan {
+  let next = plan;
+  for (let version = 2; version <= plan.version; version += 1) {
+    const { amendment, progress } = plan.at(version);
+    if (!amendment.sinceMs || progress.stopsReached === 0) continue;
+    const again = progressAgain(plan, version, amendment.sinceMs, delays);
+    if (again.stopsReached < progress.stopsReached || again.stopsLeft < progress.stopsLeft)
+      next = next.corrected(version, again);
+  }
+  return next;
+}
+
+/**
+ * Whether a journey had ended when the amendment that created `plan` took effect. An earlier amendment may have moved the arrival
+ * into the future after the passenger had arrived. The arrival time that this earlier amendment found then still counts.
+ * @param timedVersion the version whose times the buyer was last given
+ */
+export function hadEnded(plan: RunPlan, toStop: number, timedVersion: number): boolean {
+  if (toStop < plan.progress.stopsReached) return true;
+  for (let version = timedVersion + 1; version < plan.version; version += 1) {
+    const { amendment, progress } = plan.at(version);
+    if (toStop >= progress.stopsReached) continue;
+    const arrivalMs = expectedAt(timedRun(plan.at(version - 1), amendment.delays), toStop, 'arrivalS');
+    if (arrivalMs <= (plan.amendment.sinceMs ?? 0)) return true;
+  }
+  return false;
 }

@@ -26,8 +26,8 @@ export type Disruption = 'cancelled' | number;
 export const disruptionsOf = ({ cancelled, skipped }: RunState): readonly Disruption[] =>
   cancelled ? ['cancelled'] : skipped;
 
-/** The disruptions of one run whose wait is over, each with the feed's time of the snapshot in which it first appeared. */
-export type DueDisruptions = ReadonlyMap<Disruption, number>;
+/** The disruptions of one run whose wait is over. */
+export type DueDisruptions = ReadonlySet<Disruption>;
 
 export class DisruptionAges {
   /** When each disruption of the latest snapshot first appeared, by the name of its run. */
@@ -48,7 +48,7 @@ export class DisruptionAges {
         ([, { feedMs, monotonicMs }]) =>
           Math.min(now.feedMs - feedMs, now.monotonicMs - monotonicMs) >= STABLE_FOR_MS,
       );
-      if (waited.length > 0) due.set(name, new Map(waited.map(([each, { feedMs }]) => [each, feedMs])));
+      if (waited.length > 0) due.set(name, new Set(waited.map(([each]) => each)));
     }
     return due;
   }

@@ -52,15 +52,22 @@ class Railway {
   readonly runs = new Map(
     [...index.timetable.runs()].map((plan) => [nameOf(plan.run), { ...plan, planVersion: 1 } as RunDetail]),
   );
-  follower = this.start();
+  follower: RealtimeFollower;
 
-  start(amends = true): RealtimeFollower {
-    return new RealtimeFollower({ wallMs: () => this.nowMs, monotonicMs: () => this.nowMs }, amends);
+  isTooOld = false;
+
+  constructor(private readonly cancelsEarly = false) {
+    this.follower = this.start();
   }
 
-  #change(run: RunKey, change: Partial<RunDetail>): Promise<{ planVersion: number }> {
+  start(amends = true): RealtimeFollower {
+    const clock = { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs };
+    return new RealtimeFollower(clock, amends, this.cancelsEarly);
+  }
+
+  #change(run: RunKey, change: Partial<Record<keyof RunDetail, unknown>>): Promise<{ planVersion: number }> {
     this.writes += 1;
-    this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run))!, ...change });
+    this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run))!, ...change } as RunDetail);
     return Promise.resolve({ planVersion: 2 });
   }
 
@@ -71,13 +78,21 @@ class Railway {
     },
     runs: (_, options) =>
       Readable.from(
-        [...this.runs.values()].filter(({ run }) => run.date === options?.date),
+        [...this.runs.values()].filter(({ run, suspension }) =>
+          options?.suspended ? suspension : run.date === options?.date,
+        ),
       ) as AsyncIterable<RunSummary>,
     setDelays: async (run, report) => void (await this.#change(run, { delays: { asOfMs: 0, ...report } })),
     cancelRun: ({ run, sinceMs }) => {
       this.sinceMs = sinceMs;
-      return this.#change(run, { cancelled: true });
+      return this.#change(run, { cancelled: true, suspension: undefined });
     },
+    suspendRun: async ({ run, reason, sinceMs }) => {
+      if (this.isTooOld) throw new RailkvError('VERSION_TOO_OLD', 'the cluster is at level 17');
+      await this.#change(run, { suspension: { reason, sinceMs, atMs: this.nowMs } });
+    },
+    resumeRun: async (run) =>
+      void (await this.#change(run, { suspension: undefined, suspensionLifted: undefined })),
     amend: ({ run, stops = [], sinceMs }) => {
       this.sinceMs = sinceMs;
       return this.#change(run, { stops, planVersion: 2 });
@@ -139,9 +154,9 @@ describe('delays from a realtime feed', () => {
     ],
     ['find the run without a date', trip(0, { delay: 60 }, { startDate: null }), '1/1 1/1 1/1 1/1'],
     [
-      'ignore a stop whose sequence and id disagree',
+      'follow the stop_id if the sequence disagrees',
       stopping({ stopSequence: 5, stopId: 'H', arrival: { delay: 600 } }),
-      undefined,
+      '0/0 0/0 10/10 10/10',
     ],
     ['ignore an early train', trip(0, { delay: -300 }), undefined],
     ['ignore a delay of a day', trip(0, { delay: 86_400 }), undefined],
@@ -159,6 +174,26 @@ describe('delays from a realtime feed', () => {
     expect([railway.delays, railway.writes]).toEqual(['10/10 10/10 10/10 10/10', 1]);
     await railway.poll([stopping({ stopId: 'H', arrival: { delay: 0 } })]);
     expect(railway.delays).toBe('10/10 10/10 0/0 0/0');
+  });
+
+  it.each([
+    ['with a later stop', [{ stopId: 'B', arrival: { delay: 5400 } }], '0/0 0/0 90/90 90/90'],
+    ['alone', [], '0/0 0/90 90/90 90/90'],
+  ])(
+    'leave the stops that were passed alone, if the delay of the trip comes %s',
+    async (_, stopTimeUpdate, delays) => {
+      const railway = new Railway();
+      railway.nowMs += 100 * MINUTE;
+      await railway.poll([trip(0, { delay: 5400, stopTimeUpdate })]);
+      expect(railway.delays).toBe(delays);
+    },
+  );
+
+  it('count the stop updates that identify no stop', async () => {
+    const round = await new Railway().poll([
+      stopping({ stopSequence: 0, stopId: 'H' }, { stopSequence: 4 }, { stopId: 'X' }),
+    ]);
+    expect(round.ignoredStops).toBe(2);
   });
 
   it('do not count again what staff have added to the timetable', async () => {
@@ -187,9 +222,9 @@ describe('delays from a realtime feed', () => {
   });
 });
 
-describe('a cancellation or a skipped stop', () => {
+describe('a skipped stop, or a cancellation that is applied early', () => {
   it('is applied once, after 30 minutes', async () => {
-    const railway = new Railway();
+    const railway = new Railway(true);
     const updates = [stopping({ stopSequence: 5, scheduleRelationship: 1 }), cancelled(1)];
     expect(await railway.repeat(30, updates)).toMatchObject({ waiting: 2, applied: [] });
     expect((await railway.poll(updates)).applied.map(({ run, change }) => `${run.train} ${change}`)).toEqual([
@@ -208,7 +243,7 @@ describe('a cancellation or a skipped stop', () => {
     ['is stale for a while', (railway) => railway.repeat(6, [cancelled(0)], START_MS)],
     ['is ahead for a while', (railway) => railway.repeat(6, [cancelled(0)], railway.nowMs + 60 * MINUTE)],
   ])('waits again if the feed %s', async (_, interrupt) => {
-    const railway = new Railway();
+    const railway = new Railway(true);
     await railway.repeat(30, [cancelled(0)]);
     await interrupt(railway);
     await railway.repeat(30, [cancelled(0)]);
@@ -218,14 +253,14 @@ describe('a cancellation or a skipped stop', () => {
   });
 
   it('is never applied from a feed that has frozen', async () => {
-    const railway = new Railway();
+    const railway = new Railway(true);
     await railway.repeat(29, [cancelled(0)]);
     expect(await railway.repeat(60, [cancelled(0)], railway.nowMs)).toMatch(/timestamp is .* old/);
     expect(railway.writes).toBe(0);
   });
 
   it("waits for a person above 5 % of the day's runs, also across a restart", async () => {
-    const railway = new Railway();
+    const railway = new Railway(true);
     const held = { heldDays: [{ date: '2026-12-01', lost: 3, published: 40 }] };
     expect(await railway.repeat(40, [0, 1, 2].map(cancelled))).toMatchObject(held);
     expect(railway.writes).toBe(0);
@@ -236,12 +271,98 @@ describe('a cancellation or a skipped stop', () => {
   });
 
   it('is only reported unless amendments are allowed', async () => {
-    const railway = new Railway();
+    const railway = new Railway(true);
     railway.follower = railway.start(false);
     expect(await railway.repeat(40, [cancelled(0)])).toMatchObject({
       heldDays: [{ runs: [{ train: 'ICE0' }] }],
     });
     expect(railway.writes).toBe(0);
+  });
+});
+
+describe('a change of platform', () => {
+  const skipped = { stopSequence: 5, stopId: 'D1', scheduleRelationship: 1 };
+  it.each<[string, rt.TripUpdate.IStopTimeUpdate[]]>([
+    ['comes first', [{ stopSequence: 5, stopId: 'D' }, skipped]],
+    ['is not in the static feed', [skipped, { stopSequence: 5, stopId: 'D9' }]],
+    ['has no usable identifier', [skipped, { stopId: 'D9' }]],
+    ['has no data', [skipped, { stopId: 'D', scheduleRelationship: 2 }]],
+  ])('drops no stop if the new platform %s', async (_, updates) => {
+    const railway = new Railway();
+    expect(await railway.repeat(40, [stopping(...updates)])).toMatchObject({ waiting: 0 });
+    expect(railway.writes).toBe(0);
+  });
+});
+
+describe('a cancellation', () => {
+  const DEPARTURE_MS = START_MS + 60 * MINUTE;
+  const CONFIRMED_MS = START_MS + 330 * MINUTE;
+  const changes = ({ applied }: RealtimeRound): string[] => applied.map(({ change }) => change);
+
+  it('suspends the run, and the run resumes when the feed takes it back, also after a restart', async () => {
+    const railway = new Railway();
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
+    await railway.repeat(60, [cancelled(0)]);
+    railway.follower = railway.start();
+    expect(changes(await railway.poll([trip(0)]))).toEqual(['resumed']);
+    railway.nowMs = CONFIRMED_MS;
+    await railway.poll([]);
+    expect([railway.first.cancelled, railway.writes]).toEqual([undefined, 2]);
+  });
+
+  it('is confirmed 30 minutes after the arrival, even if the trip has vanished and the follower was restarted', async () => {
+    const railway = new Railway();
+    railway.nowMs += 100 * MINUTE;
+    await railway.poll([cancelled(0)]);
+    railway.follower = railway.start();
+    railway.nowMs = CONFIRMED_MS - MINUTE;
+    expect(await railway.poll([])).toMatchObject({ waiting: 1, applied: [] });
+    expect([changes(await railway.poll([])), railway.sinceMs]).toEqual([['cancelled'], DEPARTURE_MS - 1]);
+  });
+
+  it('spares the journeys that had ended when the feed last showed the train running', async () => {
+    const railway = new Railway();
+    await railway.repeat(100, [trip(0, { delay: 0 })]);
+    railway.follower = railway.start();
+    await railway.poll([cancelled(0)]);
+    expect([railway.first.suspension?.sinceMs, railway.writes]).toEqual([DEPARTURE_MS + 20 * MINUTE, 2]);
+  });
+
+  it('must last for 30 minutes if it is first reported after the arrival', async () => {
+    const railway = new Railway();
+    railway.nowMs = CONFIRMED_MS;
+    await railway.repeat(30, [cancelled(0)]);
+    expect(railway.first.cancelled).toBeUndefined();
+    expect(changes(await railway.poll([]))).toEqual(['cancelled']);
+  });
+
+  it('does nothing once a person has lifted it', async () => {
+    const railway = new Railway();
+    railway.runs.set(nameOf(railway.first.run), { ...railway.first, suspensionLifted: true });
+    railway.nowMs = CONFIRMED_MS;
+    await railway.repeat(40, [cancelled(0)]);
+    expect(railway.writes).toBe(0);
+    await railway.poll([trip(0)]);
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
+  });
+
+  it("suspends no run above 5 % of the day's runs", async () => {
+    const railway = new Railway();
+    expect(await railway.poll([0, 1, 2].map(cancelled))).toMatchObject({
+      heldDays: [{ lost: 3 }],
+      applied: [],
+    });
+  });
+
+  it('is reported, and refunded no earlier, if the cluster is too old for a suspension', async () => {
+    const railway = new Railway();
+    railway.isTooOld = true;
+    expect(await railway.repeat(60, [cancelled(0)])).toMatchObject({
+      notSuspended: [{ run: { train: 'ICE0' } }],
+    });
+    expect(railway.writes).toBe(0);
+    railway.nowMs = CONFIRMED_MS;
+    expect(changes(await railway.poll([]))).toEqual(['cancelled']);
   });
 });
 
@@ -260,14 +381,14 @@ it.each([
 
 describe('a disruption of a train that has already departed', () => {
   it.each([
-    ['a cancellation from its first report', cancelled(0), START_MS + 90 * MINUTE],
+    ['a cancellation from before the first departure', cancelled(0), START_MS + 60 * MINUTE - 1],
     [
       'a skipped stop from before the train was due there',
       stopping({ stopId: 'D1', scheduleRelationship: 1 }),
       START_MS + 80 * MINUTE - 1,
     ],
   ])('takes effect despite the waiting time: %s', async (_, update, sinceMs) => {
-    const railway = new Railway();
+    const railway = new Railway(true);
     railway.nowMs += 90 * MINUTE;
     await railway.repeat(31, [update]);
     expect(railway.sinceMs).toBe(sinceMs);

@@ -1,18 +1,20 @@
 /**
  * Applies the snapshots of a GTFS-Realtime feed to the cluster. Delays are applied immediately, because they can be corrected. A
- * cancellation or a skipped stop refunds passengers, so it is applied only after a waiting time. It is also subject to the limit
- * on cancelled runs per day that applies to timetable imports (amend/cancellation-limit.ts).
+ * skipped stop refunds passengers, so it is applied only after a waiting time, and a cancellation has two stages (cancellations.ts).
+ * Both are subject to the limit on cancelled runs per day that applies to timetable imports (amend/cancellation-limit.ts).
  */
 import type { RunKey, RunSummary } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { RailkvError } from '../../proto/errors.js';
+import { progressAt } from '../../proto/expected-times.js';
 import { formatElapsed } from '../../text/format.js';
 import { countLosses, type DayLosses, exceedsLimit } from '../amend/cancellation-limit.js';
 import { TimetableError } from '../finding.js';
+import { cancellation, PendingCancellations } from './cancellations.js';
 import { DisruptionAges, type DueDisruptions, disruptionsOf } from './disruption-ages.js';
 import { nameOf, type RunState, type TripIndex } from './run-states.js';
-import { prepareChange, type Tickets, updateDelays } from './run-updates.js';
+import { droppingStops, type RunChange, type Tickets, updateDelays } from './run-updates.js';
 import type { FeedSnapshot } from './trip-updates.js';
 
 const AGE_MS_MAX = 5 * 60_000;
@@ -34,11 +36,15 @@ export interface RealtimeRound {
   /** The number of trip updates in the snapshot, and how many of them match no run of the static feed. */
   readonly updates: number;
   readonly unmatched: number;
+  /** The number of stop updates that identify no single stop of their trip, or that contradict another update. */
+  readonly ignoredStops: number;
   /** The number of runs whose delays changed. */
   delays: number;
   /** The number of runs with a cancellation or a skipped stop whose waiting time is not over. */
-  readonly waiting: number;
-  readonly applied: { readonly run: RunKey; readonly change: 'cancelled' | 'stops dropped' }[];
+  waiting: number;
+  readonly applied: { readonly run: RunKey; readonly change: RunChange['change'] | 'resumed' }[];
+  /** The runs that stay on sale although the feed cancels them, because a node or a service is too old for a suspension. */
+  readonly notSuspended: { readonly run: RunKey; readonly message: string }[];
   /** The dates on which nothing is cancelled or dropped, because a person has to decide, with the runs that are affected. */
   readonly heldDays: (DayLosses & { readonly runs: readonly RunKey[] })[];
   /** The runs that could not be updated. They are tried again with the next snapshot. */
@@ -51,13 +57,18 @@ export class RealtimeFollower {
    * The delays that were last sent to the cluster, by run. They are sent again only when the feed reports different delays, so
    * that an unchanged feed does not overwrite a correction by staff.
    */
-  #sent = new Map<string, string>();
+  #sent = new Map<string, { readonly delays: string; readonly stopsReached: number }>();
+  readonly #pending = new PendingCancellations();
   #latestMs = 0;
 
-  /** @param amends whether to cancel runs and drop stops. Otherwise such changes are only reported. */
+  /**
+   * @param amends whether to suspend and cancel runs and drop stops. Otherwise such changes are only reported.
+   * @param cancelsEarly whether a cancellation has the waiting time of a skipped stop, instead of suspending the run
+   */
   constructor(
     private readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>,
     private readonly amends: boolean,
+    private readonly cancelsEarly = false,
   ) {}
 
   /** @throws TimetableError if the snapshot is stale, or RailkvError if the cluster is not usable */
@@ -67,20 +78,37 @@ export class RealtimeFollower {
     this.#checkAge(atMs, nowMs);
     const states = index.statesOf(trips, nowMs);
     const due = this.#ages.observe(states, { feedMs: atMs, monotonicMs: this.clock.monotonicMs() });
-    const disrupted = [...states.values()].filter((state) => disruptionsOf(state).length > 0);
     const round: RealtimeRound = {
       updates: trips.length,
       unmatched: trips.length - states.size,
+      ignoredStops: [...states.values()].reduce((sum, { ignoredStops }) => sum + ignoredStops, 0),
       delays: 0,
-      waiting: disrupted.length - due.size,
+      waiting: 0,
       applied: [],
+      notSuspended: [],
       heldDays: [],
       failed: [],
     };
     await this.#sendDelays(states, atMs, tickets, round);
-    for (const date of new Set(disrupted.map(({ planned }) => planned.run.date))) {
-      const ofDate = disrupted.filter(({ planned }) => planned.run.date === date);
-      await changeDay({ date, disrupted: ofDate, due, index, amends: this.amends }, tickets, round);
+    if (this.amends) await this.#pending.refresh(tickets, index.lines, this.clock.monotonicMs());
+    const running = [...states.values()]
+      .filter(({ cancelled }) => !cancelled)
+      .map(({ planned }) => planned.run);
+    const takenBack = running.filter((run) => this.#pending.has(run));
+    await inParallel(takenBack, CONCURRENCY, (run) =>
+      this.#onRun(run, round, async () => {
+        if (await this.#pending.takeBack(tickets, run)) round.applied.push({ run, change: 'resumed' });
+      }),
+    );
+    // A run that could not be resumed is left out, because the feed's last word on it is not CANCELED.
+    const awaited = this.#pending.runs.filter((run) => states.get(nameOf(run))?.cancelled !== false);
+    const listed = [...states.values()].filter((state) => disruptionsOf(state).length > 0);
+    const disrupted = new Map(
+      [...awaited, ...listed.map(({ planned }) => planned.run)].map((run) => [nameOf(run), run]),
+    );
+    for (const date of new Set([...disrupted.values()].map((run) => run.date))) {
+      const runs = [...disrupted.values()].filter((run) => run.date === date);
+      await this.#changeDay({ date, runs, states, due, index, nowMs }, tickets, round);
     }
     return round;
   }
@@ -105,74 +133,106 @@ export class RealtimeFollower {
   ): Promise<void> {
     this.#sent = new Map([...this.#sent].filter(([name]) => states.has(name)));
     await inParallel(states, CONCURRENCY, async ([name, state]) => {
-      const delays = state.delaysS.join();
-      if (this.#sent.get(name) === delays || state.delaysS.every((each) => each === undefined)) return;
-      await onRun(state, round, async () => {
-        if (await updateDelays(tickets, state, atMs)) round.delays += 1;
-        this.#sent.set(name, delays);
+      const { planned, delaysS } = state;
+      if (delaysS.every((each) => each === undefined)) return;
+      const stops = planned.stops.map((_, at) => ({
+        arrivalS: delaysS[2 * at] ?? 0,
+        departureS: delaysS[2 * at + 1] ?? 0,
+      }));
+      const { stopsReached } = progressAt({ ...planned, delays: { stops } }, atMs);
+      const [sent, delays] = [this.#sent.get(name), delaysS.join()];
+      const isNews = sent?.delays !== delays;
+      if (!isNews && (!this.amends || sent.stopsReached === stopsReached)) return;
+      await this.#onRun(planned.run, round, async () => {
+        if (await updateDelays(tickets, state, atMs, { isNews, recordsProgress: this.amends }))
+          round.delays += 1;
+        this.#sent.set(name, { delays, stopsReached });
       });
     });
   }
-}
 
-async function onRun({ planned }: RunState, round: RealtimeRound, work: () => Promise<void>): Promise<void> {
-  try {
-    await work();
-  } catch (error) {
-    if (!(error instanceof RailkvError && RUN_REASONS.has(error.reason))) throw error;
-    round.failed.push({ run: planned.run, message: error.message });
+  async #onRun(run: RunKey, round: RealtimeRound, work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof RailkvError && RUN_REASONS.has(error.reason))) throw error;
+      if (error.reason === 'RUN_NOT_FOUND' || error.reason === 'RUN_RETIRED') this.#pending.forget(run);
+      round.failed.push({ run, message: error.message });
+    }
+  }
+
+  /** Makes the changes of one date that are due. Makes none of them if the date exceeds the limit on cancelled runs. */
+  async #changeDay(day: Day, tickets: Tickets, round: RealtimeRound): Promise<void> {
+    const changes: (RunChange & { readonly run: RunKey })[] = [];
+    await inParallel(day.runs, CONCURRENCY, (run) =>
+      this.#onRun(run, round, async () => {
+        const change = await this.#prepare(run, day, tickets, round);
+        if (change) changes.push({ ...change, run });
+      }),
+    );
+    if (changes.length === 0) return;
+    const counts = await countRuns(day, tickets);
+    if (!this.amends || exceedsLimit(counts)) {
+      round.heldDays.push({ ...counts, runs: changes.map(({ run }) => run) });
+      return;
+    }
+    await inParallel(changes, CONCURRENCY, (prepared) =>
+      this.#onRun(prepared.run, round, async () => {
+        const { run, change } = prepared;
+        try {
+          await prepared.make();
+          round.applied.push({ run, change });
+        } catch (error) {
+          if (change !== 'suspended' || !(error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD'))
+            throw error;
+          round.notSuspended.push({ run, message: error.message });
+        }
+      }),
+    );
+  }
+
+  /** Returns the change of a run that is due, and counts the run as waiting if a later change is still to come. */
+  async #prepare(
+    key: RunKey,
+    day: Day,
+    tickets: Tickets,
+    round: RealtimeRound,
+  ): Promise<RunChange | undefined> {
+    const [state, due] = [day.states.get(nameOf(key)), day.due.get(nameOf(key))];
+    const suspends = this.amends && !this.cancelsEarly && state?.cancelled === true;
+    if (due === undefined && !suspends && (state?.cancelled === false || !this.#pending.has(key))) {
+      round.waiting += 1;
+      return undefined;
+    }
+    const run = await tickets.run(key, { read: 'linearizable' });
+    if (state?.cancelled === false)
+      return due && !run.cancelled ? droppingStops(tickets, run, state, due) : undefined;
+    const next = this.amends ? this.#pending.nextStage(tickets, run, suspends, day.nowMs) : undefined;
+    if (run.cancelled || run.suspensionLifted) return undefined;
+    if (due !== undefined && !suspends) return cancellation(tickets, run);
+    if (next?.change !== 'cancelled') round.waiting += 1;
+    return next;
   }
 }
 
 interface Day {
   readonly date: string;
-  /** The runs of this date that the snapshot cancels or shortens, including those whose waiting time is not over. */
-  readonly disrupted: readonly RunState[];
+  /** The runs of this date that are suspended, or that the snapshot cancels or shortens, including those that are not due yet. */
+  readonly runs: readonly RunKey[];
+  readonly states: ReadonlyMap<string, RunState>;
   readonly due: ReadonlyMap<string, DueDisruptions>;
   readonly index: TripIndex;
-  readonly amends: boolean;
-}
-
-/**
- * Applies the cancellations and skipped stops of one date whose waiting time is over. Applies none of them if the date exceeds
- * the limit on cancelled runs.
- */
-async function changeDay(day: Day, tickets: Tickets, round: RealtimeRound): Promise<void> {
-  const changes: { state: RunState; make: () => Promise<unknown> }[] = [];
-  await inParallel(day.disrupted, CONCURRENCY, (state) =>
-    onRun(state, round, async () => {
-      const due = day.due.get(nameOf(state.planned.run));
-      const make = due && (await prepareChange(tickets, state, due));
-      if (make) changes.push({ state, make });
-    }),
-  );
-  if (changes.length === 0) return;
-  const counts = await countRuns(day, tickets);
-  if (!day.amends || exceedsLimit(counts)) {
-    round.heldDays.push({ ...counts, runs: changes.map(({ state }) => state.planned.run) });
-    return;
-  }
-  await inParallel(changes, CONCURRENCY, ({ state, make }) =>
-    onRun(state, round, async () => {
-      await make();
-      round.applied.push({ run: state.planned.run, change: state.cancelled ? 'cancelled' : 'stops dropped' });
-    }),
-  );
+  readonly nowMs: number;
 }
 
 /**
  * Counts the date's runs that are cancelled or lose a stop. Runs whose waiting time is not over are included, so that the limit
  * also blocks the first few runs of a mass cancellation.
  */
-async function countRuns({ date, disrupted, index }: Day, tickets: Tickets): Promise<DayLosses> {
+async function countRuns({ date, runs, index }: Day, tickets: Tickets): Promise<DayLosses> {
   const published: RunSummary[] = [];
   await inParallel(index.timetable.lines, CONCURRENCY, async ({ line }) => {
     for await (const summary of tickets.runs(line, { date, read: 'linearizable' })) published.push(summary);
   });
-  return await countLosses(
-    tickets,
-    date,
-    published,
-    disrupted.map(({ planned }) => planned.run),
-  );
+  return await countLosses(tickets, date, published, runs);
 }

@@ -6,7 +6,8 @@ import type { RunKey } from '../../client/index.js';
 import { DELAY_S_MAX } from '../../proto/run-limits.js';
 import { gtfsTime } from '../service-day.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
-import type { StopEvent, StopUpdate, TripUpdate } from './trip-updates.js';
+import { matchStops, only } from './stop-matching.js';
+import type { StopEvent, TripUpdate } from './trip-updates.js';
 
 /** What the realtime feed says about one run. */
 export interface RunState {
@@ -17,6 +18,12 @@ export interface RunState {
   readonly skipped: readonly number[];
   /** The delay of the arrival (index 2i) and of the departure (index 2i + 1) at stop i, in seconds. Undefined where it is unknown. */
   readonly delaysS: readonly (number | undefined)[];
+  /** The indexes in `delaysS` whose value the feed does not predict, but that is taken from the whole trip or from the departure. */
+  readonly inferred: ReadonlySet<number>;
+  /** Whether the update has a usable update for any stop. */
+  readonly listsStops: boolean;
+  /** How many stop updates were ignored. */
+  readonly ignoredStops: number;
 }
 
 /**
@@ -29,9 +36,12 @@ export const nameOf = ({ line, train, date }: RunKey): string => `${line}/${trai
 
 export class TripIndex {
   readonly #byId = new Map<string, PlannedTrip[]>();
+  /** The lines on which the feed's runs are published. */
+  readonly lines = new Set<string>();
 
   constructor(readonly timetable: TimetablePlan) {
     for (const trip of timetable.trips()) {
+      this.lines.add(trip.planned.run.line);
       const same = this.#byId.get(trip.id);
       if (same === undefined) this.#byId.set(trip.id, [trip]);
       else same.push(trip);
@@ -64,36 +74,37 @@ export class TripIndex {
 
   /** A delay also applies to the following stops, up to the next update (GTFS-Realtime reference, StopTimeUpdate). */
   #stateOf(trip: PlannedTrip, update: TripUpdate): RunState {
-    const { planned, sequences } = trip;
-    if (update.status === 'cancelled') return { planned, cancelled: true, skipped: [], delaysS: [] };
-    const byStop = new Map(update.stops.map((stop) => [this.#stopOf(trip, stop), stop]));
+    const { planned } = trip;
+    const cancelled = update.status === 'cancelled';
+    const { byStop, ignored } = matchStops(trip, cancelled ? [] : update.stops, this.timetable);
     const skipped: number[] = [];
-    let delayS = update.delayS;
+    const inferred = new Set<number>();
+    /** The delay that the stops so far pass on. Until a stop has a prediction, the delay of the whole trip stands in for it. */
+    let delayS: number | undefined;
+    let tripDelayS = cancelled ? undefined : update.delayS;
     const delaysS = planned.stops.flatMap((stop, at) => {
       const { status, arrival, departure } = byStop.get(at) ?? {};
-      // A stop that merges several rows of stop_times.txt is still served if only one of its platforms is skipped.
-      if (status === 'skipped' && sequences[at] !== undefined) skipped.push(at);
-      if (status === 'unknown') delayS = undefined;
-      if (status !== 'served') return [delayS, delayS];
-      const departureS = delayOf(departure, planned.dayStartMs + 1000 * stop.departureS);
-      const arrivalS = delayOf(arrival, planned.dayStartMs + 1000 * stop.arrivalS) ?? delayS ?? departureS;
-      delayS = departureS ?? arrivalS;
-      return [arrivalS, delayS];
+      if (status === 'skipped') skipped.push(at);
+      if (status === 'unknown') [delayS, tripDelayS] = [undefined, undefined];
+      const predicted = (event: StopEvent | undefined, timeS: number): number | undefined =>
+        status === 'served' ? delayOf(event, planned.dayStartMs + 1000 * timeS) : undefined;
+      const arrivalS = predicted(arrival, stop.arrivalS) ?? delayS;
+      delayS = predicted(departure, stop.departureS) ?? arrivalS;
+      if (arrivalS === undefined) inferred.add(2 * at);
+      if (delayS === undefined) inferred.add(2 * at + 1);
+      return [arrivalS ?? tripDelayS ?? delayS, delayS ?? tripDelayS];
     });
-    return { planned, cancelled: false, skipped, delaysS: delaysS.map(inWholeMinutes) };
-  }
-
-  /** If the update has both a stop_sequence and a stop_id, they must agree. */
-  #stopOf({ planned, sequences }: PlannedTrip, { sequence, stopId }: StopUpdate): number | undefined {
-    const station = this.timetable.stationOf(stopId);
-    const hasSequence = (at: number): boolean =>
-      sequence === undefined || sequences[at] === sequence || (stopId !== '' && sequences[at] === undefined);
-    const hasStation = (at: number): boolean => stopId === '' || planned.stops[at]?.station === station;
-    return only([...planned.stops.keys()].filter((at) => hasSequence(at) && hasStation(at)));
+    return {
+      planned,
+      cancelled,
+      skipped,
+      delaysS: delaysS.map(inWholeMinutes),
+      inferred,
+      listsStops: byStop.size > 0,
+      ignoredStops: ignored,
+    };
   }
 }
-
-const only = <T>(found: readonly T[]): T | undefined => (found.length === 1 ? found[0] : undefined);
 
 function isNear({ stops, dayStartMs }: PlannedRun, nowMs: number): boolean {
   const departureMs = dayStartMs + 1000 * (stops[0]?.departureS ?? 0);

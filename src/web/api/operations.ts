@@ -158,6 +158,7 @@ export const OPERATIONS: readonly Operation[] = [
       'NOT_A_HOLD',
       'NO_PRICE',
       'NO_FARE',
+      'SALE_CLOSED',
       'DEPARTED',
     ],
     run: async (sales, { buyer, id, body }) => paymentJson(await sales.pay(buyer, id, body)),

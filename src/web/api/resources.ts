@@ -1,4 +1,5 @@
 /** Converts the results of `Sales` to the JSON of the API. An undefined field is left out when the JSON is encoded. */
+
 import { LRUCache } from 'lru-cache';
 import type { z } from 'zod';
 import type {
@@ -11,6 +12,7 @@ import type {
   SeatMap,
   Station,
 } from '../../client/index.js';
+import { expectedMs } from '../../proto/expected-times.js';
 import { seatName } from '../../proto/passenger-choices.js';
 import { isoIn } from '../../text/time-zones.js';
 import type {
@@ -24,7 +26,7 @@ import type {
 import type * as schemas from './schemas/index.js';
 
 export type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
-type Journey = Pick<Offer, 'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay'>;
+type Journey = Pick<Offer, 'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension'>;
 
 const UTC = 'UTC';
 const REFUND_STATES = { owed: 'pending', back: 'completed', failed: 'failed' } as const;
@@ -54,18 +56,19 @@ function journeyEndJson(stop: OfferStop, timeMs: number, delayS = 0): Json<'jour
     station: stop.station,
     name: stop.name,
     time: timetableTimeAt(stop, timeMs),
-    expectedTime: delayS > 0 ? timeAt(stop, timeMs + 1_000 * delayS) : undefined,
+    expectedTime: delayS > 0 ? timeAt(stop, expectedMs(timeMs, delayS)) : undefined,
     onRequest: stop.onRequest,
   };
 }
 
-const journeyJson = ({ run, from, to, departureMs, arrivalMs, delay }: Journey) => ({
+const journeyJson = ({ run, from, to, departureMs, arrivalMs, delay, suspension }: Journey) => ({
   line: run.line,
   train: run.train,
   date: run.date,
   from: journeyEndJson(from, departureMs, delay?.departureS),
   to: journeyEndJson(to, arrivalMs, delay?.arrivalS),
   delayReason: delay?.reason,
+  suspensionReason: suspension?.reason,
 });
 
 function offerJson(offer: PricedOffer): Json<'offer'> {

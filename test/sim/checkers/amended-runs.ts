@@ -4,6 +4,7 @@
  * - AdjustedFirst: no command sells, confirms or refunds tickets that the present plan does not allow.
  * - AmendedSeats: no seat has two owners, the free seats are those of the present coaches without an owner, and after a pass every live
  *   ticket has a seat of those coaches and a journey that is served.
+ * - SuspendedSellsNothing: a suspended run accepts no purchase and no confirmation.
  * - WholeFareBack: all money that a withdrawn order received is refunded, exactly once.
  */
 import type { pb } from '../../../src/proto/index.js';
@@ -59,6 +60,9 @@ export class AmendedRuns implements CanonListener {
     if (command.publish && !this.#plans.has(name)) this.#plans.set(name, new ModelPlan(command.publish));
     const plan = this.#plans.get(name);
     if (command.amend) plan?.amend(command.amend, nowMs);
+    if (command.suspend) plan?.suspend(command.suspend, nowMs);
+    if (plan?.suspendedSince !== undefined && (command.purchase ?? command.confirm))
+      this.fail('SuspendedSellsNothing', `${answer.order?.reference} was sold while its run is suspended`);
     if (plan === undefined || plan.version === 1) return;
     this.#unchecked.add(name);
     const { order } = answer;

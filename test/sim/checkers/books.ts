@@ -137,7 +137,7 @@ export class Books implements CanonListener {
     }
     const run = this.runs.get(name);
     if (!this.#ids.isFirst(run, key, sent, entry.nowMs)) return;
-    if (reason === '' && command.amend) this.amended.add(name);
+    if (reason === '' && (command.amend ?? command.suspend)) this.amended.add(name);
     const isBooked = !this.amended.has(name);
     if (isBooked && reason === '') this.#done(entry, name, key, command, answer);
     if (isBooked && reason === 'SOLD_OUT' && run !== undefined) this.#soldOut(run, key, command);
@@ -192,7 +192,7 @@ export class Books implements CanonListener {
       if (open !== run.open) this.changes.push(changeOf(open ? 'SALE_OPENED' : 'SALE_CLOSED', name));
       run.open = open;
     } else if (command.purchase) this.#bought(entry, run, key, command.purchase, answer.order ?? {});
-    else this.#changed(entry, run, key, command, answer);
+    else if (!command.setRunning) this.#changed(entry, run, key, command, answer);
   }
 
   #bought(
@@ -343,5 +343,8 @@ function publish(run: BookedRun, plan: pb.Publish.$Properties): void {
 export function runOf(command: pb.Command.$Properties): pb.RunKey.$Properties | undefined {
   const { publish: plan, setSale, amend, purchase, confirm, cancel, refund, getOutcome } = command;
   const order = (confirm ?? cancel ?? refund ?? reportOf(command))?.order;
-  return (plan ?? setSale ?? amend ?? purchase ?? order ?? getOutcome)?.run ?? undefined;
+  return (
+    (plan ?? setSale ?? amend ?? command.suspend ?? command.setRunning ?? purchase ?? order ?? getOutcome)
+      ?.run ?? undefined
+  );
 }

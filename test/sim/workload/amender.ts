@@ -1,10 +1,10 @@
 /**
- * Publishes trains of its own, fills them, and then amends and cancels them while their orders are being paid, confirmed and refunded.
+ * Publishes trains of its own, fills them, and then delays, suspends, amends, backdates and cancels them while their orders are being paid, confirmed and refunded.
  * It makes no assertions and ignores failures, because the checker `AmendedRuns` judges every entry of the log.
  */
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { Amendment } from '../../../src/client/types/amendment-requests.js';
-import type { Order, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
+import type { Order, RunDetail, RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
 import { ENTRY_ADJUSTS_MAX } from '../../../src/store/tickets/limits.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
@@ -64,10 +64,29 @@ export class Amender {
         await pause(this.world, delayMs);
         if (orders.length > 0) await attempt(this.#follow(client, random.pick(orders)));
       });
-      await Promise.all([attempt(amended), ...meanwhile]);
+      await Promise.all([attempt(amended), attempt(this.#disrupt(client, present)), ...meanwhile]);
       await pause(this.world, random.between(0, 400));
       await this.#buy(client, run);
     }
+  }
+
+  /** Sends one of the commands that start a pass over the orders without making a new plan, possibly during another pass. */
+  async #disrupt({ tickets }: RailkvClient, { run, stops, planVersion }: RunDetail): Promise<unknown> {
+    const { random } = this;
+    await pause(this.world, random.between(0, 20));
+    const delayS = 900 * random.between(0, 4);
+    const sinceMs = random.between(1, 1_000);
+    return await random.pick<() => Promise<unknown>>([
+      () => tickets.suspendRun({ run, reason: 'reported as cancelled' }, OPTIONS),
+      () => tickets.resumeRun(run, { ...OPTIONS, lift: random.chance(0.3) }),
+      () =>
+        tickets.setDelays(
+          run,
+          { stops: stops.map(() => ({ arrivalS: delayS, departureS: delayS })) },
+          OPTIONS,
+        ),
+      () => tickets.backdate({ run, version: random.between(2, planVersion + 1), sinceMs }, OPTIONS),
+    ])();
   }
 
   #change({ stops }: RunPlan, { coaches }: RunPlan): Partial<Amendment> {

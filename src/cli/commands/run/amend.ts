@@ -3,17 +3,17 @@ import type { Command } from 'commander';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
-import { type ChangeValues, changeOptions, changeRun } from './change-run.js';
+import { alreadyCancelled, backdating, type ChangeValues, changeRun, newPlanOptions } from './change-run.js';
 import { type CoachValues, coachChanges, describeCoaches } from './coach-changes.js';
 import { repeated, runOptions } from './run-options.js';
-import { amendedStops, describeStops, type StopValues } from './stop-changes.js';
+import { amendedStops, describeStops, namedDrops, type StopValues } from './stop-changes.js';
 
 type AmendValues = ChangeValues & StopValues & CoachValues;
 
 const NOTES = `Flags can be combined, and all but --start-at and --end-at can be repeated.
 A station is its name, its code, or the index of its stop, such as @3.
 A coach is its number, followed by settings: like (a coach to copy), class, rows, letters, windows, aisles and missing (seats, such as 1A+1B). A swapped coach keeps the settings that are not given.
-Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back. Journeys that have ended stay as they are.`;
+Passengers whose seats are removed get other seats in their class. If there are none, or if their stop is dropped, they get the whole fare back. Journeys that have ended stay as they are. If the change took effect earlier, give --since, or correct it later with "railkv run backdate".`;
 
 export function addAmend(parent: Command, cli: Cli): void {
   const command = runOptions(
@@ -34,7 +34,7 @@ export function addAmend(parent: Command, cli: Cli): void {
     .option('--remove-coach <number>', 'remove a coach', repeated)
     .option('--swap-coach <coach>', 'replace a coach with another of the same number: 4,rows=12', repeated);
   const amend = 'railkv run amend --train G1 --date tomorrow';
-  changeOptions(command)
+  newPlanOptions(command)
     .addHelpText(
       'after',
       examples(
@@ -60,13 +60,28 @@ function amendRun(values: AmendValues, invocation: Invocation): Promise<Result> 
       'the command names no change to the train',
       'add a flag such as --shift, --drop, --end-at or --remove-coach: see railkv run amend --help',
     );
-  return changeRun(values, invocation, ({ tickets }, detail, common) => {
+  return changeRun(values, invocation, (client, detail, common) => {
+    if (detail.cancelled) throw alreadyCancelled(detail);
+    const { tickets } = client;
     const stops = changesStops ? amendedStops(detail, values) : undefined;
     const coaches = coachChanges(detail, values);
     const amendment = { ...common, ...(stops && { stops }), ...coaches };
+    const lines = [...describeStops(detail, stops ?? []), ...describeCoaches(detail, coaches)];
+    if (lines.length === 0 && common.sinceMs !== undefined && common.baseVersion === detail.planVersion) {
+      // The command repeats an amendment to correct its time.
+      const drops = namedDrops(detail, values);
+      const repeats = detail.amendments?.findLast(({ droppedStops }) =>
+        droppedStops?.some((at) => drops.includes(at)),
+      );
+      // An older node does not report what its amendments dropped. Backdating the latest one then fails with a clear error.
+      const isUnknown =
+        drops.length > 0 && detail.amendments?.every((each) => !each.sinceMs && !each.droppedStops);
+      const version = repeats?.version ?? (isUnknown ? detail.planVersion : undefined);
+      if (version !== undefined) return backdating(client, detail, version, common.sinceMs, invocation);
+    }
     return {
       verb: 'amend',
-      lines: [...describeStops(detail, stops ?? []), ...describeCoaches(detail, coaches)],
+      lines,
       preview: () => tickets.previewAmend(amendment, invocation.call),
       apply: () => tickets.amend(amendment, invocation.call),
     };

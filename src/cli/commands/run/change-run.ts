@@ -11,6 +11,7 @@ import {
   RailkvError,
   type RunDetail,
 } from '../../../client/index.js';
+import { progressAt } from '../../../proto/expected-times.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -23,7 +24,7 @@ import { noProgress, startProgress } from '../../output/progress.js';
 import type { RunValues } from './run-options.js';
 
 export interface ChangeValues extends RunValues {
-  readonly reason: string;
+  readonly reason?: string;
   readonly baseVersion?: string;
   readonly since?: string;
   readonly dryRun?: true;
@@ -31,13 +32,14 @@ export interface ChangeValues extends RunValues {
 }
 
 export interface Change {
-  readonly verb: 'amend' | 'cancel';
+  readonly verb: keyof typeof DONE;
   /** What changes in the plan, one line for each stop or coach. */
   readonly lines: readonly string[];
   preview(): Promise<AmendmentPreview>;
   apply(): Promise<Amended>;
 }
 
+const DONE = { amend: 'amended', cancel: 'cancelled', backdate: 'backdated' } as const;
 const POLL_MS = 250;
 /**
  * After a change of the run, the cluster adjusts its orders in the background. The command stops waiting if no order was adjusted
@@ -46,13 +48,43 @@ const POLL_MS = 250;
 const STALL_MS_MAX = 60_000;
 const VERSION_MAX = 1_000;
 
+/** The options of a command that makes a new version of the plan. */
+export const newPlanOptions = (command: Command): Command =>
+  changeOptions(
+    command
+      .option('--base-version <n>', "refuse unless the run's plan has this version")
+      .option('--since <duration>', 'how long ago the change took effect, such as 2h (default: now)'),
+  );
+
 export function changeOptions(command: Command): Command {
   command
-    .option('--base-version <n>', "refuse unless the run's plan has this version")
-    .option('--since <duration>', 'how long ago the change took effect, such as 2h (default: now)')
     .option('--dry-run', 'show what would happen, and change nothing')
     .option('-y, --yes', 'do not ask for confirmation');
   return clusterOptions(timezoneOption(command));
+}
+
+export const alreadyCancelled = ({ run, amendments }: RunDetail): CommandFailed =>
+  new CommandFailed(
+    'RUN_CANCELLED',
+    `train ${run.train} on ${run.date} is already cancelled: ${amendments?.at(-1)?.reason}`,
+    { next: 'a cancellation cannot be undone: to run the train after all, publish it under another number' },
+  );
+
+/** The change that moves the time at which the amendment with this plan version took effect back to `sinceMs`. */
+export function backdating(
+  { tickets }: RailkvClient,
+  { run, amendments }: RunDetail,
+  version: number,
+  sinceMs: number,
+  { call }: Invocation,
+): Change {
+  const reason = amendments?.find((each) => each.version === version)?.reason;
+  return {
+    verb: 'backdate',
+    lines: [`plan ${version} (${reason}) took effect earlier than recorded`],
+    preview: () => tickets.previewBackdate({ run, version, sinceMs }, call),
+    apply: () => tickets.backdate({ run, version, sinceMs }, call),
+  };
 }
 
 /** The fields that an amendment and a cancellation share. */
@@ -75,23 +107,19 @@ export async function changeRun(
   const client = await invocation.client();
   const run = await findRun(client, values, invocation);
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
-  if (detail.cancelled)
-    throw new CommandFailed(
-      'RUN_CANCELLED',
-      `train ${run.train} on ${run.date} is already cancelled: ${detail.amendments?.at(-1)?.reason}`,
-      {
-        next: 'a cancellation cannot be undone: to run the train after all, publish it under another number',
-      },
-    );
   const change = prepare(client, detail, {
     run: detail.run,
-    reason: values.reason,
+    reason: values.reason ?? '',
     baseVersion: asked ?? detail.planVersion,
     ...(sinceMs && { sinceMs }),
   });
   const preview = await change.preview();
   const name = `${run.train} on ${run.date} (${run.line})`;
-  const warnings = warningsOf(detail, preview, sinceMs ?? nowMs);
+  const warnings = warningsOf(
+    detail,
+    preview,
+    sinceMs ?? (change.verb === 'cancel' ? detail.suspension?.sinceMs : undefined) ?? nowMs,
+  );
   const json = {
     ...run,
     dryRun: values.dryRun === true,
@@ -102,7 +130,12 @@ export async function changeRun(
     notifies: preview.notifies,
     effects: effectsJson(preview),
   };
-  if (!preview.changesPlan) return { human: `${name} already has this plan: nothing was changed\n`, json };
+  if (!preview.changesPlan) {
+    if (change.verb === 'backdate' && detail.cancelled && values.reason !== undefined)
+      throw alreadyCancelled(detail);
+    const why = change.verb === 'backdate' ? ', with effect from that time or earlier' : '';
+    return { human: `${name} already has this plan${why}: nothing was changed\n`, json };
+  }
   const warned = warnings.map((text) => `warning: ${text}\n`).join('');
   const plan = `${change.verb} ${name}\n${indented([...change.lines, ...effectLines(preview, 'will be')])}`;
   if (values.dryRun) return { human: plan, aside: `${warned}dry run: nothing was changed\n`, json };
@@ -111,7 +144,7 @@ export async function changeRun(
 
   const { planVersion } = await applyOnce(change, preview.planVersion);
   const effects = await followPass(client, detail, planVersion, preview.checked.orders, invocation);
-  const done = `${change.verb === 'cancel' ? 'cancelled' : 'amended'} ${name}: plan ${planVersion}\n`;
+  const done = `${DONE[change.verb]} ${name}: plan ${planVersion}\n`;
   const applied = {
     ...json,
     applied: true,
@@ -129,18 +162,14 @@ export async function changeRun(
   };
 }
 
-function warningsOf(
-  { stops, dayStartMs }: RunDetail,
-  preview: AmendmentPreview,
-  sinceMs: number,
-): readonly string[] {
+function warningsOf(detail: RunDetail, preview: AmendmentPreview, sinceMs: number): readonly string[] {
   const { notifies, retimed, reseated, withdrawn } = preview;
   const warnings: string[] = [];
   if (!notifies && retimed.orders + reseated.orders + withdrawn.orders > 0)
     warnings.push(
       'no passenger is notified, because the sales mode is open; railkv sales notify turns notifications on',
     );
-  if (preview.checked.orders > 0 && dayStartMs + 1_000 * (stops[0]?.departureS ?? 0) <= sinceMs)
+  if (preview.checked.orders > 0 && progressAt(detail, sinceMs).stopsLeft > 0)
     warnings.push(
       'the train is due to have left its first stop, and journeys that have ended stay as they are; if the change took effect earlier, give --since',
     );
@@ -158,7 +187,10 @@ async function applyOnce(change: Change, baseVersion: number): Promise<Amended> 
   } catch (error) {
     if (!(error instanceof RailkvError) || error.retry !== 'same-id') throw error;
     throw new CommandFailed(error.reason, `the change may or may not have been applied: ${error.message}`, {
-      next: `repeat the command with --base-version ${baseVersion}: it is refused if the change was applied`,
+      next:
+        change.verb === 'backdate'
+          ? 'repeat the command'
+          : `repeat the command with --base-version ${baseVersion}: it is refused if the change was applied`,
       metadata: error.metadata,
       cause: error,
     });

@@ -1,8 +1,10 @@
 /** `railkv run delay`: reports how late a train is. */
 import type { Command } from 'commander';
 import type { RunDetail, StopDelay } from '../../../client/index.js';
+import { progressAt, takesTrainDelay } from '../../../proto/expected-times.js';
 import { DELAY_S_MAX } from '../../../proto/run-limits.js';
 import { parseDuration } from '../../../text/quantities.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { checkDate } from '../../dates.js';
@@ -41,7 +43,7 @@ export function addDelay(parent: Command, cli: Cli): void {
           'railkv run delay --train G1 --date today --by NKH=40m --by AOH=30m',
           'railkv run delay --train G1 --date today --by 0',
         ],
-        'Stops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
+        'Without a station, the delay applies from where the train is due to be now. Name a station if the train has not come so far.\nStops before the first named station keep their delay, and --by 0 means on time. A delay ends no order, and the sale still\nends at the timetabled departure. To change the timetable, use "railkv run amend --shift".',
       ),
     )
     .action((values: DelayValues) => cli.run(command, 'changes', (invocation) => delay(values, invocation)));
@@ -52,7 +54,7 @@ async function delay(values: DelayValues, invocation: Invocation): Promise<Resul
   const client = await invocation.client();
   const key = await findRun(client, values, invocation);
   const run = await client.tickets.run(key, { ...invocation.call, read: 'linearizable' });
-  const stops = delaysAfter(run, values.by);
+  const { stops, warnings } = delaysAfter(run, values.by, invocation.terminal.now());
   const reason = values.reason ?? run.delays?.reason ?? '';
   await settled(client.tickets.setDelays(key, { stops, reason }, invocation.call));
   const rows = run.stops.map(({ station, name, arrivalS, departureS }, at) => {
@@ -71,28 +73,55 @@ async function delay(values: DelayValues, invocation: Invocation): Promise<Resul
   );
   return {
     human: `${key.train} on ${key.date} (${key.line})\n${table}`,
-    json: { ...key, reason, stops: rows.map(({ json }) => json) },
+    aside: warnings.map((text) => `warning: ${text}\n`).join(''),
+    json: { ...key, reason, stops: rows.map(({ json }) => json), warnings },
   };
 }
 
 const ON_TIME: StopDelay = { arrivalS: 0, departureS: 0 };
 
-/** Applies the values of --by to the run's present delays, in the order of the stops. */
-function delaysAfter(run: RunDetail, texts: readonly string[]): StopDelay[] {
-  const given = new Map<number, number>();
+/**
+ * Applies the values of --by to the run's present delays, in the order of the stops. A value without a station does not make the
+ * train later at stops that it has passed, because journeys that have ended would become refundable.
+ */
+function delaysAfter(
+  run: RunDetail,
+  texts: readonly string[],
+  nowMs: number,
+): { stops: StopDelay[]; warnings: string[] } {
+  const given = new Map<number, { delayS: number; isNamed: boolean }>();
   for (const text of texts) {
-    const { stop = 0, value } = splitStop(run, text);
-    if (given.has(stop))
-      throw new UsageError(`--by gives two delays for ${run.stops[stop]?.name}`, 'give one for each station');
-    given.set(stop, secondsOf(value));
+    const { stop, value } = splitStop(run, text);
+    if (given.has(stop ?? 0))
+      throw new UsageError(
+        `--by gives two delays for ${run.stops[stop ?? 0]?.name}`,
+        'give one for each station',
+      );
+    given.set(stop ?? 0, { delayS: secondsOf(value), isNamed: stop !== undefined });
   }
-  let delayS: number | undefined;
-  return run.stops.map((_, at) => {
-    delayS = given.get(at) ?? delayS;
-    return delayS === undefined
-      ? (run.delays?.stops[at] ?? ON_TIME)
-      : { arrivalS: delayS, departureS: delayS };
+  const progress = progressAt(run, nowMs);
+  const passed = { kept: new Set<string>(), moved: new Set<string>() };
+  let current: { delayS: number; isNamed: boolean } | undefined;
+  const stops = run.stops.map(({ name, boarding }, at) => {
+    current = given.get(at) ?? current;
+    const stored = run.delays?.stops[at] ?? ON_TIME;
+    if (current === undefined) return stored;
+    const { delayS, isNamed } = current;
+    const delayOf = (time: keyof StopDelay): number => {
+      if (delayS <= stored[time] || takesTrainDelay(progress, at, time, boarding !== 'none')) return delayS;
+      passed[isNamed ? 'moved' : 'kept'].add(name);
+      return isNamed ? delayS : stored[time];
+    };
+    return { arrivalS: delayOf('arrivalS'), departureS: delayOf('departureS') };
   });
+  const [kept, moved] = [[...passed.kept], [...passed.moved]];
+  const warnings = [
+    kept.length > 0 &&
+      `the delay does not apply to the times at ${kept.join(', ')} that are past; if the train has not come so far, name the station where it is, as in --by ${shellWord(`${kept[0]}=${texts.find((text) => !text.includes('='))}`)}`,
+    moved.length > 0 &&
+      `the train was due to have passed ${moved.join(', ')}; its passengers there count as still waiting or travelling, and may get refunds`,
+  ].filter((each) => each !== false);
+  return { stops, warnings };
 }
 
 /** A number needs a unit, because `--by 25` could mean minutes or seconds. */

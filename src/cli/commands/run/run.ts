@@ -3,9 +3,11 @@
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
 import { addAmend } from './amend.js';
+import { addBackdate } from './backdate.js';
 import { addBlocks } from './block.js';
 import { addCancel } from './cancel.js';
 import { addDelay } from './delay.js';
+import { addResume } from './resume.js';
 
 export function addRun(parent: Command, cli: Cli): void {
   const run = parent
@@ -14,6 +16,8 @@ export function addRun(parent: Command, cli: Cli): void {
     .description('Change or cancel one train on one date, even if seats are sold.');
   addAmend(run, cli);
   addCancel(run, cli);
+  addBackdate(run, cli);
+  addResume(run, cli);
   addBlocks(run, cli);
   addDelay(run, cli);
 }

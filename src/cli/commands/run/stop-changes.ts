@@ -29,15 +29,19 @@ export function amendedStops(plan: RunPlan, values: StopValues): readonly StopTi
   for (const text of values.shift ?? []) shift(plan, stops, text);
   for (const text of values.arrive ?? []) setTime(plan, stops, 'arrivalS', text);
   for (const text of values.depart ?? []) setTime(plan, stops, 'departureS', text);
-  const first = values.startAt === undefined ? 0 : findStop(plan, values.startAt);
-  const last = values.endAt === undefined ? stops.length - 1 : findStop(plan, values.endAt);
-  const drops = (values.drop ?? []).map((text) => findStop(plan, text));
-  for (const [at, stop] of stops.entries())
-    if (at < first || at > last || drops.includes(at))
-      Object.assign(stop, { boarding: 'none', alighting: 'none' });
+  for (const at of namedDrops(plan, values))
+    Object.assign(stops[at]!, { boarding: 'none', alighting: 'none' });
   alignUnusedTimes(stops);
   checkTimes(plan, stops);
   return stops;
+}
+
+/** The indexes of the stops that --drop, --start-at and --end-at drop. */
+export function namedDrops(plan: RunPlan, values: StopValues): number[] {
+  const first = values.startAt === undefined ? 0 : findStop(plan, values.startAt);
+  const last = values.endAt === undefined ? plan.stops.length - 1 : findStop(plan, values.endAt);
+  const drops = (values.drop ?? []).map((text) => findStop(plan, text));
+  return [...plan.stops.keys()].filter((at) => at < first || at > last || drops.includes(at));
 }
 
 /** Applies --shift: moves the arrival at the named stop (by default the first stop), and every later time of the run. */

@@ -1,34 +1,26 @@
 /** `railkv timetable follow --realtime`: polls a GTFS-Realtime feed, and prints what each snapshot changed. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunKey } from '../../../client/index.js';
-import { addDays } from '../../../proto/dates.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
-import { dateIn } from '../../../text/time-zones.js';
 import { CANCELLED_SHARE_MAX } from '../../../timetable/amend/cancellation-limit.js';
 import { TimetableError } from '../../../timetable/finding.js';
-import type { FollowOptions } from '../../../timetable/follow/follower.js';
-import { ANY_LAYOUT } from '../../../timetable/layout/seat-layouts.js';
-import { readSource } from '../../../timetable/publish/source.js';
 import { type FeedHeaders, readFeedBytes } from '../../../timetable/realtime/feed-bytes.js';
-import { RealtimeFollower, type RealtimeRound } from '../../../timetable/realtime/realtime-follower.js';
-import { nameOf, TripIndex } from '../../../timetable/realtime/run-states.js';
-import { decodeFeed } from '../../../timetable/realtime/trip-updates.js';
+import type { RealtimeRound } from '../../../timetable/realtime/realtime-follower.js';
+import { type PollerOptions, RealtimePoller } from '../../../timetable/realtime/realtime-poller.js';
+import { nameOf } from '../../../timetable/realtime/run-states.js';
+import { decodeFeed, type FeedSnapshot } from '../../../timetable/realtime/trip-updates.js';
 import type { Invocation } from '../../invocation.js';
 import { errorReportOf } from '../../output/errors.js';
 
 const POLL_MS = 30_000;
-/** Updates are matched with the runs that start up to this many days before or after today, because a train can run for several days. */
-const DAYS_AROUND = 3;
 const NAMED_MAX = 20;
 
-export interface RealtimeOptions extends Pick<FollowOptions, 'source' | 'amends'> {
+export interface RealtimeOptions extends PollerOptions {
   /** The URL or path of the realtime feed. */
   readonly location: string;
   /** It is called for each poll, so that a key can be replaced without a restart. */
   readonly headers?: () => FeedHeaders;
-  /** How often the static feed is read again. */
-  readonly everyMs: number;
   /** How often the realtime feed is read. */
   readonly pollMs?: number;
   readonly signal: AbortSignal;
@@ -36,33 +28,14 @@ export interface RealtimeOptions extends Pick<FollowOptions, 'source' | 'amends'
 
 /** Polls until the signal is aborted. No failure ends it. */
 export async function followRealtime(options: RealtimeOptions, invocation: Invocation): Promise<void> {
-  const { location, source, everyMs, signal, amends = false, pollMs = POLL_MS } = options;
+  const { location, signal, amends = false, pollMs = POLL_MS } = options;
   const clock = { wallMs: () => invocation.terminal.now(), monotonicMs: () => performance.now() };
-  const follower = new RealtimeFollower(clock, amends);
+  const poller = new RealtimePoller(options, clock, () => invocation.client());
   const print = printer(invocation);
-  let read: { index: TripIndex; atMs: number } | undefined;
-  const poll = async (): Promise<RealtimeRound> => {
-    if (read === undefined || clock.monotonicMs() - read.atMs >= everyMs) {
-      const from = addDays(dateIn('UTC', clock.wallMs()), -DAYS_AROUND);
-      const earlier = read?.index;
-      const index = await readSource({
-        ...source(clock.wallMs()),
-        layout: ANY_LAYOUT,
-        from,
-        days: 2 * DAYS_AROUND + 1,
-      }).then(
-        (timetable) => new TripIndex(timetable),
-        // If the static feed has become invalid, keep applying delays with its last valid version. The periodic import reports
-        // the error.
-        (error: unknown) => earlier ?? Promise.reject(error),
-      );
-      read = { index, atMs: clock.monotonicMs() };
-    }
-    const snapshot = decodeFeed(await readFeedBytes(location, options.headers?.()));
-    return await follower.apply(snapshot, read.index, (await invocation.client()).tickets);
-  };
+  const snapshot = async (): Promise<FeedSnapshot> =>
+    decodeFeed(await readFeedBytes(location, options.headers?.()));
   while (!signal.aborted) {
-    await poll().then(
+    await poller.poll(snapshot).then(
       (round) => print(describe(round, amends), { realtime: round }),
       (error: unknown) => {
         if (signal.aborted) return;
@@ -89,15 +62,31 @@ function printer({ terminal, json }: Invocation): (text: string, fields: object)
 }
 
 function describe(
-  { updates, unmatched, delays, waiting, applied, heldDays, failed }: RealtimeRound,
+  {
+    updates,
+    unmatched,
+    ignoredStops,
+    delays,
+    waiting,
+    applied,
+    notSuspended,
+    heldDays,
+    failed,
+  }: RealtimeRound,
   amends: boolean,
 ): string {
   const named = (runs: readonly RunKey[]): string =>
     runs.slice(0, NAMED_MAX).map(nameOf).join(', ') +
     (runs.length > NAMED_MAX ? ` and ${runs.length - NAMED_MAX} more` : '');
   return [
-    `${plural(updates, 'trip update')}, ${unmatched} without a run; ${plural(delays, 'run')} with new delays; ${waiting} waiting to be cancelled or to lose stops`,
+    `${plural(updates, 'trip update')}, ${unmatched} without a run${ignoredStops > 0 ? `, ${plural(ignoredStops, 'stop update')} ignored` : ''}; ${plural(delays, 'run')} with new delays; ${waiting} waiting to be cancelled or to lose stops`,
     ...applied.map(({ run, change }) => `${nameOf(run)}: ${change}`),
+    ...notSuspended
+      .slice(0, 1)
+      .map(
+        ({ message }) =>
+          `still on sale although the feed cancels them: ${named(notSuspended.map(({ run }) => run))}, because ${message}. Their passengers are refunded 30 minutes after the last arrival if this process keeps running. To act now, use railkv sale close or railkv run cancel`,
+      ),
     ...heldDays.map(({ date, lost, published, runs }) => {
       const why = amends
         ? `${lost} of ${published} runs on ${date} is more than ${100 * CANCELLED_SHARE_MAX} %`

@@ -34,6 +34,7 @@ interface FollowValues extends Omit<FeedValues, 'from' | 'as'>, PublishFlags {
   readonly every: string;
   readonly amend?: true;
   readonly realtime?: string;
+  readonly cancelEarly?: true;
   readonly realtimeHeader?: readonly string[];
 }
 
@@ -54,7 +55,8 @@ is safe to run two followers. If the feed is missing or invalid, or the cluster 
 With an opening time, the sale of a date opens N days before the departure. Sale times apply only to runs that are not published yet.
 With --amend, a change is applied once it has been in the feed for 30 minutes. If more than 5 % of a day's runs would be cancelled
 or lose orders, that day is left unchanged until a person confirms with railkv timetable import --amend.
-The cancellations and skipped stops of a realtime feed need --amend too, and have the same waiting time and limit.`;
+The cancellations and skipped stops of a realtime feed need --amend too, and have the same limit. A skipped stop has the same waiting
+time. A cancelled train is suspended immediately, and refunded 30 minutes after its last arrival unless the feed takes that back.`;
 
 export function addFollow(timetable: Command, cli: Cli): void {
   const command = timetable
@@ -72,7 +74,11 @@ export function addFollow(timetable: Command, cli: Cli): void {
       'HTTP header for the realtime feed, with its value in a file or in env:VARIABLE (repeatable)',
       (header: string, earlier: readonly string[] = []) => [...earlier, header],
     )
-    .option('--amend', 'also amend and cancel published runs that differ from the feed, without asking');
+    .option('--amend', 'also amend and cancel published runs that differ from the feed, without asking')
+    .option(
+      '--cancel-early',
+      'refund a train once the realtime feed has cancelled it for 30 minutes, without suspending it first',
+    );
   for (const option of feedOptions()) if (option.long !== '--as') command.addOption(option);
   clusterOptions(publishOptions(command), '--caller <caller>')
     .addHelpText(
@@ -100,6 +106,9 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
   const { realtime: location } = values;
   const headers = () => realtimeHeaders(values.realtimeHeader ?? [], location, invocation.terminal);
   headers(); // An invalid header ends the command before the first poll.
+  const cancelsEarly = values.cancelEarly === true;
+  if (cancelsEarly && (location === undefined || !values.amend))
+    throw new UsageError('--cancel-early needs --realtime and --amend', 'give both, or leave it out');
   if (location !== undefined) loadBindings();
   const stop = new AbortController();
   const { signal } = stop;
@@ -113,7 +122,7 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
   try {
     // It is not awaited, so that a slow download does not delay the exit.
     if (location !== undefined)
-      void followRealtime({ ...options, location, headers, everyMs, signal }, invocation);
+      void followRealtime({ ...options, location, headers, everyMs, cancelsEarly, signal }, invocation);
     await follower.run({ everyMs, signal, ...reporter(invocation) });
   } finally {
     signals.release();

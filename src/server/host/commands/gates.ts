@@ -4,7 +4,7 @@
  */
 import { mayAdmitToRoom } from '../../../edge/identity/permissions.js';
 import { RailkvError } from '../../../proto/errors.js';
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import { spoiledPassenger } from '../../../proto/passenger-id.js';
 import type { CallerRole } from '../../../proto/principal.js';
@@ -29,6 +29,7 @@ export class Gates {
       readonly outbox: {
         readonly followers: {
           readonly addresses: readonly string[];
+          readonly all: Iterable<{ readonly address: string; readonly name: string; readonly level: number }>;
           notifiersBelow(level: number): readonly string[];
         };
       };
@@ -146,6 +147,20 @@ export class Gates {
     return new RailkvError(
       'VERSION_TOO_OLD',
       `the notification service ${old} is too old to notify passengers of an amendment or a delay: upgrade or stop it, and try again`,
+    );
+  }
+
+  /**
+   * Rejects a suspension while any connected service is too old for it. An old notification service cannot send its messages, and an
+   * old order service would charge a fee for the refund that those messages promise to be free.
+   */
+  suspendBlocker({ action }: pb.Suspend.$Properties): RailkvError | undefined {
+    if (action !== pb.Suspend.Action.ACTION_SUSPEND) return undefined;
+    const old = [...this.node.outbox.followers.all].find(({ level }) => level < LEVEL_OF.corrections);
+    if (old === undefined) return undefined;
+    return new RailkvError(
+      'VERSION_TOO_OLD',
+      `the service process ${old.address || old.name} is too old to handle a suspended run: upgrade or stop it, and try again`,
     );
   }
 

@@ -1,37 +1,69 @@
 /**
  * The pass over a run's orders that adjusts them to an amendment (a change to the run's stops, times or coaches, or its
  * cancellation). The Amend command itself changes no order. Each following log entry adjusts a limited number of orders, in the
- * order of their rows, so that the group keeps selling its other runs. A command on an order adjusts that order first, so no
- * payment or refund is applied to an order that is not adjusted yet.
+ * order of their rows, so that the group keeps selling its other runs. If seats were removed, the pass goes over the rows once for
+ * each stage (see `stageOf`). A command on an order adjusts that order first, so no payment or refund is applied to an order that
+ * is not adjusted yet.
  *
- * A second pass over the orders notifies buyers of a delay. It has its own cursor, so that a report of a delay neither restarts
- * nor blocks an amendment.
+ * A second pass over the orders notifies buyers of a delay or a suspension. It has its own cursor, so that it neither restarts nor
+ * blocks an amendment.
  */
 
 import { fail } from '../../../env/invariant.js';
+import { expectedArrivalMs, hasArrived } from '../../../proto/expected-times.js';
 import type { RowKey } from '../../state/bucket.js';
-import { delayStep, journeyDelay } from '../delays.js';
-import { adjustmentOf, type Revision, type Withdrawal } from '../orders/adjustment.js';
+import { delayStep } from '../delays.js';
+import { ENTRY_ADJUSTS_MAX, SUSPENSION_MESSAGES_MAX } from '../limits.js';
+import {
+  adjustmentOf,
+  FREEING,
+  type Revision,
+  SEATING_HELD,
+  stageOf,
+  type Withdrawal,
+} from '../orders/adjustment.js';
 import { debtOf } from '../orders/money.js';
-import { amendedOf, HELD, isLive, orderState } from '../orders/order.js';
-import { CHANGES } from '../orders/order-history.js';
+import { amendedOf, HELD, isLive, type Order, orderState, SOLD } from '../orders/order.js';
+import { CHANGES, type ChangeKind } from '../orders/order-history.js';
 import { transitionFor } from '../orders/order-states.js';
+import { isSuspended, journeyOf } from '../orders/order-times.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { expireHold } from './holds.js';
 import { applyStep, changed } from './order-steps.js';
 
-/** Expires the order if it is an overdue hold, and adjusts it if its run has a pass in progress. Every command on an order calls it. */
+/**
+ * Expires the order if it is an overdue hold, and adjusts it if its run has a pass in progress. Every command on an order calls it.
+ * An order that needs other seats must not get them out of turn, so the pass is continued until it has reached that order. That
+ * costs at most as much as the preview of the amendment, and only once.
+ */
 export function catchUp(at: Applying, run: Run, record: OrderRecord): void {
   expireHold(at, run, record);
   if (!run.isAdjusting) return;
+  const awaitsSeats = (): boolean => stageOf(record.outcome.order, run.presentPlan) !== FREEING;
+  if (!awaitsSeats()) {
+    adjust(at, run, record);
+    return;
+  }
+  while (run.passCursor !== undefined && awaitsSeats()) continuePass(at, run, ENTRY_ADJUSTS_MAX);
+  at.state.noteDue(run);
+}
+
+function adjust(at: Applying, run: Run, record: OrderRecord): void {
   const { order } = record.outcome;
   const adjustment = adjustmentOf(order, run.presentPlan, run.classOf(order));
   if (adjustment === undefined) return;
   run.changeEffects().add(order, adjustment);
   if (adjustment.kind === 'withdraw') withdraw(at, run, record, adjustment);
   else revise(at, run, record, adjustment);
+}
+
+/** Starts the pass that notifies buyers of the run's delays and of its suspension, if buyers are notified at all. */
+export function startNotifying({ state }: Applying, run: Run): void {
+  if (!state.notes || !run.requests.hasOrders()) return;
+  run.setDelayCursor('');
+  state.noteDue(run);
 }
 
 /**
@@ -48,28 +80,34 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
       run,
       run.delayCursor ?? fail('a run has no pass'),
       ordersMax,
-      (record) => noteDelay(at, run, record),
+      (record) => notify(at, run, record),
     );
     run.setDelayCursor(cursor);
     return examined;
   }
-  const { version } = run.presentPlan;
+  const { presentPlan: plan, passStage: stage } = run;
   const { examined, cursor } = walk(run, run.passCursor, ordersMax, (record) => {
-    catchUp(at, run, record);
     const { order } = record.outcome;
-    if (order.amended?.boughtVersion !== version) run.changeEffects().addKept(order);
+    expireHold(at, run, record);
+    if (stageOf(order, plan) !== stage) return;
+    adjust(at, run, record);
+    if (order.amended?.boughtVersion !== plan.version) run.changeEffects().addKept(order);
   });
-  run.setPassCursor(cursor);
+  if (cursor === undefined && plan.isDated && stage < SEATING_HELD && run.hasDisplaced) {
+    run.setPassCursor('', stage + 1);
+    return examined + continuePass(at, run, ordersMax - examined);
+  }
+  run.setPassCursor(cursor, stage);
   if (cursor === undefined) assertSeated(run);
   return examined;
 }
 
 /**
- * Asserts that no ticket still has a seat that the amendment removed. Journeys that had already ended are exempt, so the segments
+ * Asserts that no ticket still has a seat that an amendment removed. Journeys that had already ended are exempt, so the segments
  * before the last stop that the train had reached are not checked.
  */
 function assertSeated({ classes, presentPlan }: Run): void {
-  const firstSegment = presentPlan.progress.stopsReached - 1;
+  const firstSegment = Math.max(...presentPlan.amendments.map(({ stopsReached }) => stopsReached ?? 0)) - 1;
   for (const { displaced } of classes.values())
     if (displaced.some((count, segment) => count > 0 && segment >= firstSegment))
       fail('a ticket still has a removed seat after the pass of an amendment');
@@ -96,17 +134,40 @@ function walk(
   return { examined, cursor: undefined };
 }
 
-/** Records the change `delayed` if the order's journey is not over and its delay has reached a threshold for the first time. */
-function noteDelay(at: Applying, run: Run, record: OrderRecord): void {
+/**
+ * Records the change `suspended` or `resumed` if the buyer was last told the opposite. Records the change `delayed` if the order's
+ * journey is not over and its delay has reached a threshold for the first time.
+ */
+function notify(at: Applying, run: Run, record: OrderRecord): void {
   expireHold(at, run, record);
   const { order } = record.outcome;
-  const delay = run.delays && journeyDelay(run.delays, order.fromStop, order.toStop);
-  if (delay === undefined || !at.state.notes || !order.states.some(isLive)) return;
-  if (at.nowMs >= run.presentPlan.arrivalMs(order.toStop) + 1000 * delay.arrivalS) return;
-  const step = delayStep(Math.max(delay.departureS, delay.arrivalS));
+  const { presentPlan: plan, suspension } = run;
+  if (!at.state.notes || !order.states.some(isLive) || plan.cancelled) return;
+  const isSold = order.states.includes(SOLD);
+  const journey = journeyOf(order, isSold, plan, run.delays);
+  const told = suspensionsOf(order);
+  if (suspension !== undefined) {
+    const isNews = !told.isOpen && told.count < SUSPENSION_MESSAGES_MAX;
+    if (isNews && isSuspended(journey, isSold, suspension)) changed(at, run, record, CHANGES.suspended);
+    return;
+  }
+  if (told.isOpen) changed(at, run, record, CHANGES.resumed);
+  const isOver = at.state.usesCorrections
+    ? hasArrived(journey, at.nowMs)
+    : at.nowMs >= expectedArrivalMs(journey);
+  if (journey.delay === undefined || isOver) return;
+  const step = delayStep(Math.max(journey.delay.departureS, journey.delay.arrivalS));
   if (step <= (order.amended?.delayStep ?? 0)) return;
   amendedOf(order).delayStep = step;
   changed(at, run, record, CHANGES.delayed);
+}
+
+/** How many suspensions the order's history has, and whether the last of them has not been followed by `resumed`. */
+function suspensionsOf({ history }: Order): { count: number; isOpen: boolean } {
+  const countOf = (wanted: ChangeKind): number =>
+    history?.changes.filter(({ kind }) => kind === wanted).length ?? 0;
+  const count = countOf(CHANGES.suspended);
+  return { count, isOpen: count > countOf(CHANGES.resumed) };
 }
 
 /**

@@ -25,6 +25,7 @@ import { getOutcome, recordAnswer, recordedAnswer } from './outcomes.js';
 import { kvCompareAndSet, kvDecrement, kvDelete, kvPut } from './plain-commands.js';
 import { purchase } from './purchase.js';
 import { setRunning } from './set-running.js';
+import { suspend } from './suspend.js';
 import { checked } from './ticket-checks.js';
 
 /**
@@ -178,6 +179,7 @@ function executeOnRun(at: ApplyingCommand, run: Run, command: pb.Command.$Proper
   if (command.amend) return amend(at, run, command.amend);
   if (command.checked) return checked(at, run, command.checked);
   if (command.setRunning) return setRunning(at, run, command.setRunning);
+  if (command.suspend) return suspend(at, run, command.suspend);
   if (command.setBlock) return setBlock(at, run, command.setBlock);
   if (!command.setSale) fail('unknown kind of command on a run');
   return setSale(at, run, command.setSale);

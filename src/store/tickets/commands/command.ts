@@ -24,7 +24,7 @@ import { setBlockProblem } from './block-commands.js';
 import { checkedProblem } from './check-rules.js';
 import { countProblem, isName, nameProblem, type Problem, runProblem } from './field-rules.js';
 import { priceProblem, reportProblem, undecodableTermsProblem } from './ledger-rules.js';
-import { amendProblem, runningProblem, saleProblem } from './life-cycle-rules.js';
+import { amendProblem, runningProblem, saleProblem, suspendProblem } from './life-cycle-rules.js';
 import { planProblem } from './plan-rules.js';
 import { choicesProblem } from './purchase-choices.js';
 import { timeProblem } from './time-rules.js';
@@ -142,6 +142,7 @@ export function commandProblem(command: pb.Command.$Properties): Problem | undef
   if (command.amend) return amendProblem(command.amend);
   if (command.checked) return checkedProblem(command.checked);
   if (command.setRunning) return runningProblem(command.setRunning);
+  if (command.suspend) return suspendProblem(command.suspend);
   if (command.seal ?? command.retire) return runProblem('run', commandRun(command));
   if (command.setBlock) return setBlockProblem(command.setBlock);
   if (command.kvPut) return keyProblem(command.kvPut.key) ?? valueProblem('value', command.kvPut.value);

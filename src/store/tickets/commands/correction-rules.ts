@@ -18,6 +18,16 @@ const CORRECTIONS: readonly Correction[] = [
     isIn: ({ moneyBack }) => !!moneyBack?.note,
     drop: ({ moneyBack }) => void Object.assign(moneyBack ?? {}, { note: '' }),
   },
+  {
+    what: 'the command suspends or resumes a run',
+    isIn: ({ suspend }) => !!suspend,
+    drop: (command) => void delete command.suspend,
+  },
+  {
+    what: 'the command backdates an amendment',
+    isIn: ({ amend }) => !!amend?.backdatedVersion,
+    drop: ({ amend }) => void delete amend?.backdatedVersion,
+  },
 ];
 
 /** Describes why the command needs CORRECTIONS_ENTRY_FORMAT, or returns undefined if it does not. */

@@ -26,7 +26,7 @@ import { type Result, refuse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
-import { findOrder, isDepartedHold, isRecord, show } from './order-commands.js';
+import { findOrder, isRecord, refuseHold, show } from './order-commands.js';
 import { applyStep, changed } from './order-steps.js';
 
 export function report(at: Applying, caller: string, run: Run, command: pb.Command.$Properties): Result {
@@ -66,7 +66,8 @@ function follow(at: Applying, run: Run, record: OrderRecord, on: OrderEvent, amo
  */
 function noteOpen(at: Applying, run: Run, record: OrderRecord, payment: string): Result | undefined {
   const { order } = record.outcome;
-  if (order.money?.state === DUE && isDepartedHold(at, run, order)) return refuse('DEPARTED');
+  const refused = order.money?.state === DUE ? refuseHold(at, run, order) : undefined;
+  if (refused !== undefined) return refused;
   const done = follow(at, run, record, 'OpenPayment');
   if (typeof done === 'object') return done;
   if (done) (order.money ?? fail('a payment of an order without a price')).payment = payment;

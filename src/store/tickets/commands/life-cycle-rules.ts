@@ -3,7 +3,7 @@
  * and chosen seats. It also removes those fields from commands in entries of older formats.
  */
 
-import type { pb } from '../../../proto/index.js';
+import { pb } from '../../../proto/index.js';
 import { lifeCycleBodyOf } from '../../../proto/life-cycle-commands.js';
 import { hasChoices } from '../../../proto/passenger-choices.js';
 import { DELAY_S_MAX } from '../../../proto/run-limits.js';
@@ -18,6 +18,10 @@ import { countProblem, type Problem, runProblem } from './field-rules.js';
 import { coachesProblem, stopsProblem } from './plan-rules.js';
 
 const REASON = new RegExp(`^[^\\p{Cc}\\p{Cs}]{1,${AMENDMENT_REASON_LENGTH_MAX}}$`, 'u');
+const REASON_PROBLEM: Problem = {
+  field: 'reason',
+  message: `must be 1 to ${AMENDMENT_REASON_LENGTH_MAX} printable characters`,
+};
 
 /** Whether the command needs LIFE_CYCLE_ENTRY_FORMAT. */
 export function isOfLifeCycle(command: pb.Command.$Properties): boolean {
@@ -55,10 +59,14 @@ export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
   const problem =
     runProblem('run', amend.run) ?? countProblem('since_ms', amend.sinceMs, 0, Number.MAX_SAFE_INTEGER);
   if (problem !== undefined) return problem;
-  if (!REASON.test(amend.reason ?? ''))
-    return { field: 'reason', message: `must be 1 to ${AMENDMENT_REASON_LENGTH_MAX} printable characters` };
   const [stops, added, removed] = [amend.stops ?? [], amend.addCoaches ?? [], amend.removeCoaches ?? []];
   const isEmpty = stops.length + added.length + removed.length === 0;
+  if (amend.backdatedVersion) {
+    const isValid = isEmpty && !amend.cancel && amend.backdatedVersion > 1 && amend.sinceMs;
+    const message = 'must be at least 2, needs since_ms, and cannot be combined with a change';
+    return isValid ? undefined : { field: 'backdated_version', message };
+  }
+  if (!REASON.test(amend.reason ?? '')) return REASON_PROBLEM;
   if (amend.cancel)
     return isEmpty ? undefined : { field: 'cancel', message: 'cannot be combined with stops or coaches' };
   if (isEmpty) return { field: 'stops', message: 'must be given unless coaches are added or removed' };
@@ -70,6 +78,18 @@ export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
     (stops.length > 0 ? stopsProblem(stops) : undefined) ??
     (added.length > 0 ? coachesProblem(added, 'add_coaches') : undefined)
   );
+}
+
+export function suspendProblem({
+  run,
+  action,
+  reason,
+  sinceMs,
+}: pb.Suspend.$Properties): Problem | undefined {
+  if (!action || action > pb.Suspend.Action.ACTION_LIFT || action < 0)
+    return { field: 'action', message: 'must be ACTION_SUSPEND, ACTION_RESUME or ACTION_LIFT' };
+  if (action === pb.Suspend.Action.ACTION_SUSPEND && !REASON.test(reason ?? '')) return REASON_PROBLEM;
+  return runProblem('run', run) ?? countProblem('since_ms', sinceMs, 0, Number.MAX_SAFE_INTEGER);
 }
 
 export function runningProblem({ run, delays }: pb.SetRunning.$Properties): Problem | undefined {

@@ -4,35 +4,52 @@ import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
 import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
 import { dropped, RunPlan, type Stop, stopsOf } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
-import { progressAt } from '../train-progress.js';
+import { backdated, dated, undated } from '../train-progress.js';
 import { coachesProblem } from './plan-rules.js';
 
 const invalid = (message: string): Result => refuseWith('INVALID_AMENDMENT', message);
 
 /**
  * @param amend must have valid fields
- * @returns the amended plan, the present `plan` if the command would not change it, or a refusal
+ * @param dates whether the group uses CORRECTIONS_ENTRY_FORMAT, in which amendments are dated and can be backdated
+ * @returns the amended plan, the present `plan` if the command would not change it, or a refusal. A backdated plan keeps its version.
  */
 export function nextPlan(
   run: Run,
   plan: RunPlan,
   amend: pb.Amend.$Properties,
   nowMs: number,
+  dates: boolean,
 ): RunPlan | Result {
-  if (plan.cancelled) return refuseCancelled(plan.reason);
-  if (amend.baseVersion && amend.baseVersion !== plan.version)
+  // A cancellation without a time of its own confirms the run's suspension.
+  const sinceMs = Math.min(amend.sinceMs || (amend.cancel && run.suspension?.sinceMs) || nowMs, nowMs);
+  const backdate = (version: number): RunPlan =>
+    dates && amend.sinceMs && version > 1 ? backdated(plan, version, sinceMs, run.delays) : plan;
+  const isOutdated = !!amend.baseVersion && amend.baseVersion !== plan.version;
+  if (plan.cancelled && !amend.backdatedVersion) {
+    const next = amend.cancel && !isOutdated ? backdate(plan.version) : plan;
+    return next === plan ? refuseCancelled(plan.reason) : next;
+  }
+  if (isOutdated)
     return refuseWith(
       'PLAN_CHANGED',
       `the run's plan has version ${plan.version}, not ${amend.baseVersion}: read the run again`,
       { planVersion: String(plan.version) },
     );
+  if (amend.backdatedVersion)
+    return amend.backdatedVersion <= plan.version
+      ? backdate(amend.backdatedVersion)
+      : invalid(
+          `no amendment created version ${amend.backdatedVersion}: the plan has version ${plan.version}`,
+        );
   const amended = (change: pb.AmendmentRow.$Properties): RunPlan => {
-    const sinceMs = Math.min(amend.sinceMs || nowMs, nowMs);
-    const own = progressAt(sinceMs, plan, run.delays, plan.amended(change));
+    const row = { ...change, reason: amend.reason ?? '', atMs: nowMs };
+    if (dates) return plan.amended({ ...row, ...dated(sinceMs, plan, run.delays, plan.amended(change)) });
+    const own = undated(sinceMs, plan, run.delays, plan.amended(change));
     // A cancellation may interrupt the adjustment of orders to the previous amendment. It then uses the train's position at that
     // amendment, so that orders which still await their refund are not skipped as journeys that have ended since.
     const progress = run.isAdjusting && plan.progress.stopsReached < own.stopsReached ? plan.progress : own;
-    return plan.amended({ ...change, ...progress, reason: amend.reason ?? '', atMs: nowMs });
+    return plan.amended({ ...row, ...progress });
   };
   // A cancellation is allowed even while orders are being adjusted to the previous amendment, because it ends every unfinished
   // journey.
@@ -44,7 +61,10 @@ export function nextPlan(
   const coaches = nextCoaches(plan, amend);
   if (!Array.isArray(coaches)) return coaches;
   const next = amended({ stops, coaches });
-  return next.hash === plan.hash ? plan : (refuseLimits(next) ?? next);
+  if (next.hash !== plan.hash) return refuseLimits(next) ?? next;
+  // The command repeats the latest amendment of its kind, so its only news can be an earlier time.
+  const kind = stops.length > 0 ? 'stops' : 'coaches';
+  return backdate(plan.amendments.findLastIndex((each) => each[kind]?.length) + 2);
 }
 
 export const isPlan = (found: RunPlan | Result): found is RunPlan => found instanceof RunPlan;

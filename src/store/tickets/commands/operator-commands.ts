@@ -7,7 +7,7 @@ import type { RunPlan } from '../run-plan.js';
 import type { PlanSummary } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import { saleTimesOf } from '../runs/sale-times.js';
-import type { ApplyingCommand } from './applying.js';
+import type { Applying, ApplyingCommand } from './applying.js';
 import { saleProblem } from './life-cycle-rules.js';
 import { isPlan, nextPlan } from './next-plan.js';
 import { runNotFound } from './purchase.js';
@@ -25,7 +25,7 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
   run.setSaleTimes(saleTimesOf(sale));
   at.state.groupLines.add(run.line);
   at.state.setDue(run, undefined); // cancels the clean-up that is scheduled for an unpublished run
-  planChanged(at, run);
+  indexRun(at, run);
   at.events?.add(pb.EventKind.EVENT_KIND_PUBLISHED, run, at.caller);
   return {};
 }
@@ -33,30 +33,35 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
 /** Changes the plan immediately. The orders are adjusted by the following entries: see `amendment-pass.ts`. */
 export function amend(at: ApplyingCommand, run: Run, command: pb.Amend.$Properties): Result {
   if (run.plan === undefined) return runNotFound(at, run);
-  const next = nextPlan(run, run.plan, command, at.nowMs);
+  const next = nextPlan(run, run.plan, command, at.nowMs, at.state.usesCorrections);
   if (!isPlan(next)) return next;
-  if (next !== run.plan) {
-    run.amend(next);
-    planChanged(at, run);
-    at.state.noteDue(run);
-  }
+  if (next !== run.plan) changePlan(at, run, next);
   return { planVersion: next.version };
 }
 
-/** Writes the run's present plan to the index of its line, which also outdates the cached responses to queries. */
-function planChanged({ state }: ApplyingCommand, run: Run): void {
-  const plan = run.presentPlan;
+/** Switches the run to an amended or corrected plan, and starts the pass over its orders. */
+export function changePlan(at: Applying, run: Run, plan: RunPlan): void {
+  run.amend(plan);
+  indexRun(at, run);
+  at.state.noteDue(run);
+}
+
+/** Writes the run's present plan and suspension to the index of its line, which also outdates the cached responses to queries. */
+export function indexRun({ state }: Applying, run: Run): void {
   const index = state.line(run.line);
-  index.setRun(run.train, run.date, plan, state.usesLifeCycle ? summaryOf(plan) : {});
+  index.setRun(run.train, run.date, run.presentPlan, state.usesLifeCycle ? summaryOf(run) : {});
   state.runs.touch(run);
   state.touch(index);
 }
 
-function summaryOf(plan: RunPlan): PlanSummary {
+function summaryOf({ presentPlan: plan, suspension, isSuspensionLifted }: Run): PlanSummary {
   const { hash: planHash, version: planVersion, cancelled } = plan;
-  return planVersion === 1
-    ? { planHash }
-    : { planHash, publishedHash: plan.at(1).hash, planVersion, cancelled };
+  return {
+    planHash,
+    ...(planVersion > 1 && { publishedHash: plan.at(1).hash, planVersion, cancelled }),
+    ...(suspension && { suspended: true }),
+    ...(isSuspensionLifted && { suspensionLifted: true }),
+  };
 }
 
 export function setSale(at: ApplyingCommand, run: Run, command: pb.SetSale.$Properties): Result {

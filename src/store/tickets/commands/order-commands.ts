@@ -6,7 +6,7 @@ import { requestRow } from '../buckets.js';
 import { debtOf, PAID, sumOf } from '../orders/money.js';
 import { describeOrder, HELD, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
-import { type Result, refuse, refuseWith } from '../refusals.js';
+import { type Result, refuse, refuseSuspended, refuseWith } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import { catchUp } from './amendment-pass.js';
@@ -36,10 +36,14 @@ export function show(run: Run, record: OrderRecord): Result {
   return { order: describeOrder(run, record.requestId, record.outcome.order, plan, 'now') };
 }
 
-/** Whether a hold must not become a sale, because its train has left the boarding stop. A payment that arrives is still accepted. */
-export function isDepartedHold(at: Applying, run: Run, order: Order): boolean {
-  if (!at.refusesDepartedHolds || order.states[0] !== HELD) return false;
-  return at.nowMs >= (run.plan ?? fail('an order of a run without a plan')).departureMs(order.fromStop);
+/**
+ * Refuses to turn a hold into a sale if its train is due to have left the boarding stop, or is suspended. A payment that arrives is
+ * still accepted.
+ */
+export function refuseHold(at: Applying, run: Run, order: Order): Result | undefined {
+  if (!at.refusesDepartedHolds || order.states[0] !== HELD) return undefined;
+  if (at.nowMs >= run.presentPlan.departureMs(order.fromStop)) return refuse('DEPARTED');
+  return run.suspension && refuseSuspended(run.suspension.reason);
 }
 
 /** Confirms or cancels a hold. */
@@ -52,7 +56,8 @@ export function endHold(
   const record = findOrder(at, at.caller, run, ref);
   if (!isRecord(record)) return record;
   const { order } = record.outcome;
-  if (on === 'Confirm' && isDepartedHold(at, run, order)) return refuse('DEPARTED');
+  const refused = on === 'Confirm' ? refuseHold(at, run, order) : undefined;
+  if (refused !== undefined) return refused;
   const step = transitionFor(order, orderState(order), on);
   if (typeof step === 'string') return refuse(step);
   applyStep(

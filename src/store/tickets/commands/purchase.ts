@@ -9,7 +9,14 @@ import { hasChoices } from '../../../proto/passenger-choices.js';
 import { priceOf } from '../orders/money.js';
 import { boughtUnder, choiceOf, describeOrder, HELD, isLive, type Order, SOLD } from '../orders/order.js';
 import { CHANGES, startHistory } from '../orders/order-history.js';
-import { type Result, refuse, refuseCancelled, refuseChanging, refuseStopUse } from '../refusals.js';
+import {
+  type Result,
+  refuse,
+  refuseCancelled,
+  refuseChanging,
+  refuseStopUse,
+  refuseSuspended,
+} from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
@@ -100,6 +107,7 @@ export function refusePlan(
   const fromStop = wanted.fromStop ?? 0;
   const toStop = wanted.toStop ?? 0;
   if (fromStop >= toStop) return refuse('FROM_NOT_BEFORE_TO');
+  if (run.suspension !== undefined) return refuseSuspended(run.suspension.reason);
   const refused =
     refuseStation(plan, fromStop, wanted.fromStation ?? '') ??
     refuseStation(plan, toStop, wanted.toStation ?? '') ??
@@ -110,7 +118,7 @@ export function refusePlan(
   if (offSale !== undefined) return offSale;
   // Sales pause until the passengers whose seats an amendment removed have new seats. They pause in all classes, because a
   // replacement coach may offer the same seat numbers in another class.
-  const isReseating = run.isAdjusting && [...run.classes.values()].some((each) => each.hasDisplaced);
+  const isReseating = run.isAdjusting && run.hasDisplaced;
   return isReseating ? refuseChanging() : undefined;
 }
 

@@ -135,7 +135,7 @@ describe('a report of delays', () => {
     expect(train.send(buy('o'))).toBe('DEPARTED');
   });
 
-  it('outlasts a dropped stop, but not new times', () => {
+  it('outlasts a dropped stop, and ends when new times include it', () => {
     const train = new Train();
     train.report(everywhere(20));
     train.send(amend({ stops: STOPS.filter((_, at) => at !== 1) }));

@@ -3,7 +3,10 @@ import type { pb } from '../../../proto/index.js';
 import { delaysOf, reachesNewStep } from '../delays.js';
 import { type Result, refuseCancelled, refuseWith } from '../refusals.js';
 import type { Run } from '../runs/run.js';
+import { withDelays } from '../train-progress.js';
+import { startNotifying } from './amendment-pass.js';
 import type { Applying } from './applying.js';
+import { changePlan } from './operator-commands.js';
 import { runNotFound } from './purchase.js';
 
 /** The most that a report's time may be ahead of the group's time. A report dated further ahead would block later, correct reports. */
@@ -31,10 +34,10 @@ export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Prope
   if (asOfMs < previousMs) return {};
   const delays = delaysOf({ ...report, asOfMs });
   run.setDelays(delays);
-  if (at.state.notes && reachesNewStep(previous, delays) && run.requests.hasOrders()) {
-    run.setDelayCursor('');
-    at.state.noteDue(run);
-  }
+  if (reachesNewStep(previous, delays)) startNotifying(at, run);
+  // The report may show that the train had not yet come as far as an amendment assumed.
+  const corrected = withDelays(plan, delays);
+  if (corrected !== plan) changePlan(at, run, corrected);
   at.state.runs.touch(run);
   return {};
 }

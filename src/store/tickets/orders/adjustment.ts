@@ -4,10 +4,12 @@
  * the free seats, so repeating it for an order that is already adjusted changes nothing.
  */
 
-import { mayAlight, mayTravel, type RunPlan } from '../run-plan.js';
+import { mayAlight, mayBoard, mayTravel, type RunPlan } from '../run-plan.js';
 import type { Inventory } from '../seats/inventory.js';
+import { hadEnded } from '../train-progress.js';
 import { PAID, sumOf } from './money.js';
-import { holdingOf, liveTickets, type Order, timesDiffer } from './order.js';
+import { holdingOf, liveTickets, type Order } from './order.js';
+import { timesDiffer, timesOfSale } from './order-times.js';
 
 /** The order ends, because its journey is not served or its class has too few seats left. */
 export interface Withdrawal {
@@ -30,32 +32,85 @@ export interface Revision {
 
 export type Adjustment = Withdrawal | Revision;
 
+/** The stages of a pass over the orders. The numbers are part of the row format. */
+export const FREEING = 0;
+export const SEATING_SOLD = 1;
+export const SEATING_HELD = 2;
+
+/** What an amended plan means for a live order, before any seats are chosen. */
+interface Needs {
+  readonly isServed: boolean;
+  readonly isRetimed: boolean;
+  /** The positions of the tickets that need another seat. */
+  readonly displaced: readonly number[];
+}
+
+/**
+ * A hold does not entitle its passengers to travel, so every change applies to it. For a sold order, each change is judged by where
+ * the train was when that change took effect, so the order in which changes were entered does not matter. A change does not apply to
+ * a journey that had ended, and dropping the boarding stop does not apply to passengers who were on board.
+ */
+function needsOf(order: Order, live: readonly number[], plan: RunPlan): Needs {
+  const { fromStop, toStop, className, seats } = order;
+  const { boughtVersion = 1, timedVersion = 1 } = order.amended ?? {};
+  const isRemoved = (ticket: number, version: RunPlan): boolean =>
+    version.layouts.get(className)?.isRemoved(seats[ticket]!) === true;
+  const displaced = live.filter((ticket) => isRemoved(ticket, plan));
+  const isRetimed = timesDiffer(order, plan.at(timedVersion), plan);
+  if (holdingOf(order) !== 'sold')
+    return { isServed: mayTravel(plan.stops, fromStop, toStop), isRetimed, displaced };
+
+  /** Whether the present plan has a fault, and an amendment that caused it took effect before the passengers were past it. */
+  const suffers = (
+    hasFault: (version: RunPlan) => boolean,
+    isPast: (version: RunPlan) => boolean,
+  ): boolean => {
+    if (!hasFault(plan)) return false;
+    if (!plan.isDated) return !isPast(plan);
+    let cause = plan;
+    while (cause.version > boughtVersion + 1 && hasFault(plan.at(cause.version - 1)))
+      cause = plan.at(cause.version - 1);
+    return !isPast(cause);
+  };
+  const hasEnded = (version: RunPlan): boolean => hadEnded(version, toStop, timedVersion);
+  const isOnBoard = (version: RunPlan): boolean => fromStop < version.progress.stopsLeft || hasEnded(version);
+  const isWithdrawn =
+    suffers(({ cancelled }) => cancelled, hasEnded) ||
+    suffers(({ stops }) => !mayAlight(stops[toStop]!), hasEnded) ||
+    suffers(({ stops }) => !mayBoard(stops[fromStop]!), isOnBoard);
+  return {
+    isServed: !isWithdrawn,
+    isRetimed: isRetimed && (plan.isDated ? timesOfSale(order, plan) === plan : !hasEnded(plan)),
+    displaced: displaced.filter((ticket) => suffers((version) => isRemoved(ticket, version), hasEnded)),
+  };
+}
+
+/**
+ * The stage of the pass in which an order is adjusted. The first stage frees the seats of journeys that are not served. Sold tickets
+ * then get other seats, and holds get those that are left. An undated plan (see `train-progress.ts`) has only the first stage.
+ */
+export function stageOf(order: Order, plan: RunPlan): number {
+  const live = liveTickets(order);
+  if (!plan.isDated || live.length === 0) return FREEING;
+  const { isServed, displaced } = needsOf(order, live, plan);
+  if (!isServed || displaced.length === 0) return FREEING;
+  return holdingOf(order) === 'sold' ? SEATING_SOLD : SEATING_HELD;
+}
+
 /**
  * Decides how an order must change under an amended plan. A party is never split into passengers who travel and passengers who
  * are refunded: if one of them gets no seat, the whole order ends.
- *
- * Two exceptions apply to sold orders, based on where the train was when the amendment took effect. An order whose journey had
- * ended is not changed. An order whose passengers were on board stays valid even if its boarding stop is dropped. Neither applies
- * to a hold, because a hold does not entitle its passengers to travel.
  * @param inventory the inventory of the order's class
  * @returns undefined if the order needs no change
  */
 export function adjustmentOf(order: Order, plan: RunPlan, inventory: Inventory): Adjustment | undefined {
   const live = liveTickets(order);
   if (live.length === 0) return undefined;
-  const { fromStop, toStop } = order;
-  const { stopsReached, stopsLeft } = plan.progress;
-  const isSold = holdingOf(order) === 'sold';
-  if (isSold && toStop < stopsReached) return undefined;
-  const isOnBoard = isSold && fromStop < stopsLeft;
-  const isServed = isOnBoard ? mayAlight(plan.stops[toStop]!) : mayTravel(plan.stops, fromStop, toStop);
+  const { isServed, isRetimed, displaced: tickets } = needsOf(order, live, plan);
   if (!isServed) return withdrawal(order, live);
-  const { layout } = inventory;
-  const tickets = live.filter((ticket) => layout.isRemoved(order.seats[ticket]!));
-  const preferences = tickets.map((ticket) => layout.kindOf(order.seats[ticket]!));
-  const seats = tickets.length === 0 ? [] : inventory.choose(fromStop, toStop, preferences);
+  const preferences = tickets.map((ticket) => inventory.layout.kindOf(order.seats[ticket]!));
+  const seats = tickets.length === 0 ? [] : inventory.choose(order.fromStop, order.toStop, preferences);
   if (seats === undefined) return withdrawal(order, live);
-  const isRetimed = timesDiffer(order, plan.at(order.amended?.timedVersion ?? 1), plan);
   return isRetimed || tickets.length > 0 ? { kind: 'revise', isRetimed, tickets, seats } : undefined;
 }
 

@@ -34,18 +34,24 @@ export const CHANGES = {
   retimed: kind(13, 'retimed', true),
   reseated: kind(14, 'reseated', true),
   delayed: kind(20, 'delayed', true),
+  suspended: kind(21, 'suspended', true),
+  resumed: kind(22, 'resumed', true),
 } as const satisfies Record<string, ChangeKind>;
 
-const OF_LIFE_CYCLE: ReadonlySet<string> = new Set(
-  [CHANGES.withdrawn, CHANGES.retimed, CHANGES.reseated, CHANGES.delayed].map(({ word }) => word),
-);
+/** The cluster level that introduced each of the later kinds of change. */
+const LEVEL_OF_CHANGE: ReadonlyMap<string, number> = new Map([
+  ...[CHANGES.withdrawn, CHANGES.retimed, CHANGES.reseated, CHANGES.delayed].map(
+    ({ word }) => [word, LEVEL_OF.lifeCycle] as const,
+  ),
+  ...[CHANGES.suspended, CHANGES.resumed].map(({ word }) => [word, LEVEL_OF.corrections] as const),
+]);
 
 /**
  * The lowest cluster level (see shard/cluster-level.ts) that a notification service must support to send the order's pending
  * notifications. It is 0 if a service of any version can send them.
  */
 export const levelToNotify = ({ changes, told }: pb.Order.$Properties): number =>
-  changes?.slice(told ?? 0).some(({ kind }) => OF_LIFE_CYCLE.has(kind ?? '')) ? LEVEL_OF.lifeCycle : 0;
+  Math.max(0, ...(changes ?? []).slice(told ?? 0).map(({ kind }) => LEVEL_OF_CHANGE.get(kind ?? '') ?? 0));
 
 const BY_NUMBER = new Map<number, ChangeKind>(Object.values(CHANGES).map((each) => [each.number, each]));
 export const changeKind = (number: number): ChangeKind | undefined => BY_NUMBER.get(number);

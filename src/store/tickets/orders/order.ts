@@ -3,12 +3,13 @@
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
-import { type Delays, journeyDelay } from '../delays.js';
+import type { Delays } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
 import type { RunPlan } from '../run-plan.js';
 import type { Holding } from '../seats/inventory.js';
 import { CLOSING, describeMoney, type Money, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
+import { isSuspended, journeyOf, type Suspension, timesDiffer, timesOfSale } from './order-times.js';
 
 /** The states of a ticket. The numbers are part of the row format. */
 export const HELD = 1;
@@ -96,10 +97,6 @@ export function amendedOf(order: Order): AmendedOrder {
   return order.amended;
 }
 
-/** Whether the order's departure or arrival time differs between two versions of the plan. */
-export const timesDiffer = ({ fromStop, toStop }: Order, a: RunPlan, b: RunPlan): boolean =>
-  a.departureMs(fromStop) !== b.departureMs(fromStop) || a.arrivalMs(toStop) !== b.arrivalMs(toStop);
-
 export const isLive = (state: TicketStatus): boolean => state === HELD || state === SOLD;
 
 /** The positions of the held and sold tickets. */
@@ -173,6 +170,7 @@ export function describeOrder(
     readonly train: string;
     readonly date: string;
     readonly delays?: Delays | undefined;
+    readonly suspension?: Suspension | undefined;
   },
   orderId: string,
   order: Order,
@@ -224,8 +222,13 @@ export function describeOrder(
   if (when === 'bought') return described;
   if (order.checks !== undefined)
     for (const { ticket, atMs, by } of order.checks) described.tickets![ticket]!.checked = { atMs, by };
-  const delay = run.delays && journeyDelay(run.delays, order.fromStop, order.toStop);
-  if (delay !== undefined) described.delay = delay;
+  const isSold = order.states.includes(SOLD);
+  const journey = journeyOf(order, isSold, plan, run.delays);
+  described.departureMs = journey.departureMs;
+  described.arrivalMs = journey.arrivalMs;
+  if (journey.delay !== undefined) described.delay = journey.delay;
+  if (run.suspension && order.states.some(isLive) && isSuspended(journey, isSold, run.suspension))
+    described.suspension = run.suspension;
   // Fields are added in place, because V8 gives each spread copy with added fields a new hidden class, which slows down the encoder.
   if (money !== undefined) described.money = describeMoney(money);
   if (history !== undefined) Object.assign(described, describeHistory(history, passengers, plan));
@@ -238,7 +241,7 @@ function describeAmended(order: Order, plan: RunPlan): pb.Order.$Properties {
   const bought = plan.at(boughtVersion);
   return {
     ...(withdrawnVersion > 0 && { withdrawn: plan.at(withdrawnVersion).reason }),
-    ...(timesDiffer(order, bought, plan) && {
+    ...(timesDiffer(order, bought, order.states.includes(SOLD) ? timesOfSale(order, plan) : plan) && {
       boughtDepartureMs: bought.departureMs(order.fromStop),
       boughtArrivalMs: bought.arrivalMs(order.toStop),
     }),

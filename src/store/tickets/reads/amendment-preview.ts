@@ -5,12 +5,13 @@
  */
 import { RailkvError, type Reason } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
+import { LEVEL_OF, VERSIONS } from '../../../proto/versions.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBucket } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
 import { amendProblem } from '../commands/life-cycle-rules.js';
 import { isPlan, nextPlan } from '../commands/next-plan.js';
-import { adjustmentOf, exchangeSeats } from '../orders/adjustment.js';
+import { adjustmentOf, exchangeSeats, stageOf } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
 import { type Result, refuse } from '../refusals.js';
 import type { RunPlan } from '../run-plan.js';
@@ -29,35 +30,41 @@ export function missingPreview({ state }: TicketMachine, amend: pb.Amend.$Proper
 
 /**
  * @param nowMs the node's wall clock, because the time of a group stands still while the group has no commands
+ * @param level the cluster level, because the group may not have applied an entry of that level yet
  * @throws RailkvError with the reason for which Amend would be refused
  */
 export function previewAmend(
   { state }: TicketMachine,
   amend: pb.Amend.$Properties,
   nowMs: number,
+  level: number = VERSIONS.level,
 ): pb.PreviewAmendResponse.$Properties {
   const run = state.runs.get(bucketOf(amend));
   const { plan } = run;
   if (plan === undefined) throw errorOf(refuse('RUN_NOT_FOUND'));
-  const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs));
+  const dates = state.usesCorrections || level >= LEVEL_OF.corrections;
+  const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs), dates);
   if (!isPlan(next)) throw errorOf(next);
-  const effects = effectsOf(run, next).describe();
+  const effects = effectsOf(run, next, next !== plan).describe();
   return { planVersion: plan.version, changesPlan: next !== plan, effects };
 }
 
-function effectsOf(run: Run, plan: RunPlan): Effects {
+function effectsOf(run: Run, plan: RunPlan, changesPlan: boolean): Effects {
   const inventories = run.inventoriesFor(plan);
   const effects = new Effects();
-  for (const { orders } of run.requests.orderRowsAfter(''))
-    for (const { outcome } of orders) {
-      const { order } = outcome;
-      const inventory = inventories.get(order.className)!;
-      const adjustment = adjustmentOf(order, plan, inventory);
-      if (adjustment?.kind !== 'withdraw') effects.addKept(order);
-      if (adjustment === undefined) continue;
-      effects.add(order, adjustment);
-      exchangeSeats(inventory, order, adjustment);
-    }
+  const staged = [...run.requests.orderRowsAfter('')]
+    .flatMap(({ orders }) => orders)
+    .map(({ outcome: { order } }) => ({ order, stage: stageOf(order, plan) }));
+  for (const { order } of staged.sort((a, b) => a.stage - b.stage)) {
+    const inventory = inventories.get(order.className)!;
+    const adjustment = adjustmentOf(order, plan, inventory);
+    // The pass does not count the orders that were bought under its own plan, which exist if an amendment is backdated.
+    const isCounted = !changesPlan || order.amended?.boughtVersion !== plan.version;
+    if (adjustment?.kind !== 'withdraw' && isCounted) effects.addKept(order);
+    if (adjustment === undefined) continue;
+    effects.add(order, adjustment);
+    exchangeSeats(inventory, order, adjustment);
+  }
   return effects;
 }
 

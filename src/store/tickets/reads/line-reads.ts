@@ -90,9 +90,9 @@ class Offer {
     this.#journey = pb.TrainOffer.encode(journeyOf(line, leg)).finish();
   }
 
-  /** Updates the offer from the run. @returns whether it changed */
+  /** Updates the offer from the run. A suspension needs no check, because it outdates the whole answer. @returns whether it changed */
   follow(run: Run): boolean {
-    const { classes, closed, delays, sale } = run;
+    const { classes, closed, delays, sale, suspension } = run;
     let changed = this.#closed !== closed || this.#sale !== sale || this.#delays !== delays;
     let at = 0;
     for (const [name, inventory] of classes) {
@@ -117,7 +117,8 @@ class Offer {
     // The encoder copies `$unknowns` verbatim, which splices in the journey that is already encoded.
     const offer = {
       classes: seats.filter(({ seatsTotal }) => seatsTotal > 0),
-      open: !closed,
+      open: !closed && suspension === undefined,
+      suspension: suspension ?? null,
       ...times,
       delay: (delays && journeyDelay(delays, this.#from, this.#to)) ?? null,
       $unknowns: [this.#journey],
@@ -226,6 +227,8 @@ export function listRuns(
     if (train.name < afterTrain) continue;
     for (const date of datesOf(train, request.date ?? '')) {
       if (train.name === afterTrain && date <= afterDate) continue;
+      const { suspended, suspensionLifted } = train.dates.get(date)!;
+      if (request.onlySuspended && !suspended && !suspensionLifted) continue;
       if (runs.length === limit) return { runs, more: true };
       runs.push(summaryOf(line, train, date));
     }
@@ -256,5 +259,7 @@ function summaryOf(line: string, train: Train, date: string): pb.RunSummary.$Pro
     publishedHash: run.publishedHash ?? '',
     planVersion: run.planVersion ?? 0,
     cancelled: run.cancelled ?? false,
+    suspended: run.suspended ?? false,
+    suspensionLifted: run.suspensionLifted ?? false,
   };
 }

@@ -13,6 +13,7 @@ import { runProblem } from '../commands/field-rules.js';
 import { LIST_LIMIT_MAX } from '../limits.js';
 import { describeOrder } from '../orders/order.js';
 import { isOrder } from '../requests/request-record.js';
+import { mayAlight, mayBoard, type RunPlan } from '../run-plan.js';
 import type { LineIndex } from '../runs/line-index.js';
 import type { Run } from '../runs/run.js';
 import type { TicketMachine } from '../ticket-machine.js';
@@ -54,7 +55,9 @@ class RunAnswer implements PreparedAnswer {
   encode([run]: readonly [Run]): Buffer {
     this.#plan ??= encodePlan(run);
     const seats = pb.GetRunResponse.encode({
-      open: !run.closed && !run.presentPlan.cancelled,
+      open: !run.closed && !run.presentPlan.cancelled && run.suspension === undefined,
+      suspension: run.suspension ?? null,
+      suspensionLifted: run.isSuspensionLifted,
       inventory: inventoryOf(run),
       blocks: run.blocks.describe(),
       seatMap: this.journey ? seatMapOf(run, this.journey) : null,
@@ -77,13 +80,23 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
     dayStartMs: plan.dayStartMs,
     timezone: plan.timezone,
     planVersion: plan.version,
-    amendments: plan.amendments.map(({ reason, atMs }, at) => ({
+    amendments: plan.amendments.map(({ reason, atMs, sinceMs }, at) => ({
       version: at + 2,
       reason: reason ?? '',
       atMs: atMs ?? 0,
+      sinceMs: sinceMs ?? 0,
+      droppedStops: droppedBy(plan, at + 2),
     })),
     cancelled: plan.cancelled,
   }).finish();
+}
+
+/** The indexes of the stops at which an amendment ended both boarding and alighting. It is empty for a cancellation. */
+function droppedBy(plan: RunPlan, version: number): number[] {
+  const [before, after] = [plan.at(version - 1), plan.at(version)];
+  if (after.cancelled || !before.hasStationsOf(after.stops)) return [];
+  const isServed = ({ stops }: RunPlan, at: number): boolean => mayBoard(stops[at]!) || mayAlight(stops[at]!);
+  return [...after.stops.keys()].filter((at) => isServed(before, at) && !isServed(after, at));
 }
 
 function inventoryOf(run: Run): pb.ClassInventory.$Properties[] {

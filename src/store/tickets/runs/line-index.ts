@@ -28,7 +28,10 @@ export interface RunDate extends PlanSummary {
 
 /** What a listing says about a run's plan. See `RunSummary` in tickets.proto for the fields. */
 export type PlanSummary = Readonly<
-  Pick<pb.RunSummary.$Properties, 'planHash' | 'publishedHash' | 'planVersion' | 'cancelled'>
+  Pick<
+    pb.RunSummary.$Properties,
+    'planHash' | 'publishedHash' | 'planVersion' | 'cancelled' | 'suspended' | 'suspensionLifted'
+  >
 >;
 
 export interface Train {

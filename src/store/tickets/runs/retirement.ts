@@ -21,6 +21,7 @@ import type { Run } from './run.js';
 const CAUSES = {
   recent: `it arrived less than ${SEAL_AFTER_MS / DAY_MS} days ago, or has yet to arrive`,
   holds: 'it has holds',
+  suspended: 'it is suspended: cancel it with railkv run cancel, or resume it with railkv run resume',
   adjusting: 'its orders are being adjusted to an amendment',
   money: 'it has payments to close or refunds to issue',
   failedMoney: 'a refund failed and has to be retried or closed',
@@ -63,6 +64,7 @@ function sealBlocker(run: Run, nowMs: number): Cause | undefined {
   // prevent its line from publishing any run dated up to then.
   if (!(nowMs >= Math.max(arrivalMs, Date.parse(run.date)) + SEAL_AFTER_MS)) return 'recent';
   if (run.hasPass) return 'adjusting';
+  if (run.suspension !== undefined) return 'suspended';
   if (run.requests.firstHold() !== undefined) return 'holds';
   const tally = run.requests.tally();
   const owed = (['failedMoney', 'money', 'messages'] as const).find((kind) => countOf(tally, kind) > 0);

@@ -20,7 +20,7 @@ import { inventoryRow, ROW_INDEX_HEAD, ROW_RUN } from '../buckets.js';
 import { damage } from '../damage.js';
 import { type Delays, delaysFor, delaysOf } from '../delays.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS } from '../limits.js';
-import { exchangeSeats, type Revision } from '../orders/adjustment.js';
+import { exchangeSeats, FREEING, type Revision } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
 import {
   amendedOf,
@@ -32,6 +32,7 @@ import {
   SOLD,
   type TicketStatus,
 } from '../orders/order.js';
+import type { Suspension } from '../orders/order-times.js';
 import { type GroupOutbox, pendingTasksOf, TASK_BITS } from '../orders/outbox.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
@@ -57,12 +58,17 @@ export class Run {
    * the first row, and undefined after the last.
    */
   passCursor: RowKey | undefined;
+  /** The stage that the pass is in. See `stageOf`. */
+  passStage = FREEING;
   /** What the latest amendment has done so far. Undefined if the run has never been amended. */
   effects: Effects | undefined;
   /** The latest report of delays. */
   delays: Delays | undefined;
-  /** Like `passCursor`, for the pass that notifies buyers of a delay. */
+  /** Like `passCursor`, for the pass that notifies buyers of a delay or a suspension. */
   delayCursor: RowKey | undefined;
+  suspension: Suspension | undefined;
+  /** Whether a person has lifted a suspension that its source has not taken back yet. */
+  isSuspensionLifted = false;
   /** When the last refund was recorded as paid out, or 0. */
   refundedMs = 0;
   /** Whether the run is frozen for archiving. */
@@ -131,11 +137,18 @@ export class Run {
       refundedMs,
       sealed,
       deleting,
+      suspension,
+      suspensionLifted,
     } = pb.RunRow.decode(value);
     this.isDeleting = deleting;
     if (deleting) return undefined;
     this.isSealed = sealed;
     this.refundedMs = refundedMs;
+    this.suspension = suspension
+      ? { reason: suspension.reason ?? '', atMs: suspension.atMs ?? 0, sinceMs: suspension.sinceMs ?? 0 }
+      : undefined;
+    this.isSuspensionLifted = suspensionLifted;
+    this.passStage = pass?.stage ?? FREEING;
     if (!plan) throw damage('a run row without a plan');
     this.plan = amendments.reduce((earlier: RunPlan, each) => earlier.amended(each), new RunPlan(plan));
     this.closed = closed;
@@ -158,12 +171,14 @@ export class Run {
       sale: this.sale ?? null,
       blocks: [...this.blocks.all],
       amendments: [...plan.amendments],
-      pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor) },
+      pass: passCursor === undefined ? null : { afterRow: fromLatin1(passCursor), stage: this.passStage },
       effects: this.effects?.describe() ?? null,
       delays: this.delays ?? null,
       delayPass: this.delayCursor === undefined ? null : { afterRow: fromLatin1(this.delayCursor) },
       refundedMs: this.refundedMs,
       sealed: this.isSealed,
+      suspension: this.suspension ?? null,
+      suspensionLifted: this.isSuspensionLifted,
     }).finish();
   }
 
@@ -178,7 +193,8 @@ export class Run {
     this.delays &&= delaysFor(this.delays, this.presentPlan, plan);
     this.#setPlan(plan);
     this.effects = new Effects();
-    this.passCursor = this.requests.orderRowsAfter('').next().done ? undefined : '';
+    if (plan.cancelled) this.setSuspension(undefined);
+    this.setPassCursor(this.requests.orderRowsAfter('').next().done ? undefined : '', FREEING);
   }
 
   #setPlan(plan: RunPlan): void {
@@ -209,6 +225,11 @@ export class Run {
     return this.passCursor !== undefined;
   }
 
+  /** Whether any ticket has a seat that an amendment removed. */
+  get hasDisplaced(): boolean {
+    return [...this.classes.values()].some((each) => each.hasDisplaced);
+  }
+
   /** Whether later entries have to visit the run's orders, for an amendment or for a delay. */
   get hasPass(): boolean {
     return this.passCursor !== undefined || this.delayCursor !== undefined;
@@ -224,7 +245,14 @@ export class Run {
     this.#dirtyPlan = true;
   }
 
-  setPassCursor(cursor: RowKey | undefined): void {
+  setSuspension(suspension: Suspension | 'lifted' | undefined): void {
+    this.isSuspensionLifted = suspension === 'lifted';
+    this.suspension = suspension === 'lifted' ? undefined : suspension;
+    this.#dirtyPlan = true;
+  }
+
+  setPassCursor(cursor: RowKey | undefined, stage: number): void {
+    this.passStage = stage;
     this.passCursor = cursor;
     this.#dirtyPlan = true;
   }

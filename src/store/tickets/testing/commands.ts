@@ -150,6 +150,15 @@ export function setRunning(
   };
 }
 
+export const suspend = (
+  action: 'suspend' | 'resume' | 'lift',
+  sinceMs = 0,
+  more: Envelope = {},
+): pb.Command.$Properties => ({
+  ...envelope(more),
+  suspend: { run: RUN, action: { suspend: 1, resume: 2, lift: 3 }[action], reason: 'storm', sinceMs },
+});
+
 export const setBlock = (
   block: pb.Block.$Properties,
   how: Pick<pb.SetBlock.$Properties, 'count' | 'release'> = {},

@@ -28,7 +28,8 @@ export interface ModelOrder {
   readonly money: ModelMoney;
   /** The departure and arrival time that its buyer was last given. */
   times: readonly number[];
-  /** The order changes that amendments and delays caused while notifications were enabled. */
+  timedVersion: number;
+  /** The order changes that amendments, delays and suspensions caused while notifications were enabled. */
   readonly news: string[];
   /** The number of notification thresholds that the longest delay reported to the buyer has reached. */
   delayStep: number;
@@ -36,6 +37,8 @@ export interface ModelOrder {
 
 export const isLive = ({ state }: { readonly state: string }): boolean =>
   state === 'held' || state === 'sold';
+
+export const isSold = ({ tickets }: ModelOrder): boolean => tickets.some(({ state }) => state === 'sold');
 
 const ENDED_ORDER_KEPT = 24 * 3_600_000;
 

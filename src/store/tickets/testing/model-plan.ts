@@ -1,10 +1,32 @@
-/** The plan, the sale times and the delays of a run in the reference model. It keeps only the present version, as plain lists. */
+/** The plan, the sale times and the delays of a run in the reference model. It keeps the present version as plain lists. */
 import type { pb } from '../../../proto/index.js';
 
 interface ModelStop {
   readonly station: string;
   readonly arrival: number;
   readonly departure: number;
+}
+
+/** An amendment, with the train as it was before, and with where the train was when the amendment took effect. */
+interface ModelAmendment {
+  readonly version: number;
+  readonly kinds: { readonly stops: boolean; readonly coaches: boolean };
+  readonly stops: readonly ModelStop[];
+  readonly served: readonly string[];
+  readonly seats: readonly string[];
+  readonly delays: { readonly arrivalS: readonly number[]; readonly departureS: readonly number[] };
+  since: number;
+  /** How many arrivals and departures were past. The arrival at stop i is event 2i, and the departure is event 2i + 1. */
+  past: number;
+}
+
+/** The fields of an order that decide what an amendment does to it. */
+export interface ModelJourney {
+  readonly class: string;
+  readonly from: number;
+  readonly to: number;
+  /** The version of the plan whose times the buyer was last given. */
+  readonly timedVersion: number;
 }
 
 const MINUTE = 60_000;
@@ -24,9 +46,8 @@ export class ModelPlan {
   #all: readonly ModelStop[];
   #coaches: readonly pb.Coach.$Properties[];
   #delays = { asOfMs: 0, arrivalS: [] as number[], departureS: [] as number[] };
-  /** For each stop, whether the train had reached it (`#reached`) or left it (`#left`) when the latest amendment took effect. */
-  #reached: boolean[] = [];
-  #left: boolean[] = [];
+  readonly #amendments: ModelAmendment[] = [];
+  suspension: { readonly since: number } | 'lifted' | undefined;
 
   constructor(private readonly publish: pb.Publish.$Properties) {
     this.#served = this.#stopsOf(publish.stops ?? []);
@@ -49,19 +70,58 @@ export class ModelPlan {
     return this.#served.find(({ station }) => station === this.stations[index]);
   }
 
-  /**
-   * Returns the departure and arrival time of a journey, or undefined if the train does not serve it.
-   * @param isSold Whether the journey has a sold ticket. If so, and the train has already left the boarding stop, the journey
-   *   stays valid even if that stop is dropped.
-   */
-  times(from: number, to: number, isSold = false): readonly [number, number] | undefined {
-    const origin = isSold && this.#left[from] ? this.#all[from] : this.#stop(from);
-    const destination = this.#stop(to);
+  /** Returns the departure and arrival time of a journey, or undefined if the train does not serve it. */
+  times(from: number, to: number): readonly [number, number] | undefined {
+    const [origin, destination] = [this.#stop(from), this.#stop(to)];
     return origin && destination && [origin.departure, destination.arrival];
   }
 
+  /** Whether any amendment found that the train had reached a stop. */
   hasReached(stop: number): boolean {
-    return this.#reached[stop] === true;
+    return this.#amendments.some(({ past }) => past > 2 * stop);
+  }
+
+  #hadEnded({ to, timedVersion }: ModelJourney, amendment: ModelAmendment): boolean {
+    const foundEnded = (each: ModelAmendment): boolean =>
+      each.version > timedVersion &&
+      each.version < amendment.version &&
+      each.past > 2 * to &&
+      each.stops[to]!.arrival + 1000 * (each.delays.arrivalS[to] ?? 0) <= amendment.since;
+    return amendment.past > 2 * to || this.#amendments.some(foundEnded);
+  }
+
+  /** Whether a sold journey is withdrawn: the train is cancelled or skips one of its stops, and the passengers were not past that. */
+  strands(journey: ModelJourney): boolean {
+    const droppedBy = (stop: number): ModelAmendment | undefined =>
+      this.#stop(stop)
+        ? undefined
+        : this.#amendments.findLast(({ served }) => served.includes(this.stations[stop]!));
+    const origin = droppedBy(journey.from);
+    const causes = [
+      this.cancelled ? this.#amendments.at(-1) : undefined,
+      droppedBy(journey.to),
+      origin && origin.past <= 2 * journey.from + 1 ? origin : undefined,
+    ];
+    return causes.some((cause) => cause !== undefined && !this.#hadEnded(journey, cause));
+  }
+
+  /** Whether a seat that the train does not have any more was removed after a sold journey had ended. */
+  keepsSeat(journey: ModelJourney, seat: string): boolean {
+    const cause = this.#amendments.findLast(({ seats }) => seats.includes(`${journey.class} ${seat}`));
+    return cause !== undefined && this.#hadEnded(journey, cause);
+  }
+
+  /** The times that apply to a live order. A sold journey that had ended before each change of its times keeps the earlier ones. */
+  timesOf(journey: ModelJourney, isSold: boolean): { times: readonly [number, number]; isPresent: boolean } {
+    const timesIn = (stops: readonly ModelStop[]) =>
+      [stops[journey.from]!.departure, stops[journey.to]!.arrival] as const;
+    const later = this.#amendments.filter(({ version }) => version > journey.timedVersion);
+    const [told, present] = [timesIn(later[0]?.stops ?? this.#all), timesIn(this.#all)];
+    const retimes = (each: ModelAmendment, at: number): boolean =>
+      timesIn(each.stops).join() !== timesIn(later[at + 1]?.stops ?? this.#all).join() &&
+      !this.#hadEnded(journey, each);
+    const isPresent = !isSold || told.join() === present.join() || later.some(retimes);
+    return { times: isPresent ? present : told, isPresent };
   }
 
   /** The last arrival, or the start of the run's date in UTC if that is later. */
@@ -70,14 +130,34 @@ export class ModelPlan {
   }
 
   /** The reported delay of a journey's departure and arrival, in seconds. */
-  delay(from: number, to: number): readonly [number, number] {
-    return [this.#delays.departureS[from] ?? 0, this.#delays.arrivalS[to] ?? 0];
+  delay(journey: ModelJourney, isSold: boolean): readonly [number, number] {
+    if (!this.timesOf(journey, isSold).isPresent) return [0, 0];
+    return [this.#delays.departureS[journey.from] ?? 0, this.#delays.arrivalS[journey.to] ?? 0];
+  }
+
+  isOver(journey: ModelJourney, isSold: boolean, now: number): boolean {
+    const delay = this.delay(journey, isSold);
+    return this.timesOf(journey, isSold).times.every((time, end) => time + 1000 * delay[end]! <= now);
   }
 
   /** How many notification thresholds the delay of a journey has reached, or 0 if the journey is over. */
-  delayStep(from: number, to: number, now: number): number {
-    const [departureS, arrivalS] = this.delay(from, to);
-    return now < this.#all[to]!.arrival + 1000 * arrivalS ? stepOf(Math.max(departureS, arrivalS)) : 0;
+  delayStep(journey: ModelJourney, isSold: boolean, now: number): number {
+    return this.isOver(journey, isSold, now) ? 0 : stepOf(Math.max(...this.delay(journey, isSold)));
+  }
+
+  /** The time from which the run is suspended, or undefined if it is not. */
+  get suspendedSince(): number | undefined {
+    return typeof this.suspension === 'object' ? this.suspension.since : undefined;
+  }
+
+  /** Applies a Suspend command, whose actions are 1 to suspend, 2 to resume and 3 to lift. @returns whether buyers must be told */
+  suspend({ action, sinceMs }: pb.Suspend.$Properties, now: number): boolean {
+    const before = this.suspendedSince;
+    const name = ['', 'suspend', 'resume', 'lift'][action ?? 0];
+    if (name === 'suspend') this.suspension ??= { since: Math.min(now, sinceMs || now) };
+    else if (name === 'resume') this.suspension = undefined;
+    else if (before !== undefined) this.suspension = 'lifted';
+    return before !== this.suspendedSince;
   }
 
   predictDelays({ arrivalS, asOfMs }: pb.Delays.$Properties, now: number): string {
@@ -86,15 +166,16 @@ export class ModelPlan {
     return fits && (asOfMs ?? 0) <= now + 5 * MINUTE ? 'done' : 'INVALID_REQUEST';
   }
 
-  /** @returns whether a delay has reached a higher threshold than in the previous report */
-  setDelays(report: pb.Delays.$Properties, now: number): boolean {
+  /** @returns whether a delay has reached a higher threshold than before, and whether an amendment now affects more journeys */
+  setDelays(report: pb.Delays.$Properties, now: number): { isLater: boolean; corrects: boolean } {
     const before = this.#delays;
     const asOfMs = report.asOfMs || Math.max(now, before.asOfMs);
-    if (asOfMs < before.asOfMs) return false;
+    if (asOfMs < before.asOfMs) return { isLater: false, corrects: false };
     this.#delays = { asOfMs, arrivalS: report.arrivalS ?? [], departureS: report.departureS ?? [] };
-    return (['arrivalS', 'departureS'] as const).some((time) =>
+    const isLater = (['arrivalS', 'departureS'] as const).some((time) =>
       this.#delays[time].some((delayS, stop) => stepOf(delayS) > stepOf(before[time][stop])),
     );
+    return { isLater, corrects: this.#amendments.filter((each) => this.#locate(each)).length > 0 };
   }
 
   get classes(): string[] {
@@ -119,9 +200,14 @@ export class ModelPlan {
   }
 
   /** Predicts the refusal of an amendment that keeps the order of the stations, or that it succeeds. */
-  predictAmend(amend: pb.Amend.$Properties, isAdjusting: boolean): string {
-    if (this.cancelled) return 'RUN_CANCELLED';
-    if (amend.baseVersion && amend.baseVersion !== this.version) return 'PLAN_CHANGED';
+  predictAmend(amend: pb.Amend.$Properties, isAdjusting: boolean, now: number): string {
+    const isOutdated = !!amend.baseVersion && amend.baseVersion !== this.version;
+    if (this.cancelled && !amend.backdatedVersion)
+      return amend.cancel && !isOutdated && isEarlier(amend, now, this.#amendments.at(-1))
+        ? 'done'
+        : 'RUN_CANCELLED';
+    if (isOutdated) return 'PLAN_CHANGED';
+    if (amend.backdatedVersion) return amend.backdatedVersion > this.version ? 'INVALID_AMENDMENT' : 'done';
     if (amend.cancel) return 'done';
     if (isAdjusting) return 'RUN_CHANGING';
     if (amend.removeCoaches?.some((number) => !this.#coaches.some((coach) => coach.number === number)))
@@ -135,26 +221,55 @@ export class ModelPlan {
     return sorted([...kept, ...(addCoaches ?? [])]);
   }
 
-  /**
-   * Applies an amendment, and returns whether the plan changed.
-   * @param isAdjusting Whether the orders have yet to be adjusted to the previous amendment.
-   */
-  amend(amend: pb.Amend.$Properties, now: number, isAdjusting = false): boolean {
+  /** Applies an amendment, and returns whether the orders must be adjusted. */
+  amend(amend: pb.Amend.$Properties, now: number): boolean {
+    if (amend.backdatedVersion)
+      return this.#backdate(this.#amendments[amend.backdatedVersion - 2], amend, now);
+    if (this.cancelled) return this.#backdate(this.#amendments.at(-1), amend, now);
     const before = JSON.stringify([this.#served, this.#coaches]);
+    const amendment: ModelAmendment = {
+      version: this.version + 1,
+      kinds: {
+        stops: !!amend.stops?.length,
+        coaches: !!(amend.addCoaches?.length || amend.removeCoaches?.length),
+      },
+      stops: this.#all,
+      served: this.#served.map(({ station }) => station),
+      seats: this.classes.flatMap((name) => this.seats(name).map((seat) => `${name} ${seat}`)),
+      delays: this.#delays,
+      since: Math.min(now, amend.sinceMs || (amend.cancel && this.suspendedSince) || now),
+      past: Number.POSITIVE_INFINITY,
+    };
     this.cancelled = amend.cancel ?? false;
     if (this.cancelled || amend.stops?.length) this.#served = this.#stopsOf(amend.stops ?? []);
     this.#coaches = this.#coachesAfter(amend);
-    if (before === JSON.stringify([this.#served, this.#coaches])) return false;
+    if (before === JSON.stringify([this.#served, this.#coaches])) {
+      const kind = amendment.kinds.stops ? 'stops' : 'coaches';
+      return this.#backdate(
+        this.#amendments.findLast(({ kinds }) => kinds[kind]),
+        amend,
+        now,
+      );
+    }
+    this.#locate(amendment);
+    this.#amendments.push(amendment);
     this.version += 1;
     const earlier = this.#all;
     this.#all = earlier.map((stop, index) => this.#stop(index) ?? this.#betweenServed(stop, index));
-    const pending = isAdjusting ? this.#reached : undefined;
-    this.#noteProgress(earlier, Math.min(now, amend.sinceMs || now));
-    if (pending) this.#reached = this.#reached.map((isReached, stop) => isReached && pending[stop] === true);
-    const isRetimed = earlier.some(
-      (stop, index) => JSON.stringify(stop) !== JSON.stringify(this.#stop(index) ?? stop),
-    );
-    if (isRetimed || this.cancelled) this.#delays = { ...this.#delays, arrivalS: [], departureS: [] };
+    const carried = (time: 'arrival' | 'departure'): number[] =>
+      this.#delays[`${time}S`].map((delayS, stop) => {
+        const expected = earlier[stop]![time] + 1000 * delayS;
+        return delayS === 0 || this.cancelled ? 0 : Math.max(0, expected - this.#all[stop]![time]) / 1000;
+      });
+    this.#delays = { ...this.#delays, arrivalS: carried('arrival'), departureS: carried('departure') };
+    if (this.cancelled) this.suspension = undefined;
+    return true;
+  }
+
+  #backdate(amendment: ModelAmendment | undefined, amend: pb.Amend.$Properties, now: number): boolean {
+    if (amendment === undefined || !isEarlier(amend, now, amendment)) return false;
+    amendment.since = Math.min(now, amend.sinceMs ?? now);
+    this.#locate(amendment);
     return true;
   }
 
@@ -166,16 +281,23 @@ export class ModelPlan {
     return { station, arrival: clamp(arrival), departure: clamp(departure) };
   }
 
-  #noteProgress(earlier: readonly ModelStop[], atMs: number): void {
-    const isPast = (time: 'arrival' | 'departure', stop: number): boolean =>
-      stop < 0 ||
-      (isPast(time, stop - 1) &&
-        earlier[stop]![time] + 1000 * (this.#delays[`${time}S`][stop] ?? 0) <= atMs &&
-        this.#all[stop]![time] <= atMs);
-    this.#reached = earlier.map((_, stop) => isPast('arrival', stop));
-    this.#left = earlier.map((_, stop) => isPast('arrival', stop) && isPast('departure', stop));
+  /** Works out where the train was when an amendment took effect. @returns whether it had come less far than was assumed */
+  #locate(amendment: ModelAmendment): boolean {
+    const events = amendment.stops.flatMap((stop, index) =>
+      (['arrival', 'departure'] as const).map((time) => {
+        const presentS = stop[time] === this.#all[index]![time] ? (this.#delays[`${time}S`][index] ?? 0) : 0;
+        return stop[time] + 1000 * Math.max(presentS, amendment.delays[`${time}S`][index] ?? 0);
+      }),
+    );
+    const past = [...events, Number.POSITIVE_INFINITY].findIndex((time) => time > amendment.since);
+    if (past >= amendment.past) return false;
+    amendment.past = past;
+    return true;
   }
 }
+
+const isEarlier = ({ sinceMs }: pb.Amend.$Properties, now: number, amendment?: ModelAmendment): boolean =>
+  !!sinceMs && Math.min(now, sinceMs) < (amendment?.since ?? 0);
 
 const sorted = (coaches: readonly pb.Coach.$Properties[]): pb.Coach.$Properties[] =>
   coaches.toSorted((a, b) => (a.number ?? 0) - (b.number ?? 0));

@@ -56,6 +56,7 @@ export class ModelRetirement {
     const { now, plan, orders, isAdjusting, isNotifyingDelay, hadNotes } = this.run;
     if (now < plan.endMs + SEAL_AFTER) return ['recent'];
     if (isAdjusting || isNotifyingDelay) return ['adjusting'];
+    if (plan.suspendedSince !== undefined) return ['suspended'];
     if (orders.some(({ tickets }) => tickets[0]?.state === 'held')) return ['holds'];
     const refunds = this.#hadRefundResult ? ['failedMoney', 'money'] : [];
     const owesMoney = (order: ModelOrder): boolean =>

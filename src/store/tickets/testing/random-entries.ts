@@ -23,6 +23,7 @@ import {
   setRunning,
   setSale,
   setSaleTimes,
+  suspend,
   T0,
 } from './commands.js';
 
@@ -309,6 +310,16 @@ const delaying = fc
     envelope,
   )
   .map(([minutes, asOfMs, more]) => setRunning(minutes, { asOfMs }, more));
+const suspending = fc
+  .tuple(
+    fc.constantFrom<'suspend' | 'resume' | 'lift'>('suspend', 'suspend', 'resume', 'lift'),
+    fc.constantFrom(0, T0, FIRST_DEPARTURE_MS + 12 * STEP),
+    envelope,
+  )
+  .map(([action, sinceMs, more]) => suspend(action, sinceMs, more));
+const backdating = fc
+  .tuple(fc.constantFrom(2, 2, 3), fc.constantFrom(T0, FIRST_DEPARTURE_MS + 6 * STEP), envelope)
+  .map(([backdatedVersion, sinceMs, more]) => amend({ baseVersion: 0, backdatedVersion, sinceMs }, more));
 const retiring = fc
   .tuple(fc.constantFrom(seal(), seal(), retire()), envelope)
   .map(([body, more]) => ({ ...body, ...more }));
@@ -338,6 +349,7 @@ export const livesOfARun = fc
             { weight: 2, arbitrary: checking },
             { weight: 2, arbitrary: delaying },
             { weight: 1, arbitrary: timingSale },
+            { weight: 1, arbitrary: suspending },
             { weight: 4, arbitrary: blocking },
             { weight: 2, arbitrary: choosing },
           )
@@ -357,6 +369,8 @@ const underWay = fc
     { weight: 2, arbitrary: onFirstOrders },
     { weight: 3, arbitrary: amendingLate },
     { weight: 3, arbitrary: delaying },
+    { weight: 1, arbitrary: suspending },
+    { weight: 1, arbitrary: backdating },
     { weight: 1, arbitrary: retiring },
   )
   .map(byAnn);

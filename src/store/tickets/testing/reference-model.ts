@@ -9,6 +9,7 @@ import { ModelBlocks } from './model-blocks.js';
 import {
   givenBack,
   isLive,
+  isSold,
   type ModelMoney,
   type ModelOrder,
   maySweep,
@@ -73,10 +74,10 @@ export class ReferenceModel {
     this.now = Math.max(this.now, timeMs);
     for (const order of this.orders) {
       this.#expire(order);
-      if (adjusts) this.#adjust(order);
-      if (notifies && this.notes) this.#noteDelay(order);
+      if (adjusts && !this.#awaitsSeats(order)) this.#adjust(order);
+      if (notifies && this.notes) this.#notify(order);
     }
-    if (adjusts) this.isAdjusting = false;
+    if (adjusts) this.#finishPass();
     if (notifies) this.isNotifyingDelay = false;
     this.blocks.expire(this.now);
     this.hadNotes ||= this.notes;
@@ -89,9 +90,18 @@ export class ReferenceModel {
     this.orders = this.orders.filter((order) => !(maySweep(order, timeMs) && isDeleted(order)));
   }
 
-  #noteDelay(order: ModelOrder): void {
-    const step = this.plan.delayStep(order.from, order.to, this.now);
-    if (step <= order.delayStep || !order.tickets.some(isLive)) return;
+  #notify(order: ModelOrder): void {
+    const { plan } = this;
+    if (!order.tickets.some(isLive) || plan.cancelled) return;
+    const isTold = order.news.findLast((kind) => kind === 'suspended' || kind === 'resumed') === 'suspended';
+    if (plan.suspendedSince !== undefined) {
+      if (!isTold && !(isSold(order) && plan.isOver(order, true, plan.suspendedSince)))
+        order.news.push('suspended');
+      return;
+    }
+    if (isTold) order.news.push('resumed');
+    const step = plan.delayStep(order, isSold(order), this.now);
+    if (step <= order.delayStep) return;
     order.delayStep = step;
     order.news.push('delayed');
   }
@@ -116,18 +126,19 @@ export class ReferenceModel {
   #adjust(order: ModelOrder): void {
     const live = order.tickets.filter(isLive);
     if (live.length === 0 || !this.isAdjusting) return;
-    const isSold = live[0]?.state === 'sold';
-    if (isSold && this.plan.hasReached(order.to)) return;
-    const times = this.plan.times(order.from, order.to, isSold);
-    const displaced = this.#displaced(order);
+    const { times } = this.plan.timesOf(order, isSold(order));
+    const displaced = this.#toReseat(order);
     const note = (kind: string): unknown => this.notes && order.news.push(kind);
-    if (times === undefined || this.free(order.class, order.from, order.to).length < displaced.length) {
+    if (this.#isStranded(order) || this.free(order.class, order.from, order.to).length < displaced.length) {
       if (live[0]?.state === 'held') this.#cancel(order);
       else this.#end(order, live, 'refunded');
       note('withdrawn');
       return;
     }
-    if (times.join() !== order.times.join()) note('retimed');
+    if (times.join() !== order.times.join()) {
+      note('retimed');
+      order.timedVersion = this.plan.version;
+    }
     order.times = times;
     if (displaced.length > 0) note('reseated');
     for (const ticket of displaced) {
@@ -135,6 +146,33 @@ export class ReferenceModel {
       ticket.seat = this.seatsOf(order)[order.tickets.indexOf(ticket)] ?? '';
       this.#take(order, ticket.seat);
     }
+  }
+
+  /** Frees the seats of withdrawn journeys, then seats the sold tickets, and then the holds. */
+  #finishPass(): void {
+    const waiting = this.orders.filter((order) => this.#awaitsSeats(order));
+    const others = this.orders.filter((order) => !waiting.includes(order));
+    for (const order of [...others, ...waiting.filter(isSold), ...waiting.filter((each) => !isSold(each))])
+      this.#adjust(order);
+    this.isAdjusting = false;
+  }
+
+  /** Adjusts an order for which a command has arrived. It gets other seats only in its turn. */
+  #catchUp(order: ModelOrder): void {
+    if (this.isAdjusting && this.#awaitsSeats(order)) this.#finishPass();
+    else this.#adjust(order);
+  }
+
+  #isStranded(order: ModelOrder): boolean {
+    return isSold(order) ? this.plan.strands(order) : this.plan.times(order.from, order.to) === undefined;
+  }
+
+  #awaitsSeats(order: ModelOrder): boolean {
+    return this.#toReseat(order).length > 0 && !this.#isStranded(order);
+  }
+
+  #toReseat(order: ModelOrder): ModelOrder['tickets'] {
+    return this.#displaced(order).filter(({ seat }) => !(isSold(order) && this.plan.keepsSeat(order, seat)));
   }
 
   /** Returns the order's held or sold tickets whose seats the amended train does not have. */
@@ -203,7 +241,7 @@ export class ReferenceModel {
 
   /** Applies a payment or notification command. */
   #say(order: ModelOrder, command: pb.Command.$Properties, expectOnly: (reason: string) => void): void {
-    this.#adjust(order);
+    this.#catchUp(order);
     const { money, tickets } = order;
     const state = tickets.some((ticket) => ticket.state === 'sold') ? 'sold' : tickets[0]?.state;
     if (command.moneyBack) money.hasRefundResult = true;
@@ -211,8 +249,7 @@ export class ReferenceModel {
     if (command.openPayment) {
       const ended = { expired: 'HOLD_EXPIRED', cancelled: 'ALREADY_CANCELLED', refunded: 'ALREADY_REFUNDED' };
       const over = Object.entries(ended).find(([word]) => word === state)?.[1];
-      const isLate = money.state === 'due' && this.#hasLeft(order);
-      const refused = over ?? (isLate ? 'DEPARTED' : undefined);
+      const refused = over ?? (money.state === 'due' ? this.#predictHold(order) : undefined);
       expectOnly(refused ?? (money.fares.length === 0 ? 'NO_PRICE' : 'done'));
       if (refused !== undefined || money.state !== 'due') return;
       money.state = 'open';
@@ -239,23 +276,25 @@ export class ReferenceModel {
     if (command.publish) return 'done';
     if (!this.published) return 'RUN_NOT_FOUND';
     if (command.setSale) return 'done';
-    if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting);
+    if (command.amend) return this.plan.predictAmend(command.amend, this.isAdjusting, this.now);
+    if (command.suspend) return this.plan.cancelled ? 'RUN_CANCELLED' : 'done';
     if (command.setRunning) return this.plan.predictDelays(command.setRunning.delays ?? {}, this.now);
     if (command.setBlock) return this.blocks.predict(command.setBlock, this.now, this.isAdjusting);
     if (command.purchase) return this.#predictPurchase(command.purchase);
     const order = orderOf(this.orders, caller, command);
     if (order === undefined) return 'ORDER_NOT_FOUND';
-    this.#adjust(order);
+    this.#catchUp(order);
     if (command.checked) return predictCheck(order, command.checked);
     if (command.refund) return predictRefund(order, command.refund);
     const end = predictEnd(order);
     if (end !== 'done' || !command.confirm) return end;
-    if (this.#hasLeft(order)) return 'DEPARTED';
-    return order.money.fares.length > 0 ? 'PAYMENT_REQUIRED' : 'done';
+    return this.#predictHold(order) ?? (order.money.fares.length > 0 ? 'PAYMENT_REQUIRED' : 'done');
   }
 
-  #hasLeft({ from, to }: { readonly from: number; readonly to: number }): boolean {
-    return this.now >= (this.plan.times(from, to)?.[0] ?? Number.POSITIVE_INFINITY);
+  /** Predicts why a hold may not become a sale. */
+  #predictHold({ from, to }: ModelOrder): string | undefined {
+    if (this.now >= (this.plan.times(from, to)?.[0] ?? Number.POSITIVE_INFINITY)) return 'DEPARTED';
+    return this.plan.suspendedSince === undefined ? undefined : 'SALE_CLOSED';
   }
 
   #predictPurchase(wanted: pb.Purchase.$Properties): string {
@@ -265,6 +304,7 @@ export class ReferenceModel {
     if (!this.open) return 'SALE_CLOSED';
     if (!this.plan.classes.includes(wanted.class ?? '')) return 'CLASS_NOT_FOUND';
     if (from >= to) return 'FROM_NOT_BEFORE_TO';
+    if (this.plan.suspendedSince !== undefined) return 'SALE_CLOSED';
     for (const [stop, station] of [
       [from, wanted.fromStation ?? ''],
       [to, wanted.toStation ?? ''],
@@ -313,11 +353,12 @@ export class ReferenceModel {
     answer: pb.Answer.$Properties,
   ): ModelOrder | undefined {
     if (command.publish) this.published = true;
-    if (command.amend && this.plan.amend(command.amend, this.now, this.isAdjusting)) {
+    const report = command.setRunning && this.plan.setDelays(command.setRunning.delays ?? {}, this.now);
+    if (report?.corrects || (command.amend && this.plan.amend(command.amend, this.now))) {
       this.isAdjusting = this.orders.length > 0;
       this.blocks.amended();
     }
-    if (command.setRunning && this.plan.setDelays(command.setRunning.delays ?? {}, this.now))
+    if (report?.isLater || (command.suspend && this.plan.suspend(command.suspend, this.now)))
       this.isNotifyingDelay ||= this.notes && this.orders.length > 0;
     if (command.setBlock) this.blocks.apply(command.setBlock);
     if (command.amend) agree(answer.planVersion === this.plan.version, 'an amendment gives the new version');
@@ -384,6 +425,7 @@ export class ReferenceModel {
       endedAt: 0,
       money,
       times,
+      timedVersion: this.plan.version,
       news: [],
       delayStep: 0,
     };

@@ -1,6 +1,7 @@
 /** One published run on one replica, with shorthands for the tests of amendments and ticket checks. */
 import { expect } from 'vitest';
 import { pb } from '../../../proto/index.js';
+import { CORRECTIONS_ENTRY_FORMAT, ENTRY_FORMAT_MAX, LEVEL_OF } from '../../../proto/versions.js';
 import { missingPreview, previewAmend } from '../reads/amendment-preview.js';
 import { searchQuestion } from '../reads/line-reads.js';
 import { getOrder, runQuestion } from '../reads/reads.js';
@@ -14,7 +15,8 @@ export class Train {
   replica = new Replica();
   nowMs = T0;
 
-  constructor(plan: pb.Publish.$Properties = {}) {
+  constructor(plan: pb.Publish.$Properties = {}, format = ENTRY_FORMAT_MAX) {
+    this.replica.format = format;
     this.replica.notes = true;
     expect(this.send(publish(plan, { requestId: 'publish' }))).toBe('done');
   }
@@ -58,7 +60,8 @@ export class Train {
 
   preview(command: pb.Amend.$Properties): pb.PreviewAmendResponse.$Properties {
     this.replica.load(() => missingPreview(this.replica.machine, command));
-    return previewAmend(this.replica.machine, command, this.nowMs);
+    const level = this.replica.format < CORRECTIONS_ENTRY_FORMAT ? LEVEL_OF.lifeCycle : LEVEL_OF.corrections;
+    return previewAmend(this.replica.machine, command, this.nowMs, level);
   }
 
   get run(): pb.GetRunResponse {

@@ -59,6 +59,10 @@ export const journey = {
     examples: [{ station: 'AOH', name: '上海虹桥', time: '2026-12-02T13:28:00+08:00' }],
   }),
   delayReason: text('Why the train is late, if the railway has given a reason.', 'snow').optional(),
+  suspensionReason: text(
+    'Present while the train is reported as cancelled, and that is not confirmed. Its sale is then closed, and a refund has no fee.',
+    'storm',
+  ).optional(),
 };
 
 const classOffer = named(

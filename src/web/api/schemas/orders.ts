@@ -190,8 +190,8 @@ export const refundQuote = named(
     currency: text('The ISO 4217 code of the currency. Absent for a free order.', 'CNY').optional(),
     feePercent: about(z.number().min(0), 'The fee as a percentage of the fares.', 5).optional(),
     waiver: about(
-      z.enum(['delayed', 'retimed', 'just-paid']),
-      'Why no fee is charged: the train is late, its times were changed, or the order was paid a moment ago.',
+      z.enum(['delayed', 'retimed', 'just-paid', 'suspended']),
+      'Why no fee is charged: the train is late, its times were changed, the order was paid a moment ago, or the train is reported as cancelled.',
       'delayed',
     ).optional(),
     explanation: text('The rule that sets the fee, in English.', 'less 5 %'),

@@ -2,6 +2,7 @@
 import { html } from 'hono/html';
 import { currencyOfChange } from '../../../client/currency.js';
 import { type Order, type OrderState, RailkvError } from '../../../client/index.js';
+import { hasArrived } from '../../../proto/expected-times.js';
 import { isoIn, timeIn } from '../../../text/time-zones.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
@@ -81,8 +82,7 @@ async function orderPage(view: View, buyer: Buyer, failure?: RailkvError): Promi
   const placed = await view.shop.sales.order(buyer, orderIdOf(view));
   const { order } = placed;
   await view.translate([order.from, order.to]);
-  const isOver =
-    order.state === 'sold' && view.nowMs > order.arrivalMs + 1_000 * (order.delay?.arrivalS ?? 0);
+  const isOver = order.state === 'sold' && !order.suspension && hasArrived(order, view.nowMs);
   const title = isOver ? texts.titleTravelled : texts[STATES[order.state].title];
   const content = html`<div class="wrap narrow page stack">
 ${order.state === 'held' && steps(view, 'stepPayment')}${order.state === 'sold' && steps(view, 'stepTicket')}
@@ -114,6 +114,7 @@ function news(view: View, order: Order): Html {
       : notice('plain', texts.refundPending(sum));
   });
   return html`${withdrawn !== undefined && notice('warn', texts.withdrawn(withdrawn))}
+${order.suspension && notice('warn', texts.suspended)}
 ${isLive && before && notice('warn', texts.retimed(before))}
 ${isLive && changes.some(({ kind }) => kind === 'reseated') && notice('warn', texts.reseated)}
 ${refunds}`;

@@ -81,6 +81,7 @@ function confirmation(
   const { texts, format } = view;
   const { paid, fee, back, currency, feePercent, nextFeePercent, goodUntilMs, waiver } = quote;
   const waivers = {
+    suspended: texts.waivedForSuspension,
     delayed: texts.waivedForDelay,
     retimed: texts.waivedForRetiming,
     'just-paid': texts.waivedAfterPaying,

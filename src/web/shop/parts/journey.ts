@@ -1,11 +1,15 @@
 /** Draws a journey as a timeline from its departure to its arrival, with its delay. Offers, orders and tickets all use it. */
 import { html } from 'hono/html';
 import type { Offer, OfferStop } from '../../../client/index.js';
+import { expectedMs } from '../../../proto/expected-times.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
 import { badge } from './layout.js';
 
-export type Journey = Pick<Offer, 'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay'> & {
+export type Journey = Pick<
+  Offer,
+  'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension'
+> & {
   readonly timezone?: string;
 };
 
@@ -32,20 +36,24 @@ export function timeline(view: View, journey: Journey): Html {
     const days = (Date.parse(dateIn(timezone, ms)) - Date.parse(departureDate(journey))) / DAY_MS;
     return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span> <span>${view.nameOf(at)}</span>
 ${days > 0 && html`<small>${texts.daysLater(days)}</small>`}
-${delayS >= 60 && html`<small>${texts.expected(timeIn(timezone, ms + 1_000 * delayS))}</small>`}</p>`;
+${delayS >= 60 && html`<small>${texts.expected(timeIn(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
   };
   return html`<div class="journey">${stop(texts.departs, from, departureMs, delay?.departureS)}
 <p class="track"><b>${run.train}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
 ${stop(texts.arrives, to, arrivalMs, delay?.arrivalS)}</div>`;
 }
 
-/** The delay with its reason, and what a passenger must do at a request stop. */
-export function remarks(view: View, { delay, from, to }: Journey): Html[] {
+/** The suspension or the delay with its reason, and what a passenger must do at a request stop. */
+export function remarks(view: View, { delay, suspension, from, to }: Journey): Html[] {
   const { texts, format } = view;
   const found = [from, to].flatMap((stop) => {
     const text = stop.onRequest === 'phone' ? texts.requestStopPhone : texts.requestStopDriver;
     return stop.onRequest ? [html`<p class="hint">${text(view.nameOf(stop))}</p>`] : [];
   });
+  if (suspension)
+    return [
+      html`<p class="row hint">${badge('bad', texts.reportedCancelled)} <span>${suspension.reason}</span></p>`,
+    ];
   const minutes = Math.floor(Math.max(delay?.departureS ?? 0, delay?.arrivalS ?? 0) / 60);
   if (minutes === 0) return found;
   const late = badge('warn', texts.delayed(format.duration(60_000 * minutes)));

@@ -113,6 +113,7 @@ const TEXTS = {
   ),
   hasWaitingRoom: both('Sold through a queue', '需排队购票'),
   trainCancelled: both('Cancelled', '停运'),
+  reportedCancelled: both('Reported as cancelled', '可能停运'),
   delayed: both(
     (duration: string) => `${duration} late`,
     (duration) => `晚点${duration}`,
@@ -292,6 +293,10 @@ const TEXTS = {
       `The railway cancelled this journey, and refunds any payment in full. Reason: ${reason}`,
     (reason) => `因列车停运或调整，本行程已取消，已付票款将全额退还。原因：${reason}`,
   ),
+  suspended: both(
+    'Your train is reported as cancelled, but it may still run. If the cancellation is confirmed, you get the whole fare back automatically. Until then, you can return unused tickets without a fee.',
+    '您所乘的列车被报告停运，但仍有可能开行。如确认停运，票款将自动全额退还。在此之前，未使用的车票可免费退票。',
+  ),
   retimed: both(
     (was: string) =>
       `The timetable has changed since you ordered (it was ${was}). You can refund without a fee.`,
@@ -335,6 +340,10 @@ const TEXTS = {
     (percent) => `此后退票费为 ${percent}%。`,
   ),
   waivedForDelay: both('There is no fee, because your train is late.', '因列车晚点，免收退票费。'),
+  waivedForSuspension: both(
+    'There is no fee, because the train is reported as cancelled.',
+    '因列车被报告停运，免收退票费。',
+  ),
   waivedForRetiming: both(
     'There is no fee, because the timetable has changed.',
     '因列车时刻调整，免收退票费。',
@@ -437,4 +446,6 @@ export const CHANGE_NAMES: ReadonlyMap<string, Translated<string>> = new Map([
   ['retimed', both('Timetable changed', '时刻已调整')],
   ['reseated', both('Seats changed', '座位已调整')],
   ['delayed', both('Train delayed', '列车晚点')],
+  ['suspended', both('Train reported as cancelled', '列车被报告停运')],
+  ['resumed', both('Train runs after all', '列车恢复开行')],
 ]);

@@ -1,0 +1,40 @@
+/** `railkv run resume`: lifts the suspension of a run that a realtime feed reports as cancelled. */
+import type { Command } from 'commander';
+import { type Cli, examples } from '../../cli.js';
+import { checkDate } from '../../dates.js';
+import { findRun } from '../../find-run.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { clusterOptions, timezoneOption } from '../../options.js';
+import { settled } from '../../purchase.js';
+import { alreadyCancelled } from './change-run.js';
+import { type RunValues, runOptions } from './run-options.js';
+
+export function addResume(parent: Command, cli: Cli): void {
+  const command = runOptions(
+    parent
+      .command('resume')
+      .description('Lift the suspension of a train that a realtime feed wrongly reports as cancelled.'),
+  );
+  clusterOptions(timezoneOption(command))
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv run resume --train G1 --date today'],
+        'The sale resumes, and the passengers are notified. The feed cannot suspend or cancel the train again until it has shown\nthe train as running. To confirm the cancellation instead, use "railkv run cancel". "railkv status" lists suspended trains.',
+      ),
+    )
+    .action((values: RunValues) => cli.run(command, 'changes', (invocation) => resume(values, invocation)));
+}
+
+async function resume(values: RunValues, invocation: Invocation): Promise<Result> {
+  checkDate(values.date);
+  const client = await invocation.client();
+  const run = await findRun(client, values, invocation);
+  const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
+  if (detail.cancelled) throw alreadyCancelled(detail);
+  const name = `${run.train} on ${run.date} (${run.line})`;
+  if (detail.suspension === undefined)
+    return { human: `${name} is not suspended: nothing was changed\n`, json: { ...run, resumed: false } };
+  await settled(client.tickets.resumeRun(run, { ...invocation.call, lift: true }));
+  return { human: `resumed ${name}\n`, json: { ...run, resumed: true } };
+}

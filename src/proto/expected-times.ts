@@ -1,0 +1,75 @@
+/**
+ * The one answer to "where is the train?". The expected time of an arrival or a departure is its time in the timetable plus its
+ * reported delay. The store, the services, the CLI and the shop all decide with these functions whether a passenger has departed
+ * or arrived. The store applies log entries with them, so changing a result requires a new entry format.
+ */
+
+interface StopSeconds {
+  readonly arrivalS: number;
+  readonly departureS: number;
+}
+
+/** The times of a journey in the timetable, and its delay at both ends. An order and an offer have this shape. */
+export interface TimedJourney {
+  readonly departureMs: number;
+  readonly arrivalMs: number;
+  readonly delay?: StopSeconds | undefined;
+}
+
+export const expectedMs = (timetableMs: number, delayS = 0): number => timetableMs + 1000 * delayS;
+
+export const expectedDepartureMs = ({ departureMs, delay }: TimedJourney): number =>
+  expectedMs(departureMs, delay?.departureS);
+
+export const expectedArrivalMs = ({ arrivalMs, delay }: TimedJourney): number =>
+  expectedMs(arrivalMs, delay?.arrivalS);
+
+export const hasDeparted = (journey: TimedJourney, atMs: number): boolean =>
+  atMs >= expectedDepartureMs(journey);
+
+/** The departure must be past too, because a report may delay the boarding stop and have no estimate for the alighting stop. */
+export const hasArrived = (journey: TimedJourney, atMs: number): boolean =>
+  hasDeparted(journey, atMs) && atMs >= expectedArrivalMs(journey);
+
+/** The timetable of a run and its delays. The SDK's `RunDetail` has this shape. */
+export interface TimedRun {
+  readonly dayStartMs: number;
+  readonly stops: readonly StopSeconds[];
+  readonly delays?: { readonly stops: readonly StopSeconds[] } | undefined;
+}
+
+/** The expected time of the arrival at a stop, or of the departure from it. */
+export const expectedAt = (run: TimedRun, stop: number, time: keyof StopSeconds): number =>
+  expectedMs(run.dayStartMs + 1000 * (run.stops[stop]?.[time] ?? 0), run.delays?.stops[stop]?.[time]);
+
+export interface TrainProgress {
+  /** The train has arrived at the stops with an index below this. */
+  readonly stopsReached: number;
+  /** The train has departed from the stops with an index below this. */
+  readonly stopsLeft: number;
+}
+
+/** Where the train is at a given time. An arrival or a departure is past only if all earlier ones are past too. */
+export function progressAt(run: TimedRun, atMs: number): TrainProgress {
+  for (const stop of run.stops.keys()) {
+    if (expectedAt(run, stop, 'arrivalS') > atMs) return { stopsReached: stop, stopsLeft: stop };
+    if (expectedAt(run, stop, 'departureS') > atMs) return { stopsReached: stop + 1, stopsLeft: stop };
+  }
+  return { stopsReached: run.stops.length, stopsLeft: run.stops.length };
+}
+
+/**
+ * Whether a delay of the whole train, which names no stop, applies to an arrival or a departure. It never applies to a journey
+ * that has ended. It does apply to the departure from the last stop that the train has reached, because a late train may still
+ * stand there, unless passengers cannot board at that stop.
+ */
+export function takesTrainDelay(
+  { stopsReached, stopsLeft }: TrainProgress,
+  stop: number,
+  time: keyof StopSeconds,
+  mayBoard: boolean,
+): boolean {
+  // No journey ends at the first stop, so its arrival goes with its departure.
+  if (time === 'arrivalS' && stop > 0) return stop >= stopsReached;
+  return stop >= stopsLeft || (mayBoard && stop === stopsReached - 1);
+}
