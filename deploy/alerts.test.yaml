@@ -238,6 +238,29 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvRefundFailed", severity="critical"}', value: 1 }
 
+  - name: a payment is disputed
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_payment_differences_open{instance="s1"}', values: 0x20 }
+      - { series: 'railkv_payment_chargebacks_open{instance="s1"}', values: 0 1x19 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvPaymentsDiffer", severity="critical"}', value: 1 }
+
+  - name: reconciliation does not complete
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_reconciliation_checkpoint_age_ms{instance="s1", provider="stripe"}', values: 2100000+30000x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvReconciliationLate", provider="stripe", severity="critical"}', value: 1 }
+
   - name: an open room stops admitting
     interval: 30s
     input_series:

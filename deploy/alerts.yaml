@@ -141,7 +141,23 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The refunds of {{ $value }} orders failed, and are not retried without an operator.'
-          remedy: 'Find the cause, then retry: railkv payments --failed'
+          remedy: 'Find the cause with railkv payments --failed, and then run railkv payments retry or railkv payments close'
+
+      - alert: RailkvPaymentsDiffer
+        expr: max without (instance) (railkv_payment_differences_open + railkv_payment_chargebacks_open) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} payments differ from their orders or are disputed.'
+          remedy: 'List them with their next step: railkv payments differences'
+
+      - alert: RailkvReconciliationLate
+        expr: min without (instance) (railkv_reconciliation_checkpoint_age_ms) / 1000 > 35 * 60
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The payments at {{ $labels.provider }} have not been reconciled for {{ $value | humanizeDuration }}.'
+          remedy: 'Find the cause: railkv payments reconcile --dry-run --last 1h'
 
       - alert: RailkvRoomStandsStill
         expr: >-

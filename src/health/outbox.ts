@@ -147,7 +147,7 @@ function moneyFailed({ failedMoney }: OwedFigures): Found {
   return {
     kind: 'money-failed',
     message: `the refund of ${plural(failedMoney, 'order')} failed`,
-    next: 'find the cause, then retry: railkv payments --failed',
+    next: 'find the cause, then retry or close the refund: railkv payments --failed',
   };
 }
 

@@ -11,6 +11,8 @@ import type { ReconciliationShares, ReconciliationStatus } from './reconciliatio
 import type { Restore, Takeover } from './takeover.js';
 
 const PERIOD_MS = 5_000;
+/** An operator checks the status right after reconciling a restore, which only one of the processes has seen. */
+const RESTORE_PERIOD_MS = 500;
 /** At most this many open differences are counted, so that the poll stays cheap after a large loss. */
 const COUNTED_MAX = 1_000;
 /** Reconciliation counts as stalled once it has missed two passes, which run every ten minutes. */
@@ -50,7 +52,8 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
 
   async #poll(): Promise<void> {
     await this.refresh();
-    if (this.#isRunning) this.#timer = this.env.clock.after(PERIOD_MS, () => void this.#poll());
+    const periodMs = this.#seen.restore === undefined ? PERIOD_MS : RESTORE_PERIOD_MS;
+    if (this.#isRunning) this.#timer = this.env.clock.after(periodMs, () => void this.#poll());
   }
 
   /** Reads the state again. If that fails, the previous state stays. */

@@ -62,6 +62,8 @@ export interface PaymentClusters {
 /** Decides whether a payment of a former cluster may be closed or refunded yet. */
 export interface ChangeGuard {
   checkMayChange(payment: ProviderPayment): Promise<void>;
+  /** Whether the former cluster may have sold the payment's order after the snapshot, and archived it. */
+  mayBeArchived(payment: ProviderPayment): Promise<boolean>;
 }
 
 /** An order and one of its payments. The order was read after the payment, if their comparison depends on that. */
@@ -249,6 +251,9 @@ export class Payments {
     const current = await this.confirmed(order, buyer, payment);
     let updated = current.order;
     for (const news of updatesFor(current.order, current.payment)) {
+      // Recording a payment that buys no tickets would refund it, so reconciliation must look in the archive first.
+      if (news.kind === 'paid' && !canBuy(current) && (await this.guard?.mayBeArchived(payment)))
+        return await this.store.ledger.unpaid(order.reference, payment.id, { buyer });
       if (news.kind === 'paid' && returnedBy(current.payment) > 0)
         return await this.#recordRefunded(current, buyer);
       updated = await this.#record(order.reference, buyer, news);
@@ -418,6 +423,10 @@ export class Payments {
     }
   }
 }
+
+/** Whether a payment that the order has not recorded may still buy its tickets. */
+export const canBuy = ({ order, payment }: OrderAndPayment): boolean =>
+  order.state === 'held' && returnedBy(payment) === 0;
 
 const needsOperator = ({ state, note }: OrderDebt): boolean => state === 'failed' && note === undefined;
 

@@ -15,7 +15,7 @@ import {
   updatesFor,
 } from './differences.js';
 import { type LossParts, LostPayments } from './lost-payments.js';
-import { isOrderGone, isRetired, type Payments } from './payments.js';
+import { canBuy, isOrderGone, isRetired, type Payments } from './payments.js';
 import { hasUnknownOrder, type ProviderPayment } from './provider.js';
 import { coverageOf, isOfLoss, isOfRecord, type Rest, returnedBy } from './refund-coverage.js';
 import { returnedTickets } from './returned-tickets.js';
@@ -212,12 +212,12 @@ const notCompared = (error: unknown): string => `could not be compared: ${descri
 
 /**
  * Whether the payment must be treated as having no order, although an order has its reference. Either that order reuses the
- * idempotency key of a lost one, or it is an ended hold from the snapshot, which the former cluster may have sold and archived.
+ * idempotency key of a lost one, or it is a hold from the snapshot, which the former cluster may have sold and archived.
  */
 function isOfLostOrder(order: Order, payment: ProviderPayment, { lostPeriod }: Pass): boolean {
   if (recordedMoney(order, payment.id).amount > 0) return false;
   if (payment.refunds.some((refund) => isOfLoss(payment, refund))) return true;
-  return order.state !== 'held' && lostPeriod?.mayBeArchived(payment) === true;
+  return !canBuy({ order, payment }) && lostPeriod?.mayBeArchived(payment) === true;
 }
 
 /** Returns the first refund that railkv made for tickets of this order, and whose record the store has lost. */

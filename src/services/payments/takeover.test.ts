@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Order } from '../../client/index.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
-import { PAY_MS } from './testing/orders-in-memory.js';
+import { CLOSING_MS, PAY_MS } from './testing/orders-in-memory.js';
 import { ALICE, OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 import { termsOf } from './testing/terms.js';
 
@@ -66,6 +66,21 @@ describe('an order that a restore lost', () => {
     expect(await shop.reconcile({ archiveChecked: true, archivedRuns: [RUN] })).toEqual([]);
     expect(await shop.reconcile(NO_ARCHIVE)).toEqual([]);
     expect([await shop.returned(payment), await shop.faults()]).toEqual([0, []]);
+  });
+
+  it('is not refunded through its expired hold from the snapshot if its run is archived', async () => {
+    const order = shop.orders.place('travelled', [200]);
+    await shop.service.begin(ALICE, { reference: order.reference });
+    const restore = shop.save();
+    const payment = await shop.pay(order);
+    await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
+    await restore('second');
+    shop.orders.owed();
+    await shop.clock.advance(CLOSING_MS);
+    await shop.settle();
+    await shop.reconcile({ archiveChecked: true, archivedRuns: [RUN] });
+    await shop.settle();
+    expect([await shop.ticketStates(order), await shop.returned(payment)]).toEqual([['expired'], 0]);
   });
 
   it('is refunded once and its buyer notified if the response to the refund is lost', async () => {

@@ -121,6 +121,13 @@ export class Takeover {
       );
   }
 
+  async mayBeArchived(payment: ProviderPayment): Promise<boolean> {
+    return (
+      payment.order.cluster !== this.clusters.own &&
+      (await this.lostPeriod())?.mayBeArchived(payment) === true
+    );
+  }
+
   async lostPeriod(): Promise<LostPeriod | undefined> {
     if (this.#known === null) return undefined;
     const { own, formerly } = this.clusters;

@@ -32,6 +32,9 @@ import { chunksOf, type VerifiedSnapshot, verifyDirectory } from './verify.js';
  */
 const RESTORE_CONCURRENCY = 8;
 
+/** The steps have the numbers that they have in docs/operations.md, where the restore itself is the second. */
+const FIRST_REMAINING_STEP = 3;
+
 export interface RestoreValues {
   readonly config?: string;
   readonly data?: string;
@@ -122,7 +125,7 @@ export async function restoreSnapshot(
       ),
       'audited: every replica matches the snapshot\n',
       'the remaining steps (docs/operations.md#restoring):\n',
-      ...steps.map((step, at) => `  ${at + 1}. ${step}\n`),
+      ...steps.map((step, at) => `  ${at + FIRST_REMAINING_STEP}. ${step}\n`),
     ].join(''),
     next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start`,
     json: {
@@ -145,13 +148,13 @@ function remainingSteps(
   const formerly = [...new Set([...(services?.formerly ?? []), from])].join(', ');
   return [
     "copy each node's directory to its machine, and start the nodes; a restore drill ends here",
-    `make sure that no node, service process or gateway of ${from} runs, or will run again`,
-    `under services in ${file}, set clusterId: ${clusterId} and formerly: [${formerly}], and copy the file to every machine`,
-    'start the services; they take no orders until step 6',
+    `make sure that ${from} is stopped permanently; then, under services in ${file}, set clusterId: ${clusterId} and formerly: [${formerly}], and copy the file to every machine`,
+    'start the services; they take no orders until step 7',
     'list the losses: railkv payments reconcile --dry-run',
     'refund the lost orders, notify their buyers and resume the sale: railkv payments reconcile',
     'restart the gateways and every other client, because a client stays with the cluster id that it first saw',
-    'repeat the timetable imports, amendments and erasures since the snapshot, and check the result: railkv status',
+    'repeat the timetable imports, amendments, erasures and closing notes since the snapshot',
+    'check the result: railkv status',
   ];
 }
 
