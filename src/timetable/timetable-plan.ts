@@ -111,6 +111,8 @@ export interface PlannedTrip {
   readonly sequences: readonly (number | undefined)[];
   /** Present if the trip is one part of a through train. `planned` is then the whole train, and is shared by its parts. */
   readonly part?: TripPart;
+  /** For a station that is published under two codes, the code that `planned` has for it, by the code that `stationOf` returns. */
+  readonly codes?: ReadonlyMap<string, string>;
 }
 
 export interface TripPart {

@@ -2,7 +2,14 @@
  * Decides under which key each train of a feed is published. Most trains are recognised by the hash in a run's summary. Only the runs
  * that remain are read, and are paired by match-runs.ts.
  */
-import { planHash, type RunDetail, type RunKey, type RunSummary, type Station } from '../../client/index.js';
+import {
+  type Coach,
+  planHash,
+  type RunDetail,
+  type RunKey,
+  type RunSummary,
+  type Station,
+} from '../../client/index.js';
 import { foldName } from '../../proto/station-names.js';
 import { numbersOf } from '../../proto/train-names.js';
 import { groupBy } from '../group-by.js';
@@ -17,6 +24,8 @@ import type { MatchedLines } from './match-lines.js';
 import { type DayOptions, type FeedRun, matchDay, type PublishedRun } from './match-runs.js';
 import { type Candidate, freeId, Pairs } from './pairs.js';
 import type { Published } from './published.js';
+
+const LAYOUTS_MAX = 16;
 
 export type DateOptions = Pick<DayOptions, 'isWhole' | 'decisions'>;
 
@@ -61,7 +70,9 @@ export class DateMatcher {
   readonly #byDate: ReadonlyMap<string, readonly RunSummary[]>;
   readonly #codes: ReadonlySet<string>;
   readonly #byName: ReadonlyMap<string, readonly Station[]>;
-  readonly #hashes = new WeakMap<FeedRun, string>();
+  /** The coaches of some published runs. A train with other coaches is still the same train, so its hash is tried with these too. */
+  readonly #layouts: (readonly Coach[])[] = [];
+  readonly #hashes = new WeakMap<FeedRun, string[]>();
 
   /** @param stations The published identity of each station, by its code in the feed. */
   constructor(
@@ -121,7 +132,7 @@ export class DateMatcher {
     const trains = [...groupBy(trips, ({ planned }) => [planned]).values()]
       .flatMap((parts) => this.#trainOf(parts))
       .filter(({ key }) => !this.#placements.has(key));
-    const same = this.#unchanged(trains, runs);
+    const same = await this.#unchanged(trains, runs);
     for (const [{ key }, there] of same.ofFeed) this.#place(key, there);
     const rest = trains.filter((train) => !same.ofFeed.has(train));
     const left =
@@ -199,18 +210,34 @@ export class DateMatcher {
   }
 
   #hasPlan({ planHash: present, publishedHash }: RunSummary, train: FeedRun): boolean {
-    const hash = this.#hashes.get(train) ?? planHash(train.plan);
-    this.#hashes.set(train, hash);
-    return hash === present || hash === publishedHash;
+    const hashes = this.#hashes.get(train) ?? [];
+    this.#hashes.set(train, hashes);
+    return [train.plan.coaches, ...this.#layouts].some((coaches, at) => {
+      hashes[at] ??= planHash({ ...train.plan, coaches });
+      return hashes[at] === present || hashes[at] === publishedHash;
+    });
+  }
+
+  /** Reads runs whose hash differs although their times are the same, for as long as their coaches explain the difference. */
+  async #learnLayouts(candidates: readonly Candidate<Train, RunSummary>[]): Promise<void> {
+    let failures = 0;
+    for (const { feed, published } of candidates) {
+      if (this.#layouts.length >= LAYOUTS_MAX || failures >= LAYOUTS_MAX) return;
+      if (published.planHash === undefined || this.#hasPlan(published, feed)) continue;
+      const coaches = (await this.cluster.details([published])).get(published)?.coaches ?? [];
+      if (planHash({ ...feed.plan, coaches }) === published.planHash) this.#layouts.push(coaches);
+      else failures += 1;
+    }
   }
 
   /** Pairs the trains whose plan is published under their own name, or that no other train or run shares its times with. */
-  #unchanged(trains: readonly Train[], runs: readonly RunSummary[]): Pairs<Train, RunSummary> {
+  async #unchanged(trains: readonly Train[], runs: readonly RunSummary[]): Promise<Pairs<Train, RunSummary>> {
     const pairs = new Pairs<Train, RunSummary>();
     const byTimes = groupBy(runs, ({ departureMs, arrivalMs }) => [`${departureMs} ${arrivalMs}`]);
     const candidates = trains
       .filter(({ plan }) => !this.options.decisions.has(plan.run.train))
       .flatMap((feed) => (byTimes.get(timesOf(feed.plan)) ?? []).map((published) => ({ feed, published })));
+    await this.#learnLayouts(candidates.filter(({ feed }) => byTimes.get(timesOf(feed.plan))?.length === 1));
     const hasPlan = ({ feed, published }: Candidate<Train, RunSummary>): boolean =>
       this.#hasPlan(published, feed);
     pairs.settle(

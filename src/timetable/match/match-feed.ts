@@ -152,7 +152,14 @@ class Rewriting {
       const isForeign = there !== undefined && !placement.isDecided && !this.lines.owners.has(there.run.line);
       if (run?.source !== source)
         run = { plan: this.#rewrite(source, placement), source, there, isForeign, number };
-      yield { trip: { ...(placement.isPart ? whole : trip), planned: run.plan }, run };
+      yield {
+        trip: {
+          ...(placement.isPart ? whole : trip),
+          planned: run.plan,
+          ...(placement.codes && { codes: placement.codes }),
+        },
+        run,
+      };
     }
   }
 
