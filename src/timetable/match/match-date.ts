@@ -13,8 +13,6 @@ import {
 import { foldName } from '../../proto/station-names.js';
 import { numbersOf } from '../../proto/train-names.js';
 import { groupBy } from '../group-by.js';
-import { isServed } from '../publish/plan-difference.js';
-import { nameOf } from '../publish/published-runs.js';
 import { NAME_LENGTH_MAX } from '../run-limits.js';
 import { timeOf } from '../run-names.js';
 import { dayStartMs } from '../service-day.js';
@@ -60,8 +58,10 @@ interface Train extends FeedRun {
   readonly parts: readonly Train[];
 }
 
+const idOf = ({ line, train, date }: RunKey): string => `${line}\n${train}\n${date}`;
+
 const keyOf = ({ planned, part }: PlannedTrip, isPart: boolean): string =>
-  `${nameOf(planned.run)}\n${isPart ? part?.first : ''}`;
+  `${idOf(planned.run)}\n${isPart ? part?.first : ''}`;
 
 export class DateMatcher {
   readonly ambiguous: Ambiguity[] = [];
@@ -153,7 +153,7 @@ export class DateMatcher {
       },
     );
     const kept = new Set(day.trains);
-    const taken = new Set(all.map(({ run }) => nameOf(run)));
+    const taken = new Set(all.map(({ run }) => idOf(run)));
     for (const train of rest.flatMap((each) => [each, ...each.parts]).filter((each) => kept.has(each))) {
       const isPart = !train.key.endsWith('\n');
       const [there, doubts] = [day.pairs.get(train)?.summary, day.ambiguous.get(train)];
@@ -241,7 +241,7 @@ export class DateMatcher {
     const hasPlan = ({ feed, published }: Candidate<Train, RunSummary>): boolean =>
       this.#hasPlan(published, feed);
     pairs.settle(
-      candidates.filter((each) => nameOf(each.feed.plan.run) === nameOf(each.published.run) && hasPlan(each)),
+      candidates.filter((each) => idOf(each.feed.plan.run) === idOf(each.published.run) && hasPlan(each)),
     );
     const alone = new Pairs<Train, RunSummary>();
     alone.settle(pairs.open(candidates));
@@ -274,7 +274,7 @@ export class DateMatcher {
     const calls = (detail?.stops ?? []).map((stop) => ({
       ...stop,
       station: this.#usualCode(stop),
-      isDropped: !isServed(stop),
+      isDropped: stop.boarding === 'none' && stop.alighting === 'none',
     }));
     return { summary, calls, isOwn: this.lines.owners.has(summary.run.line) };
   }
@@ -297,10 +297,10 @@ const timesOf = ({ dayStartMs: startMs, stops }: PlannedRun): string =>
 
 /** Returns the key for a new run, and adds it to `taken`. If another run has the train's name, the departure time is appended. */
 async function freeKey({ run, stops }: PlannedRun, taken: Set<string>): Promise<RunKey> {
-  const isTaken = (train: string): boolean => taken.has(nameOf({ ...run, train }));
+  const isTaken = (train: string): boolean => taken.has(idOf({ ...run, train }));
   const suffix = `/${timeOf(stops[0]?.departureS ?? 0)}`;
   const timed = [...run.train].slice(0, NAME_LENGTH_MAX - suffix.length).join('') + suffix;
   const key = isTaken(run.train) ? { ...run, train: await freeId(timed, isTaken) } : run;
-  taken.add(nameOf(key));
+  taken.add(idOf(key));
   return key;
 }
