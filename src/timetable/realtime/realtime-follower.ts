@@ -80,7 +80,7 @@ export class RealtimeFollower {
     const due = this.#ages.observe(states, { feedMs: atMs, monotonicMs: this.clock.monotonicMs() });
     const round: RealtimeRound = {
       updates: trips.length,
-      unmatched: trips.length - states.size,
+      unmatched: [...states.values()].reduce((left, { updates = 1 }) => left - updates, trips.length),
       ignoredStops: [...states.values()].reduce((sum, { ignoredStops }) => sum + ignoredStops, 0),
       delays: 0,
       waiting: 0,
@@ -91,6 +91,9 @@ export class RealtimeFollower {
     };
     await this.#sendDelays(states, atMs, tickets, round);
     if (this.amends) await this.#pending.refresh(tickets, index.lines, this.clock.monotonicMs());
+    // A feed drops each trip once it is over, which does not take back the cancellation of a whole through train.
+    for (const [name, { planned, mayBeCancelled }] of states)
+      if (mayBeCancelled && this.#pending.has(planned.run)) states.delete(name);
     const running = [...states.values()]
       .filter(({ cancelled }) => !cancelled)
       .map(({ planned }) => planned.run);

@@ -1,10 +1,12 @@
-/** One poll of a realtime feed: reads the static feed if that is due, and applies one snapshot to the cluster. */
+/** One poll of a realtime feed: reads and matches the static feed if that is due, and applies one snapshot to the cluster. */
 import type { RailkvClient } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { addDays } from '../../proto/dates.js';
 import { dateIn } from '../../text/time-zones.js';
+import { feedStamp } from '../follow/feed-stamp.js';
 import type { FollowOptions } from '../follow/follower.js';
 import { ANY_LAYOUT } from '../layout/seat-layouts.js';
+import { type MatchOptions, matchFeed } from '../match/match-feed.js';
 import { readSource } from '../publish/source.js';
 import { RealtimeFollower, type RealtimeRound } from './realtime-follower.js';
 import { TripIndex } from './run-states.js';
@@ -14,7 +16,9 @@ import type { FeedSnapshot } from './trip-updates.js';
 const DAYS_AROUND = 3;
 
 export interface PollerOptions extends Pick<FollowOptions, 'source' | 'amends'> {
-  /** How often the static feed is read again. */
+  /** The options of the import, with which the static feed is matched to the published runs. */
+  readonly values?: MatchOptions;
+  /** How often the static feed is read again if it does not change. */
   readonly everyMs: number;
   /** Whether a run is cancelled once the feed has reported that for 30 minutes, instead of being suspended first. */
   readonly cancelsEarly?: boolean;
@@ -22,7 +26,7 @@ export interface PollerOptions extends Pick<FollowOptions, 'source' | 'amends'> 
 
 export class RealtimePoller {
   readonly #follower: RealtimeFollower;
-  #read: { readonly index: TripIndex; readonly atMs: number } | undefined;
+  #read: { readonly index: TripIndex; readonly atMs: number; readonly stamp: string } | undefined;
 
   constructor(
     private readonly options: PollerOptions,
@@ -38,24 +42,21 @@ export class RealtimePoller {
    */
   async poll(snapshot: () => FeedSnapshot | Promise<FeedSnapshot>): Promise<RealtimeRound> {
     const { clock, options } = this;
-    if (this.#read === undefined || clock.monotonicMs() - this.#read.atMs >= options.everyMs) {
+    const { tickets } = await this.client();
+    const source = options.source(clock.wallMs());
+    // A new static feed is read immediately, because the realtime feed may already use its ids for other trains.
+    const stamp = await feedStamp(source.path);
+    if (this.#read?.stamp !== stamp || clock.monotonicMs() - this.#read.atMs >= options.everyMs) {
       const earlier = this.#read?.index;
-      // If the static feed has become invalid, keep applying delays with its last valid version. The periodic import reports the
-      // error.
-      const index = await this.#readIndex().catch((error: unknown) => earlier ?? Promise.reject(error));
-      this.#read = { index, atMs: clock.monotonicMs() };
+      const from = addDays(dateIn('UTC', clock.wallMs()), -DAYS_AROUND);
+      const index = await readSource({ ...source, layout: ANY_LAYOUT, from, days: 2 * DAYS_AROUND + 1 }).then(
+        async (plan) => new TripIndex((await matchFeed(tickets, plan, options.values ?? {})).timetable),
+        // If the static feed has become invalid, keep applying delays with its last valid version. The periodic import reports the
+        // error.
+        (error: unknown) => earlier ?? Promise.reject(error),
+      );
+      this.#read = { index, stamp, atMs: clock.monotonicMs() };
     }
-    return await this.#follower.apply(await snapshot(), this.#read.index, (await this.client()).tickets);
-  }
-
-  async #readIndex(): Promise<TripIndex> {
-    const nowMs = this.clock.wallMs();
-    const timetable = await readSource({
-      ...this.options.source(nowMs),
-      layout: ANY_LAYOUT,
-      from: addDays(dateIn('UTC', nowMs), -DAYS_AROUND),
-      days: 2 * DAYS_AROUND + 1,
-    });
-    return new TripIndex(timetable);
+    return await this.#follower.apply(await snapshot(), this.#read.index, tickets);
   }
 }

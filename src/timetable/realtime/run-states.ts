@@ -4,6 +4,7 @@
  */
 import type { RunKey } from '../../client/index.js';
 import { DELAY_S_MAX } from '../../proto/run-limits.js';
+import { groupBy } from '../group-by.js';
 import { gtfsTime } from '../service-day.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
 import { matchStops, only } from './stop-matching.js';
@@ -14,6 +15,10 @@ export interface RunState {
   /** The run according to the static feed. */
   readonly planned: PlannedRun;
   readonly cancelled: boolean;
+  /** True for a through train of which the feed cancels some trips and does not mention the others. */
+  readonly mayBeCancelled?: boolean;
+  /** For a through train, how many trip updates the state combines. */
+  readonly updates?: number;
   /** The indexes of the skipped stops. */
   readonly skipped: readonly number[];
   /** The delay of the arrival (index 2i) and of the departure (index 2i + 1) at stop i, in seconds. Undefined where it is unknown. */
@@ -36,6 +41,8 @@ export const nameOf = ({ line, train, date }: RunKey): string => `${line}/${trai
 
 export class TripIndex {
   readonly #byId = new Map<string, PlannedTrip[]>();
+  /** The trips of each through train, by the name of its run. */
+  readonly #parts: ReadonlyMap<string, readonly PlannedTrip[]>;
   /** The lines on which the feed's runs are published. */
   readonly lines = new Set<string>();
 
@@ -46,20 +53,29 @@ export class TripIndex {
       if (same === undefined) this.#byId.set(trip.id, [trip]);
       else same.push(trip);
     }
+    this.#parts = groupBy([...this.#byId.values()].flat(), ({ planned, part }) =>
+      part ? [nameOf(planned.run)] : [],
+    );
   }
 
-  /** @returns the states by the name of their run. A run with several updates is left out, because they may contradict each other. */
+  /** @returns the states by the name of their run. A trip with several updates is left out, because they may contradict each other. */
   statesOf(updates: readonly TripUpdate[], nowMs: number): Map<string, RunState> {
+    const byTrip = groupBy(updates, (update) => [this.#tripOf(update, nowMs)]);
+    const stateOf = (trip: PlannedTrip): RunState | undefined => {
+      const update = only(byTrip.get(trip) ?? []);
+      return update && this.#stateOf(ownSection(trip), update);
+    };
     const states = new Map<string, RunState>();
-    const repeated = new Set<string>();
-    for (const update of updates) {
-      const trip = this.#tripOf(update, nowMs);
-      if (trip === undefined) continue;
+    for (const trip of byTrip.keys()) {
+      const state = trip && stateOf(trip);
+      if (trip === undefined || state === undefined) continue;
       const name = nameOf(trip.planned.run);
-      if (states.has(name)) repeated.add(name);
-      states.set(name, this.#stateOf(trip, update));
+      const parts = this.#parts.get(name)?.map((each) => {
+        const first = each.part?.first ?? 0;
+        return { first, last: first + each.sequences.length - 1, state: stateOf(each) };
+      });
+      states.set(name, parts === undefined ? state : joinStates(trip.planned, parts));
     }
-    for (const name of repeated) states.delete(name);
     return states;
   }
 
@@ -74,9 +90,13 @@ export class TripIndex {
 
   /** A delay also applies to the following stops, up to the next update (GTFS-Realtime reference, StopTimeUpdate). */
   #stateOf(trip: PlannedTrip, update: TripUpdate): RunState {
-    const { planned } = trip;
+    const { planned, codes } = trip;
+    const stationOf = (stopId: string): string | undefined => {
+      const code = this.timetable.stationOf(stopId);
+      return codes?.get(code ?? '') ?? code;
+    };
     const cancelled = update.status === 'cancelled';
-    const { byStop, ignored } = matchStops(trip, cancelled ? [] : update.stops, this.timetable);
+    const { byStop, ignored } = matchStops(trip, cancelled ? [] : update.stops, { stationOf });
     const skipped: number[] = [];
     const inferred = new Set<number>();
     /** The delay that the stops so far pass on. Until a stop has a prediction, the delay of the whole trip stands in for it. */
@@ -123,3 +143,59 @@ const inWholeMinutes = (delayS: number | undefined): number | undefined =>
   delayS === undefined || Math.abs(delayS) >= DELAY_S_MAX
     ? undefined
     : 60 * Math.floor(Math.max(0, delayS) / 60);
+
+/** Returns a part of a through train as a trip whose run has only that part's stops. Any other trip is returned as it is. */
+function ownSection(trip: PlannedTrip): PlannedTrip {
+  const { planned, part, sequences } = trip;
+  if (part === undefined) return trip;
+  return {
+    ...trip,
+    planned: { ...planned, stops: planned.stops.slice(part.first, part.first + sequences.length) },
+  };
+}
+
+interface PartState {
+  /** The indexes in the whole run of the part's first and last stop. */
+  readonly first: number;
+  readonly last: number;
+  /** The state of the part's own section. Undefined if the feed has no update for the part. */
+  readonly state: RunState | undefined;
+}
+
+/**
+ * The run is cancelled only if all its parts are. Otherwise a cancelled part's stops are skipped, except for those that another part
+ * serves. A delay passes on to a later part that has no update.
+ * @param unordered All parts of the run.
+ */
+function joinStates(planned: PlannedRun, unordered: readonly PartState[]): RunState {
+  const parts = unordered.toSorted((a, b) => a.first - b.first);
+  const states = parts.flatMap(({ state }) => state ?? []);
+  const cancelled = parts.every(({ state }) => state?.cancelled);
+  const serving = (stop: number): PartState[] =>
+    parts.filter(({ first, last }) => first <= stop && stop <= last);
+  const skips = (stop: number, { first, state }: PartState): boolean =>
+    state !== undefined && (state.cancelled || state.skipped.includes(stop - first));
+  const inferred = new Set<number>();
+  const delaysS: (number | undefined)[] = [];
+  for (let event = 0; event < 2 * planned.stops.length; event += 1) {
+    // The train arrives as the earlier part, and departs as the later one.
+    const ordered = event % 2 === 0 ? serving(event >> 1) : serving(event >> 1).reverse();
+    const source = ordered.find(({ first, state }) => state?.delaysS[event - 2 * first] !== undefined);
+    const passedOn = ordered[0]?.state === undefined ? delaysS.at(-1) : undefined;
+    delaysS.push(source?.state?.delaysS[event - 2 * source.first] ?? passedOn);
+    if (source !== ordered[0] || source?.state?.inferred.has(event - 2 * source.first)) inferred.add(event);
+  }
+  return {
+    planned,
+    cancelled,
+    mayBeCancelled: !cancelled && states.every((state) => state.cancelled),
+    updates: states.length,
+    skipped: cancelled
+      ? []
+      : [...planned.stops.keys()].filter((stop) => serving(stop).every((part) => skips(stop, part))),
+    delaysS,
+    inferred,
+    listsStops: states.some(({ listsStops }) => listsStops),
+    ignoredStops: states.reduce((sum, { ignoredStops }) => sum + ignoredStops, 0),
+  };
+}

@@ -21,6 +21,7 @@ async function poll(feedMs: number, afterFirst?: (path: string) => void) {
   const runs = [...(await planOf({})).runs()];
   const reports: string[] = [];
   const tickets = {
+    lines: async () => [],
     run: ({ train, date }: RunKey) =>
       Promise.resolve(runs.find(({ run }) => run.train === train && run.date === date)),
     setDelays: ({ train, date }: RunKey, { stops }: DelayReport) =>
