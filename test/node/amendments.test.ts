@@ -136,6 +136,35 @@ describe('cancelling a run', () => {
   });
 });
 
+describe('a suspension', () => {
+  it('is refused below its cluster level, as is backdating, by the SDK and by the leader', async () => {
+    await start({ versions: { ...VERSIONS, level: LEVEL_OF.corrections - 1 } });
+    const { tickets } = shop.railkv;
+    expect(await reasonOf(tickets.suspendRun(STORM))).toBe('VERSION_TOO_OLD');
+    expect(await reasonOf(tickets.backdate({ run: RUN, version: 2, sinceMs: 1 }))).toBe('VERSION_TOO_OLD');
+    for (const body of [
+      { suspend: { ...STORM, action: 1 } },
+      { amend: { run: RUN, backdatedVersion: 2, sinceMs: 1 } },
+    ]) {
+      const command = { requestId: 'r', notAfterMs: notAfter(cluster.time.nowMs), ...body };
+      expect((await cluster.execute(group, command)).failure?.reason).toBe('VERSION_TOO_OLD');
+    }
+  });
+
+  it('is refused while an older service is connected, but can be ended', async () => {
+    await start();
+    const { tickets } = shop.railkv;
+    await cluster.finish(tickets.suspendRun(STORM));
+    const request = { kinds: [pb.OwedKind.OWED_KIND_MONEY], name: 'old', level: LEVEL_OF.corrections - 1 };
+    cluster
+      .leaderOf(group)!
+      .services.owed.follow(() => undefined)
+      .take(pb.FollowRequest.decode(pb.FollowRequest.encode(request).finish()));
+    await cluster.finish(tickets.resumeRun(RUN));
+    expect(await reasonOf(tickets.suspendRun(STORM))).toBe('VERSION_TOO_OLD');
+  });
+});
+
 describe('an amendment', () => {
   it('replaces cached offers, and is listed with its hash', async () => {
     await start();

@@ -4,6 +4,7 @@ import { runCli } from '../../src/cli/program.js';
 import { FakeTerminal } from '../../src/cli/testing/fakes.js';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { askStatus } from '../../src/health/status.js';
 import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
@@ -153,7 +154,85 @@ describe('run cancel', () => {
   });
 });
 
+describe('a suspended run', () => {
+  it('is shown everywhere, is refunded without a fee, and can be resumed by a person', async () => {
+    shop.rules = {
+      ...shop.rules,
+      refundFee: [{ before: 0, percent: 20 }],
+      freeRefund: { ...shop.rules.freeRefund, aDay: 0 },
+    };
+    const reference = await paidOrder('a');
+    const suspend = () => cluster.finish(shop.railkv.tickets.suspendRun({ run: RUN, reason: 'Storm' }));
+    await suspend();
+    await cluster.run(1_000);
+    expect((await railkv(`query ${JOURNEY}`)).err).toMatch(/suspended: G1 is reported as cancelled.*: Storm/);
+    expect((await railkv(`order ${reference} --buyer alice`)).out).toContain(
+      'Storm; refundable without a fee',
+    );
+    expect((await railkv(`${BUY} --no-price`)).err).toContain('railkv run resume');
+    const { problems } = await cluster.finish(askStatus(shop.railkv, {}));
+    expect(problems.find(({ kind }) => kind === 'run-suspended')?.message).toContain('G1 on 2026-12-02');
+    expect(await cluster.finish(shop.quote(reference))).toMatchObject({ back: FARE, waiver: 'suspended' });
+
+    expect((await railkv(`run resume ${TRAIN}`)).out).toContain('resumed G1');
+    await suspend();
+    expect(await read()).toMatchObject({ open: true, suspensionLifted: true });
+    expect(await cluster.finish(shop.quote(reference))).toMatchObject({ fee: FARE / 5 });
+  });
+});
+
+describe('a change that was entered late', () => {
+  /** Sells a ticket to the second stop, and then moves the train so that it arrived there an hour ago. */
+  async function arrivedOrder(): Promise<string> {
+    const { tickets } = shop.railkv;
+    const plan = await read();
+    const run = { ...RUN, train: 'G3' };
+    const dayStartMs = shop.clock.wallMs() - 1_000 * plan.stops[1]!.arrivalS - 3_600_000;
+    const stops = plan.stops.map((stop) => ({
+      ...stop,
+      arrivalS: stop.arrivalS + 36_000,
+      departureS: stop.departureS + 36_000,
+    }));
+    await cluster.finish(tickets.publish({ ...plan, run, dayStartMs, stops }));
+    const offer = { run, from: { station: 'VNP', stop: 0 }, to: { station: 'JNK', stop: 1 } };
+    const { reference } = await cluster.finish(tickets.buy({ offer, class: 'second', passengers: ['p'] }));
+    await cluster.finish(tickets.amend({ run, baseVersion: 1, reason: 'Earlier', stops: plan.stops }));
+    await cluster.run(100);
+    return reference;
+  }
+  const G3 = '--train G3 --date 2026-12-02 -y';
+
+  it.each([
+    [['run cancel --reason Storm'], 'run cancel --reason Storm'],
+    [['run cancel --reason Storm'], 'run backdate'],
+    [
+      ['run amend --reason Storm --drop JNK', 'run amend --reason Works --drop NKH'],
+      'run amend --reason Storm --drop JNK',
+    ],
+  ])('is corrected with --since: %s, then %s', async (changes, correction) => {
+    const reference = await arrivedOrder();
+    const state = async () =>
+      (await cluster.finish(shop.railkv.tickets.order(reference, { read: 'linearizable' }))).state;
+    for (const change of changes) expect((await railkv(`${change} ${G3}`)).code).toBe(EXIT.ok);
+    expect(await state()).toBe('sold');
+    expect((await railkv(`${correction} ${G3} --since 3h`)).out).toMatch(
+      /backdated G3.*1 order was withdrawn/s,
+    );
+    expect(await state()).toBe('refunded');
+  });
+});
+
 describe('run amend', () => {
+  it('gives the full time to pay for a train that was about to leave and is moved later', async () => {
+    const { stops, dayStartMs } = await read();
+    await paidOrder('a');
+    await railkv(`${AMEND} --shift 3h -y`);
+    await cluster.run(2_000);
+    shop.clock.offsetMs += dayStartMs + 1_000 * stops[0]!.departureS - 180_000 - shop.clock.wallMs();
+    const { order } = await cluster.finish(shop.place('b'));
+    expect((order?.deadlineMs ?? 0) - (order?.createdMs ?? 0)).toBe(30 * 60_000);
+  });
+
   it('retimes, and only an order whose own times moved is refunded without a fee', async () => {
     shop.rules = {
       ...shop.rules,

@@ -131,7 +131,9 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
 
 /** Returns the next step for an error's reason, with the cluster id filled in if the error provides it. */
 export function nextStepOf({ reason, metadata }: RailkvError): string {
-  const { clusterId } = metadata;
+  const { clusterId, suspended } = metadata;
+  if (suspended !== undefined)
+    return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
   if (reason !== 'SERVICES_AWAY' || clusterId === undefined) return NEXT_STEPS[reason];
   return `check the log of the services for connection errors; or start them with a test bank: ${tryServices(clusterId)}`;
 }

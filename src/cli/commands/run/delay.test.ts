@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { DelayReport, RunDetail } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { each, runWith } from '../../testing/fakes.js';
+import { each, FakeTerminal, runWith } from '../../testing/fakes.js';
 
 const RUN = { line: 'west', train: 'ICE1', date: '2026-12-01' };
 const stops = ['Köln', 'Essen', 'Berlin'].map((name, at) => ({
@@ -12,7 +12,9 @@ const stops = ['Köln', 'Essen', 'Berlin'].map((name, at) => ({
 }));
 
 /** Runs the command on a train that is 5 minutes late because of snow. */
-async function delay(...flags: string[]) {
+const delay = (...flags: string[]) => delayOf(Date.parse(RUN.date), flags);
+
+async function delayOf(dayStartMs: number, flags: readonly string[]) {
   const reports: DelayReport[] = [];
   const delays = { stops: stops.map(() => ({ arrivalS: 300, departureS: 300 })), reason: 'snow', asOfMs: 1 };
   const tickets = {
@@ -21,7 +23,7 @@ async function delay(...flags: string[]) {
       Promise.resolve({
         run: RUN,
         stops,
-        dayStartMs: Date.parse(RUN.date),
+        dayStartMs,
         timezone: 'UTC',
         delays,
       } as unknown as RunDetail),
@@ -43,6 +45,21 @@ describe('run delay', () => {
     const { minutes, reports } = await delay('--by', 'Berlin=0', '--by', 'E=1h');
     expect([minutes, reports[0]?.reason]).toEqual([[5, 60, 0], 'snow']);
   });
+
+  it.each([
+    ['90m', [5, 90, 90], 300, 'does not apply to the times at Köln, Essen'],
+    ['Köln=90m', [90, 90, 90], 5_400, 'was due to have passed Köln, Essen'],
+  ])(
+    'delays a journey that has ended only if its station is named: --by %s',
+    async (by, expected, arrivalS, warning) => {
+      const { minutes, reports, stderr } = await delayOf(new FakeTerminal().now() - 9.5 * 3_600_000, [
+        '--by',
+        by,
+      ]);
+      expect([minutes, reports[0]?.stops[1]?.arrivalS]).toEqual([expected, arrivalS]);
+      expect(stderr).toContain(warning);
+    },
+  );
 
   it.each([['25'], ['-5m'], ['25h'], ['Bonn=5m'], ['5m', 'K=6m']])('rejects --by %s', async (...values) => {
     const { code, reports } = await delay(...values.map((value) => `--by=${value}`));

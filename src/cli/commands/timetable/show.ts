@@ -64,7 +64,7 @@ function present(detail: RunDetail, { colours, asideColours }: Invocation): Resu
     ]),
     colours,
   );
-  const title = `${colours.bold(run.train)}  ${run.date}  line ${run.line}  plan ${detail.planVersion}  ${detail.open ? colours.green('on sale') : colours.yellow('closed')}\n`;
+  const title = `${colours.bold(run.train)}  ${run.date}  line ${run.line}  plan ${detail.planVersion}  ${detail.open ? colours.green('on sale') : colours.yellow(detail.suspension ? 'suspended' : 'closed')}\n`;
   return {
     human: `${title}${table}`,
     aside: asideColours.dim(
