@@ -66,10 +66,11 @@ export function writeMachineFolder(contents: MachineContents, sources: FolderSou
     nodes,
     seeds: deployment.config.nodes.map(({ client }) => client),
   };
+  const template = readFileSync(join(sources.templates, 'install-machine.sh'), 'utf8');
   const files = [
     ...contents.files,
     ...tokens,
-    { path: 'install.sh', content: installScript(sources), secret: false },
+    { path: 'install.sh', content: installScript(template, program), secret: false },
     { path: MANIFEST_FILE, content: `${JSON.stringify(manifest, undefined, 2)}\n`, secret: false },
   ];
   const data = nodes
@@ -98,10 +99,9 @@ export function writeMachineFolder(contents: MachineContents, sources: FolderSou
   };
 }
 
-function installScript({ templates, program }: FolderSources): string {
-  const script = readFileSync(join(templates, 'install-machine.sh'), 'utf8');
-  if (program === undefined) return script;
-  return script.replace(
+export function installScript(template: string, program: Program | undefined): string {
+  if (program === undefined) return template;
+  return template.replace(
     'program=\npackage=\n',
     () => `program=${shellWord(program.name)}\npackage=${shellWord(program.package)}\n`,
   );

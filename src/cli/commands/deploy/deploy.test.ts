@@ -126,6 +126,21 @@ describe('railkv deploy', () => {
     expect(new X509Certificate(after['n1.client.crt'] ?? '').checkIP('192.0.2.1')).toBeDefined();
   });
 
+  it('issues new certificates only once a new CA is the first in its file', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    await site.railkv(['cert', 'ca', '--cluster-name', 'main', '--dir', site.path('new')]);
+    const [old, fresh] = [site.read('site/authority/client-ca.crt'), site.read('new/client-ca.crt')];
+    writeFileSync(site.path('site/authority/client-ca.crt'), old + fresh);
+    expect(await site.deploy()).toMatchObject({ credentials: [] });
+    expect(site.read('site/machines/w1/etc/certs/client-ca.crt')).toBe(old + fresh);
+    writeFileSync(site.path('site/authority/client-ca.crt'), fresh + old);
+    cpSync(site.path('new/client-ca.key'), site.path('site/authority/client-ca.key'));
+    await site.deploy();
+    const certificate = new X509Certificate(site.read('site/machines/w1/etc/certs/shop-w1.crt'));
+    expect(certificate.verify(new X509Certificate(fresh).publicKey)).toBe(true);
+  });
+
   it('never creates a data directory again, and lets a new node join', async () => {
     const site = new TrialSite(FILE);
     await site.deploy();

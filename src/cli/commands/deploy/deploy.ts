@@ -201,7 +201,11 @@ function nextOf(
           `for your own commands, run: . ${path('operator/env')}`,
         ]
       : []),
-    ...(restore === undefined ? [] : ['then settle the lost orders, which reopens the sale: railkv payments reconcile (docs/operations.md, Restoring, from step 6)']),
+    ...(restore === undefined
+      ? []
+      : [
+          'then settle the lost orders, which reopens the sale: railkv payments reconcile (docs/operations.md, Restoring, from step 6)',
+        ]),
   ];
   return { next: steps.join('\n') };
 }
