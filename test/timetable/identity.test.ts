@@ -149,6 +149,11 @@ describe('a train', () => {
     );
   });
 
+  it('is ambiguous if nothing shows that its line is the published one', async () => {
+    const trips = [trip('u1', 'A 482, B 502, X 510, C 522', '', { route: 'r9' })];
+    expect(outcome(await (await railwayWith(UNNUMBERED)).import({ trips }))).toBe('u1 ambiguous');
+  });
+
   it('is reported if it stays on sale under its former number', async () => {
     const tally = await (await railwayWith(NUMBERED)).import({
       trips: [trip('t1', EARLY, '201'), NUMBERED[1]!],

@@ -10,11 +10,11 @@ import { compareText } from '../../env/sorted.js';
 import { publishedId } from '../stations.js';
 import type { PlannedLine, PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
 import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
-import { type MatchedLines, matchLines } from './match-lines.js';
+import { isUnchangedLine, type MatchedLines, matchLines } from './match-lines.js';
 import { StationMatcher } from './match-stations.js';
 import { refuseOtherRailway } from './other-railway.js';
 import { Published, type Retry, type Tickets } from './published.js';
-import { findWitnesses } from './witnesses.js';
+import { comparableRuns, findWitnesses } from './witnesses.js';
 
 export interface MatchOptions extends Partial<DateOptions> {
   /** The prefix of the railway's ids (--railway), if it has one. */
@@ -72,12 +72,10 @@ export async function matchFeed(
   );
   const dates = plan.dates.map(({ date }) => date);
   const present = await cluster.runs(related, dates);
-  const isUnchanged =
-    !stations.hasChanges &&
-    plan.lines.every(({ line, name }) => known.get(line)?.name === name && !line.endsWith(name));
+  const isUnchanged = !stations.hasChanges && plan.lines.every((line) => isUnchangedLine(line, known));
   const busy = new Set(present.map(({ run }) => run.line));
   const elsewhen = isUnchanged ? [] : await cluster.runs(related.filter((line) => !busy.has(line)));
-  const witnesses = findWitnesses(plan, [...elsewhen, ...present]);
+  const witnesses = findWitnesses(plan, [...comparableRuns(elsewhen, dates), ...present]);
   await stations.match(witnesses.all, known);
   const lines = await matchLines(plan, known, stations, witnesses);
   const conflicts = { stations: known.size === 0 ? [] : await stations.conflicts(), lines: lines.conflicts };

@@ -22,6 +22,16 @@ export interface MatchedLines {
   readonly conflicts: readonly PlannedLine[];
 }
 
+/** A line without a name is named after its id, so that name is no further evidence. */
+const hasName = ({ line, name }: Pick<Line, 'line' | 'name'>): boolean =>
+  line !== name && !line.endsWith(`:${name}`);
+
+const isHashed = (line: string): boolean => TrainLines.of(line.slice(line.indexOf(':') + 1)) !== undefined;
+
+/** Whether a line of the feed is certainly the published line with its id, so that no trains are needed as evidence. */
+export const isUnchangedLine = (line: PlannedLine, known: ReadonlyMap<string, Line>): boolean =>
+  isHashed(line.line) || (hasName(line) && known.get(line.line)?.name === line.name);
+
 export async function matchLines(
   plan: TimetablePlan,
   known: ReadonlyMap<string, Line>,
@@ -37,16 +47,14 @@ export async function matchLines(
       feed,
       published,
       byId: feed === published,
-      // A line without a name is named after its id, so that name is no further evidence.
-      byName: length > 1 && !feed.endsWith(name) && known.get(published)?.name === name,
+      byName: length > 1 && hasName({ line: feed, name }) && known.get(published)?.name === name,
       byTrains: byLine.has(published) && isRecognised(published),
       share: cast.filter((line) => line === published).length / Math.max(1, cast.length),
     }));
   });
   const pairs = new Pairs<string, string>();
   // The id of a line of --line-by train:N is computed from the train numbers, so it is never replaced.
-  for (const { line } of plan.lines)
-    if (TrainLines.of(line.slice(line.indexOf(':') + 1))) pairs.add({ feed: line, published: line });
+  for (const { line } of plan.lines) if (isHashed(line)) pairs.add({ feed: line, published: line });
   pairs.settle(evidence.filter(({ byId, byName, byTrains }) => byId && byName && byTrains));
   pairs.settle(evidence.filter(({ byName, byTrains, share }) => byName && byTrains && share > 0.5));
   pairs.settle(

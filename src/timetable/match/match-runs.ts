@@ -296,9 +296,9 @@ class DayMatcher {
       (each) => kept.has(each.feed) && isLive(each) && !isDecided(each.feed),
     );
     this.#doubt(
-      this.#pairs.open(evidence).filter(({ feed, published, isNear, byNumber, differing }) => {
+      this.#pairs.open(evidence).filter(({ feed, published, isNear, byNumber, shared, differing }) => {
         if (isWhole && published.isOwn) return isNear || (byNumber && feed.hasNumber);
-        return isNear && (feed.hasNumber ? byNumber : differing === 0);
+        return isNear && (feed.hasNumber ? byNumber : shared >= 2 * differing);
       }),
     );
     this.#doubt(evidence.filter((each) => this.#isRegrouped(each)));

@@ -3,10 +3,11 @@
  * which published station a stop is, even if ids and names have changed and the feed's dates are not published yet.
  */
 import type { RunSummary } from '../../client/index.js';
+import { compareText } from '../../env/sorted.js';
 import { foldName } from '../../proto/station-names.js';
 import { numbersOf } from '../../proto/train-names.js';
 import { groupBy } from '../group-by.js';
-import { dayStartMs } from '../service-day.js';
+import { dayStartMs, weekday } from '../service-day.js';
 import type { PlannedRun, TimetablePlan } from '../timetable-plan.js';
 import { publishedNumbers } from './likeness.js';
 
@@ -24,6 +25,16 @@ export interface Witnesses {
   readonly all: readonly Witness[];
   /** One run of each published train, whether it is a witness or not. */
   readonly trains: readonly RunSummary[];
+}
+
+/** Selects the runs of other dates that are most like the feed's: those of each line's last week, on the same weekdays if there are any. */
+export function comparableRuns(runs: readonly RunSummary[], dates: readonly string[]): RunSummary[] {
+  const weekdays = new Set(dates.map(weekday));
+  return [...groupBy(runs, ({ run }) => [run.line]).values()].flatMap((ofLine) => {
+    const lastWeek = [...new Set(ofLine.map(({ run }) => run.date))].sort(compareText).slice(-7);
+    const alike = lastWeek.filter((date) => weekdays.has(weekday(date)));
+    return ofLine.filter(({ run }) => (alike.length > 0 ? alike : lastWeek).includes(run.date));
+  });
 }
 
 /** Each train counts once, on however many dates it runs. */
