@@ -230,7 +230,7 @@ export class DateMatcher {
     }
   }
 
-  /** Pairs the trains whose plan is published under their own name, or that no other train or run shares its times with. */
+  /** Pairs the trains whose plan is published under their own name, or under another id at times that no other train has. */
   async #unchanged(trains: readonly Train[], runs: readonly RunSummary[]): Promise<Pairs<Train, RunSummary>> {
     const pairs = new Pairs<Train, RunSummary>();
     const byTimes = groupBy(runs, ({ departureMs, arrivalMs }) => [`${departureMs} ${arrivalMs}`]);
@@ -245,8 +245,11 @@ export class DateMatcher {
     );
     const alone = new Pairs<Train, RunSummary>();
     alone.settle(pairs.open(candidates));
-    for (const [feed, published] of alone.ofFeed)
-      if (hasPlan({ feed, published })) pairs.add({ feed, published });
+    for (const [feed, published] of alone.ofFeed) {
+      const isRenumbered =
+        feed.hasNumber && !publishedNumbers(published.run.train).some((each) => feed.numbers.includes(each));
+      if (!isRenumbered && hasPlan({ feed, published })) pairs.add({ feed, published });
+    }
     return pairs;
   }
 
