@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, renameSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import { z } from 'zod';
 import { describe } from '../../env/describe.js';
 import { CommandFailed } from '../../text/command-failed.js';
@@ -49,6 +49,8 @@ export function describeProgram(root: string): Program {
   const dependencies = [...versions.keys()].sort();
   let base = root;
   while (!dependencies.every((path) => path.startsWith(join(base, sep)))) base = dirname(base);
+  // Node.js finds the siblings of a package only in a directory of this name, so the archive must contain that directory.
+  if (basename(base) === 'node_modules') base = dirname(base);
   const hash = createHash('sha256');
   for (const path of own) hash.update(relative(base, path)).update(readFileSync(path));
   for (const path of dependencies) hash.update(`${relative(base, path)}@${versions.get(path)}`);
