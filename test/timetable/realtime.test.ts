@@ -33,7 +33,6 @@ it('applies a delay to the published run as soon as the static feed has given it
   const sent: string[] = [];
   const setDelays: TicketsApi['setDelays'] = async ({ line, train }, { stops = [] }) => {
     sent.push(`${line} ${train}: ${stops.map(({ departureS }) => departureS).join(' ')}`);
-    return undefined as never;
   };
   const poller = new RealtimePoller(
     { everyMs: 3_600_000, source: (nowMs) => ({ path, from: 'today', days: 1, layout: undefined, nowMs }) },
@@ -45,8 +44,16 @@ it('applies a delay to the published run as soon as the static feed has given it
   for (const [name, text] of Object.entries(filesOf(feedOf('t2', 't1', 'B', 'A'))))
     writeFileSync(join(path, name), `${text}\n`);
   await poll();
+  // The early train's trip now has another id, and calls at X instead of B.
+  const rerouted = {
+    trips: [{ id: 't1', route: 'A', calls: 'B 480, X 505, C 520' }],
+    stops: { B: 'Stop A', A: 'Stop B' },
+  };
+  for (const [name, text] of Object.entries(filesOf(rerouted)))
+    writeFileSync(join(path, name), `${text}\n\n`);
+  await poll();
   rmSync(path, { recursive: true });
-  expect(sent).toEqual(['A t1: 0 300 300', 'A t2: 300 300 300']);
+  expect(sent).toEqual(['A t1: 0 300 300', 'A t2: 300 300 300', 'A t1: 300 300 300']);
 });
 
 describe('the updates of a through train', () => {

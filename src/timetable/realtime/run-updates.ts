@@ -6,6 +6,7 @@ import { DELAY_S_MAX } from '../../proto/run-limits.js';
 import { isServed } from '../publish/plan-difference.js';
 import type { DueDisruptions } from './disruption-ages.js';
 import type { RunState } from './run-states.js';
+import { only } from './stop-matching.js';
 
 export type Tickets = Pick<
   RailkvClient['tickets'],
@@ -24,9 +25,9 @@ const SKIPPED_REASON = 'The train does not call at all its stations';
 /**
  * Returns, for each stop of the published run, its index in the static feed's trip. It is undefined for a stop that an amendment has
  * dropped and the static feed does not list any more.
- * @throws RailkvError PLAN_CHANGED if the feed's stop indexes would refer to other stations of the published run
+ * @returns undefined if the run and the trip call at different stations
  */
-function plannedIndexes(run: RunDetail, { stops }: RunPlan): (number | undefined)[] {
+function plannedIndexes(run: RunDetail, { stops }: RunPlan): (number | undefined)[] | undefined {
   for (const isListed of [() => true, isServed]) {
     let next = 0;
     const indexes = run.stops.map((stop) =>
@@ -35,11 +36,12 @@ function plannedIndexes(run: RunDetail, { stops }: RunPlan): (number | undefined
     if (next === stops.length && run.stops.every((stop, at) => indexes[at] !== undefined || !isServed(stop)))
       return indexes;
   }
-  throw new RailkvError(
-    'PLAN_CHANGED',
-    'the stations of the published run differ from those of the same trip in the static GTFS feed',
-  );
+  return undefined;
 }
+
+/** Like `plannedIndexes`, for a run that was not amended when the static feed added or dropped a stop. */
+const sharedIndexes = (run: RunDetail, { stops }: RunPlan): (number | undefined)[] =>
+  run.stops.map(({ station }) => only([...stops.keys()].filter((at) => stops[at]?.station === station)));
 
 const storedDelays = (run: RunDetail): StopDelay[] =>
   run.stops.map((_, at) => run.delays?.stops[at] ?? { arrivalS: 0, departureS: 0 });
@@ -53,11 +55,16 @@ const storedDelays = (run: RunDetail): StopDelay[] =>
  */
 function delaysAfter(run: RunDetail, state: RunState, asOfMs: number): StopDelay[] {
   const { planned, delaysS, inferred, listsStops } = state;
-  const indexes = plannedIndexes(run, planned);
+  const indexes = plannedIndexes(run, planned) ?? sharedIndexes(run, planned);
   const progress = progressAt(run, asOfMs);
   return storedDelays(run).map((stored, at) => {
     const [stop, index] = [run.stops[at]!, indexes[at]];
-    if (index === undefined) return stored;
+    if (index === undefined) {
+      // A stop that only the published run has takes the delay with which the train left the stop before.
+      const before = indexes.slice(0, at).findLast((each) => each !== undefined);
+      const delayS = before === undefined || !isServed(stop) ? undefined : delaysS[2 * before + 1];
+      return delayS === undefined ? stored : { arrivalS: delayS, departureS: delayS };
+    }
     // A feed that lists stops leaves out those that the train has left, so the train does not stand at such a stop.
     const mayStand = !listsStops && stop.boarding !== 'none';
     const delayOf = (time: keyof StopDelay, event: number): number => {
@@ -102,6 +109,7 @@ export async function updateDelays(
  * Prepares the amendment that drops a run's skipped stops. It is backdated to before the train was due at the first of them, even if
  * the feed reported it later, because no passenger can have boarded or alighted there.
  * @returns undefined if the stops are dropped already
+ * @throws RailkvError PLAN_CHANGED if the run and the trip call at different stations
  */
 export function droppingStops(
   tickets: Tickets,
@@ -110,6 +118,11 @@ export function droppingStops(
   disruptions: DueDisruptions,
 ): RunChange | undefined {
   const indexes = plannedIndexes(run, planned);
+  if (indexes === undefined)
+    throw new RailkvError(
+      'PLAN_CHANGED',
+      'the stations of the published run differ from those of the same trip in the static GTFS feed',
+    );
   const isNewlySkipped = (stop: StopTime, at: number): boolean =>
     disruptions.has(indexes[at] ?? -1) && isServed(stop);
   if (!run.stops.some(isNewlySkipped)) return undefined;
