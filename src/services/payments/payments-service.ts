@@ -42,6 +42,7 @@ import { ReconciliationShares } from './reconciliation-shares.js';
 import { isOfLoss, isOfRecord } from './refund-coverage.js';
 import { checkReturnUrl } from './return-url.js';
 import { type ProbeNode, Takeover } from './takeover.js';
+import { TaskErrors } from './task-errors.js';
 
 /** The number of orders whose payment tasks are processed concurrently. */
 const CONCURRENCY = 16;
@@ -90,6 +91,7 @@ export class ProviderPayments
    */
   readonly monitor: ProviderMonitor;
   readonly #polls: PollLimiter;
+  readonly #taskErrors: TaskErrors;
   /** Each provider is reconciled on its own, so that an outage of one does not hold back the others. */
   readonly reconciliations = new Map<string, Reconciliation>();
   readonly watch: MoneyWatch;
@@ -109,6 +111,7 @@ export class ProviderPayments
     const { providers } = payments;
     this.monitor = new ProviderMonitor(providers, env);
     this.#polls = new PollLimiter(clock);
+    this.#taskErrors = new TaskErrors(store.kv, clock);
     const common = { takeover, book: new DifferenceBook(store.kv), notices: lossNotices(store.kv), clock };
     const hasContact = parts.hasContact ?? (async () => false);
     const shares = providers.map((each) => {
@@ -269,6 +272,7 @@ export class ProviderPayments
       this.#counts.failed += 1;
       const { log } = this.parts.env;
       const facts = { reference: owed.order.reference, error: describe(error) };
+      this.#taskErrors.note(facts.reference, facts.error);
       if (error instanceof RailkvError && error.retry === 'never')
         log.warn(facts, 'payment task failed and needs an operator');
       else log.info(facts, 'payment task failed, will retry');

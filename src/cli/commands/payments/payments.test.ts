@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { LedgerApi, Order, OwedList, PaymentsApi } from '../../../client/index.js';
+import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { memoryKv } from '../../../services/orders/testing/memory-kv.js';
+import { TaskErrors } from '../../../services/payments/task-errors.js';
 import { FakeTerminal, runWith } from '../../testing/fakes.js';
 import { sampleOrder } from '../../testing/samples.js';
 
@@ -48,6 +51,21 @@ describe('railkv payments', () => {
     );
     expect(ran.stdout).toMatch(/1m +bob +CNY 553.00 +to be closed/);
     expect(ran.stderr).toBe(`1 order waiting, 1 failed\n next: railkv payments retry ${REF} --buyer alice\n`);
+  });
+
+  it.each([
+    [60_000, 'the bank did not answer'],
+    [3_600_000, undefined],
+  ])('shows the last error of a pending task only while it is recent (%d ms)', async (ageMs, lastError) => {
+    const kv = memoryKv();
+    const errors = new TaskErrors(kv, Object.assign(new VirtualClock(), { wallMs: () => now - ageMs }));
+    for (const message of ['the bank did not answer', 'too soon to be written']) errors.note(REF, message);
+    const apis = { kv, ledger: { owed: async () => owed } };
+    const { payments } = JSON.parse((await runWith(['payments', '-o', 'json'], apis)).stdout);
+    expect(payments.map((row: { lastError?: string }) => row.lastError)).toEqual([undefined, lastError]);
+    expect(/to be closed.*did not answer/.test((await runWith(['payments'], apis)).stdout)).toBe(
+      ageMs === 60_000,
+    );
   });
 
   it('lists only failures with --failed, and lists an order with both kinds of task once', async () => {

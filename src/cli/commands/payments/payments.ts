@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import { formatAmount } from '../../../client/currency.js';
 import type { OrderDebt, OwedList, OwedOrder } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { readTaskErrors } from '../../../services/payments/task-errors.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -56,7 +57,16 @@ function addList(parent: Command, cli: Cli): void {
         const failed = client.ledger.owed({ ...asked, givenUp: true });
         const waiting = values.failed === true ? failed : client.ledger.owed(asked);
         const [{ orders }, found] = await Promise.all([failed, waiting]);
-        return listed({ ...found, orders: oldestOf([...orders, ...found.orders], limit) }, invocation);
+        // The list is useful without the errors, whose keys may be unavailable or closed to the caller's role.
+        const errors =
+          found.waiting > 0 && values.failed !== true
+            ? await readTaskErrors(client.kv, invocation.terminal.now()).catch(() => undefined)
+            : undefined;
+        return listed(
+          { ...found, orders: oldestOf([...orders, ...found.orders], limit) },
+          errors,
+          invocation,
+        );
       }),
     );
 }
@@ -130,9 +140,16 @@ function waitingOf(owed: OwedOrder): readonly Waiting[] {
   ];
 }
 
-function listed({ orders, waiting, givenUp, unanswered = [] }: OwedList, invocation: Invocation): Result {
+function listed(
+  { orders, waiting, givenUp, unanswered = [] }: OwedList,
+  errors: ReadonlyMap<string, string> | undefined,
+  invocation: Invocation,
+): Result {
   const { colours, terminal, timezone } = invocation;
-  const rows = orders.flatMap(waitingOf);
+  const rows = orders.flatMap(waitingOf).map((row) => ({
+    ...row,
+    lastError: row.what === 'failed' ? undefined : errors?.get(row.owed.order.reference),
+  }));
   const failed = rows.find(({ what }) => what === 'failed');
   const silent =
     unanswered.length === 0 ? '' : `; ${unanswered.join(', ')} did not answer, so the list may be incomplete`;
@@ -142,13 +159,13 @@ function listed({ orders, waiting, givenUp, unanswered = [] }: OwedList, invocat
         ? ''
         : renderTable(
             ['AGE', 'BUYER', right('AMOUNT'), 'STATE', 'ORDER', 'WHY'],
-            rows.map(({ owed: { buyer, order, sinceMs }, amount, currency, what, failure = '' }) => [
+            rows.map(({ owed: { buyer, order, sinceMs }, amount, currency, what, failure, lastError }) => [
               formatElapsed(Math.max(0, terminal.now() - sinceMs)),
               buyer,
               formatAmount(amount, currency),
               what === 'failed' ? colours.red(what) : what,
               order.reference,
-              failure,
+              failure ?? lastError ?? '',
             ]),
             colours,
           ),
@@ -161,13 +178,14 @@ function listed({ orders, waiting, givenUp, unanswered = [] }: OwedList, invocat
       failed: givenUp,
       unanswered,
       payments: rows.map(
-        ({ owed: { buyer, order, sinceMs }, amount, currency, what, failure }): Json => ({
+        ({ owed: { buyer, order, sinceMs }, amount, currency, what, failure, lastError }): Json => ({
           reference: order.reference,
           buyer,
           amount,
           currency,
           state: what,
           failure: failure ?? null,
+          ...(lastError !== undefined && { lastError }),
           since: isoIn(timezone, sinceMs),
         }),
       ),

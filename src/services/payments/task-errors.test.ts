@@ -1,0 +1,38 @@
+import { expect, it, onTestFinished } from 'vitest';
+import type { LedgerApi, OwedOrder } from '../../client/index.js';
+import { silentLogger } from '../../env/env.js';
+import { seededRandom } from '../../env/seeded-random.js';
+import { ProviderPayments } from './payments-service.js';
+import { readTaskErrors } from './task-errors.js';
+import { alipayRig } from './testing/fakes/provider-rigs.js';
+import { SkippingClock } from './testing/fakes/skipping-clock.js';
+import { keysInMemory } from './testing/keys-in-memory.js';
+import { OrdersInMemory } from './testing/orders-in-memory.js';
+
+it('stores why a refund stays pending', async () => {
+  const clock = new SkippingClock();
+  const rig = await alipayRig(clock);
+  onTestFinished(() => rig.close());
+  const [orders, kv] = [new OrdersInMemory(clock), keysInMemory()];
+  let settle: (owed: OwedOrder) => Promise<unknown> = async () => {};
+  const follow: LedgerApi['follow'] = (_options, handler) => {
+    settle = handler;
+    return { stop: async () => {} };
+  };
+  const service = new ProviderPayments({
+    store: { tickets: orders.tickets, ledger: { ...orders.ledger, follow }, kv },
+    provider: rig.provider,
+    clusters: { own: 'main', formerly: [] },
+    env: { clock, random: seededRandom(1), log: silentLogger },
+  });
+  service.start();
+  await service.stop();
+  const { reference } = orders.place('o1');
+  await rig.pay(await service.payments.begin(reference, 'alice', clock.wallMs()));
+  await service.payments.look(reference, 'alice');
+  orders.refund(reference);
+  rig.fake.refundRefusal = 'ACQ.SYSTEM_ERROR';
+  const order = await orders.tickets.order(reference);
+  await expect(settle({ kind: 'money', buyer: 'alice', order, sinceMs: 0 })).rejects.toThrow('SYSTEM_ERROR');
+  expect((await readTaskErrors(kv, clock.wallMs())).get(reference)).toContain('ACQ.SYSTEM_ERROR');
+});
