@@ -50,7 +50,7 @@ export type Payments = PaymentsService &
   TakesWebhooks &
   Partial<HasMetrics & HasFaults> &
   Worker &
-  ChecksPrices & { readonly monitor?: Monitor };
+  ChecksPrices & { readonly monitor?: Monitor; updateSubscription?(): void };
 export type Orders = OrdersService & Partial<HasMetrics & HasFaults & Worker>;
 export type Notifications = NotificationsService & Partial<HasMetrics & HasFaults> & Worker;
 
@@ -106,7 +106,7 @@ export async function runServices(
   }
 }
 
-/** How often the status of grpc.health.v1 is brought up to date with the readiness. */
+/** How often the status of grpc.health.v1 and the subscription to payment tasks are brought up to date with the readiness. */
 const SERVING_MS = 500;
 
 const hostOf = (address: string): string => parseAddress(address)?.host ?? '';
@@ -289,6 +289,7 @@ class ServicesRun {
 
   #updateServing(): void {
     this.#listener?.setServing(this.#whyNotReady() === undefined);
+    this.#made.payments?.updateSubscription?.();
     this.#servingTimer = this.env.clock.after(SERVING_MS, () => this.#updateServing());
   }
 

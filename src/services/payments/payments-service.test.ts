@@ -26,7 +26,9 @@ let orders: OrdersInMemory;
 let bank: BankInMemory;
 let service: ProviderPayments;
 let reference: string;
+let subscriptions: number;
 beforeEach(() => {
+  subscriptions = 0;
   clock = new VirtualClock();
   orders = new OrdersInMemory(clock);
   bank = new BankInMemory(clock);
@@ -35,7 +37,10 @@ beforeEach(() => {
 });
 
 function serviceOf(own: string, formerly: readonly string[] = []): ProviderPayments {
-  const follow = () => ({ stop: () => Promise.resolve() });
+  const follow = () => {
+    subscriptions += 1;
+    return { stop: async () => void subscriptions-- };
+  };
   const store = { tickets: orders.tickets, ledger: { ...orders.ledger, follow }, kv: keysInMemory() };
   return new ProviderPayments({
     store,
@@ -343,4 +348,17 @@ describe('reconciliation', () => {
       { reference, payment, what: expect.stringContaining('the order has no such refund'), mended: false },
     ]);
   });
+});
+
+it('a process leaves the payment tasks to others while it cannot reach its provider', async () => {
+  const isUnreachable = vi.spyOn(service.monitor, 'isUnreachable', 'get');
+  service.start();
+  const counts = [false, true, true, false, false].map((value) => {
+    isUnreachable.mockReturnValue(value);
+    service.updateSubscription();
+    return subscriptions;
+  });
+  expect(counts).toEqual([1, 0, 0, 1, 1]);
+  await clock.run(service.stop());
+  expect(subscriptions).toBe(0);
 });

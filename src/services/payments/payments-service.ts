@@ -100,6 +100,7 @@ export class ProviderPayments
   readonly #periodic: PeriodicReconciliation[] = [];
   readonly #counts = { settled: 0, failed: 0, webhooks: 0 };
   #following: Following | undefined;
+  #isPaused = false;
 
   constructor(private readonly parts: PaymentParts) {
     const { store, provider, others, clusters, env } = parts;
@@ -229,6 +230,24 @@ export class ProviderPayments
   }
 
   start(): void {
+    this.#subscribe();
+    for (const periodic of this.#periodic) periodic.start();
+    this.watch.start();
+  }
+
+  /**
+   * Ends the subscription to payment tasks while the only provider is unreachable, and renews it afterwards. The nodes would otherwise
+   * keep sending the same orders to this process, although another one may reach the provider. Call it periodically while running.
+   */
+  updateSubscription(): void {
+    const isUseless = this.monitor.isUnreachable && this.payments.providers.length === 1;
+    if (isUseless === this.#isPaused) return;
+    this.#isPaused = isUseless;
+    if (isUseless) void this.#following?.stop();
+    else this.#subscribe();
+  }
+
+  #subscribe(): void {
     const { store, env } = this.parts;
     const options: FollowOptions = {
       kinds: ['money'],
@@ -237,8 +256,6 @@ export class ProviderPayments
         env.log.warn({ peer, reason, message }, 'subscription to pending payment tasks failed'),
     };
     this.#following = store.ledger.follow(options, (owed) => this.#settle(owed));
-    for (const periodic of this.#periodic) periodic.start();
-    this.watch.start();
   }
 
   async stop(): Promise<void> {

@@ -50,7 +50,7 @@ export function apiApp(gateway: Gateway, sales: Sales, identity: Identity): Hono
  * because it needs `Retry-After` to back off. Neither depends on the path or the credentials, so they reveal nothing private.
  */
 export function refusalProblem(gateway: Gateway, { cause, status, error }: Refusal): Response {
-  const headers = cause === 'rate' || cause === 'busy' ? CORS : {};
+  const headers = cause === 'rate' || cause === 'busy' || cause === 'cluster' ? CORS : {};
   return problemResponse(gateway, new RequestError(error.reason, error.message, { status }), headers);
 }
 

@@ -35,7 +35,7 @@ export interface RequestHead {
 
 export interface Refusal {
   /** The label of the refusal in the metrics. */
-  readonly cause: 'rate' | 'host' | 'origin' | 'body' | 'busy';
+  readonly cause: 'rate' | 'host' | 'origin' | 'body' | 'busy' | 'cluster';
   readonly status: number;
   readonly error: RailkvError;
 }
@@ -68,6 +68,13 @@ export const BUSY = refusal(
   503,
   'SERVER_BUSY',
   'the gateway has too many requests in progress: try again in a second',
+);
+
+export const NO_CLUSTER = refusal(
+  'cluster',
+  503,
+  'UNREACHABLE',
+  'the gateway cannot reach the ticket store: try again in a second',
 );
 
 export const isSafeMethod = (method: string): boolean =>

@@ -14,6 +14,7 @@ import { registerProblemMetrics } from '../console/metrics.js';
 import { ClusterPoller } from '../console/poller.js';
 import type { Gateway } from '../gateway.js';
 import { assetsApp } from '../http/assets.js';
+import { NO_CLUSTER, type Refusal } from '../http/request-guard.js';
 import { guardConsole } from '../identity/console-guard.js';
 import { type IdentitySettings, shopIdentity } from '../identity/shop-identity.js';
 import { Sales } from '../sales/sales.js';
@@ -104,7 +105,8 @@ class GatewayRun {
   async start(): Promise<RunningGateway> {
     const { options, env } = this;
     const http = await this.#http.listen(options.http);
-    const shop = options.shop && (await this.#serve(options.shop, (gateway) => this.#shop(gateway)));
+    const shop =
+      options.shop && (await this.#serve(options.shop, (gateway, watch) => this.#shop(gateway, watch)));
     const console =
       options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
     this.#reloadCertificateLater();
@@ -118,7 +120,10 @@ class GatewayRun {
     return { env, urls, stop: () => this.stop() };
   }
 
-  async #serve(site: SiteOptions, mountsOf: (gateway: Gateway) => readonly Mount[]): Promise<WebListener> {
+  async #serve(
+    site: SiteOptions,
+    mountsOf: (gateway: Gateway, watch: ClusterWatch) => readonly Mount[],
+  ): Promise<WebListener> {
     const { trustedProxies, limits } = this.options;
     const { clock, log } = this.env;
     const railkv = await site.connect();
@@ -131,11 +136,12 @@ class GatewayRun {
     this.#listeners.push(listener);
     const { publicUrl, basePath } = listener;
     const newKey = (): string => randomBytes(12).toString('hex');
-    listener.mount([this.#assets, ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey })]);
+    listener.mount([this.#assets, ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey }, watch)]);
     return listener;
   }
 
-  #shop(gateway: Gateway): Mount[] {
+  #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
+    const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
     const { identity, auth } = shopIdentity(gateway, this.options);
     const sales = new Sales(gateway);
     this.#metrics.watchCache(() => sales.cacheCounters());
@@ -145,6 +151,7 @@ class GatewayRun {
         prefix: '/v1',
         app: apiApp(gateway, sales, identity),
         forPrograms: true,
+        blocker,
         refusal: (refused) => refusalProblem(gateway, refused),
       },
       ...(auth ? [{ name: 'auth', prefix: '/auth', app: auth }] : []),
@@ -152,6 +159,7 @@ class GatewayRun {
         name: 'shop',
         prefix: '',
         app: shopApp(gateway, sales, identity),
+        blocker,
         refusal: (refused) => refusalPage(gateway, refused),
       },
     ];

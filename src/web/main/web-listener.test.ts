@@ -10,6 +10,7 @@ import { readBody } from '../../edge/http/incoming-message.js';
 import type { Clock } from '../../env/env.js';
 import { assetsApp } from '../http/assets.js';
 import { REPLAY_MS } from '../http/replay-cache.js';
+import { NO_CLUSTER } from '../http/request-guard.js';
 import { readAssets } from './asset-files.js';
 import { type ListenerLimits, WebListener } from './web-listener.js';
 import { WebMetrics } from './web-metrics.js';
@@ -24,7 +25,7 @@ interface Reply {
 }
 
 async function serve(options: { publicUrl?: string; limits?: Partial<ListenerLimits> } = {}) {
-  const state = { nowMs: 0, calls: 0, waiting: [] as (() => void)[] };
+  const state = { nowMs: 0, calls: 0, isBlocked: false, waiting: [] as (() => void)[] };
   const clock: Clock = {
     wallMs: () => state.nowMs,
     monotonicMs: () => state.nowMs,
@@ -63,6 +64,7 @@ async function serve(options: { publicUrl?: string; limits?: Partial<ListenerLim
       prefix: '/v1',
       app: api,
       forPrograms: true,
+      blocker: () => (state.isBlocked ? NO_CLUSTER : undefined),
       refusal: ({ status, error }) => new Response(error.reason, { status }),
     },
     { name: 'shop', prefix: '', app: pages },
@@ -244,4 +246,12 @@ describe('a connection', () => {
     const { send } = await serve({ limits: { idle: 620_000 } });
     expect((await send('/', { connection: 'keep-alive' })).headers['keep-alive']).toBe('timeout=620');
   });
+});
+
+it('refuses the requests of an application that cannot work, and only those', async () => {
+  const { send, state } = await serve();
+  state.isBlocked = true;
+  expect([(await send('/v1/private')).status, (await send('/')).status]).toEqual([503, 200]);
+  state.isBlocked = false;
+  expect((await send('/v1/private')).status).toBe(200);
 });

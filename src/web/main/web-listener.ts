@@ -51,6 +51,8 @@ export interface Mount {
   readonly app: Pick<Hono, 'fetch' | 'router'>;
   /** Set for the API. A change then needs no `Origin` header, and public responses may be served from the replay cache. */
   readonly forPrograms?: true;
+  /** Returns the refusal that every request gets while the application cannot work. */
+  readonly blocker?: () => Refusal | undefined;
   /** Renders a refusal in the application's own format. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
 }
@@ -181,7 +183,9 @@ export class WebListener {
     const url = withoutPrefix(toOriginForm(request), this.basePath);
     const mount = this.#mounts.find(({ prefix }) => url !== undefined && owns(prefix, url));
     const forPrograms = mount?.forPrograms === true;
-    const refusal = this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, forPrograms);
+    const refusal =
+      this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, forPrograms) ??
+      mount?.blocker?.();
     const isReplayable = forPrograms && method === 'GET' && !('if-none-match' in headers) && !this.#isClosing;
     const replay = isReplayable && refusal === undefined ? this.#replays.get(url ?? '') : undefined;
     if (mount !== undefined && replay !== undefined) {

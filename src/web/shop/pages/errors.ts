@@ -66,7 +66,10 @@ export async function refusalPage(
 ): Promise<Response> {
   const parts = LANGUAGES.map((language) => {
     const texts = TEXTS_IN[language];
-    const detail = cause === 'rate' || cause === 'busy' ? errorText(error, language) : texts.requestRefused;
+    const detail =
+      cause === 'rate' || cause === 'busy' || cause === 'cluster'
+        ? errorText(error, language)
+        : texts.requestRefused;
     return html`<p lang="${LOCALES[language].tag}">${detail} <a href="${basePath}/${language}/">${texts.buyTickets}</a></p>`;
   });
   const page = await html`<!doctype html>
