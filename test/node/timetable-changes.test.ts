@@ -1,5 +1,5 @@
 /** Tests importing and following a feed that changes, against whole nodes in the simulator. */
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { followOptions } from '../../src/cli/commands/timetable/follow.js';
@@ -163,6 +163,17 @@ describe('timetable import', () => {
     const ran = await importFeed(AMEND);
     expect([ran.code, ran.stdout]).toEqual([EXIT.refused, expect.stringContaining('amend it by hand')]);
     expect((await read(1)).planVersion).toBe(2);
+  });
+
+  it('reports no conflict with the work of staff if the feed has only renamed a station', async () => {
+    await importFeed();
+    await tickets.amend({ run: key(1), baseVersion: 1, reason: 'Broken door', removeCoaches: [4] });
+    const stops = join(feed, 'stops.txt');
+    writeFileSync(stops, readFileSync(stops, 'utf8').replace('Düsseldorf Hbf', 'Rheinufer'));
+    expect(await importJson(...AMEND)).toMatchObject({
+      overridden: [`west ICE1 ${DATE}`],
+      amend: { changes: [], skipped: [] },
+    });
   });
 
   it('skips a departed run and a change that the store refuses', async () => {

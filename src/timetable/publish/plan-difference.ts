@@ -31,7 +31,11 @@ export function compareRun(summary: RunSummary, run: RunDetail, plan: RunPlan): 
   // first published plan and the current plan. If an import has amended the run too, the plan that the staff started from is
   // unknown. The timetable is then assumed to be unchanged.
   const wasImportedAgain = run.amendments?.some(({ reason }) => reason === IMPORT_REASON) === true;
-  return wasImportedAgain || summary.publishedHash === planHash(plan) ? 'overridden' : 'differs';
+  // The hash covers the stations' names, so the timetable's stops are given the names under which they were published.
+  const stops = plan.stops.map((stop, at) => ({ ...stop, name: run.stops[at]?.name ?? stop.name }));
+  return wasImportedAgain || summary.publishedHash === planHash({ ...plan, stops })
+    ? 'overridden'
+    : 'differs';
 }
 
 /** A renamed station does not count as a difference, because its former name stays valid as an alias. */
