@@ -12,6 +12,13 @@ const NOW_MS = sampleNode('n1', []).wallClockMs;
 const ALL_SERVICES = ['orders', 'payments', 'notifications'];
 const noBank = { kind: 'provider-unreachable', cause: 'the bank does not respond', next: 'check it' };
 
+const lost = (node: string) => ({
+  kind: 'node-unreachable',
+  node,
+  cause: `${node} is lost`,
+  next: 'check it',
+});
+
 interface Scene {
   /** The directions in which nothing arrives, as `FROM>TO`. */
   readonly drops?: readonly string[];
@@ -150,11 +157,24 @@ describe('the first line of status', () => {
 
 describe('the service processes in status', () => {
   it('include the faults of a process that has lost every node, but not a process that has exited', async () => {
-    const fault = { kind: 'node-unreachable', cause: 'no node responds', next: 'check the network' };
-    const disconnected = { 's2:1': { faults: [fault] }, 's3:1': undefined };
+    const disconnected = { 's2:1': { faults: IDS.map(lost) }, 's3:1': undefined };
     const { found, json } = await statusIn({ services: { 's1:1': {} }, disconnected });
-    expect(found).toEqual(['node-unreachable s2:1']);
+    expect(found).toEqual(IDS.map(() => 'node-unreachable s2:1'));
     expect(json.availability).toMatchObject({ singlePointsOfFailure: ['s1:1'] });
+  });
+
+  it('include a process that has lost only the node that listed the services', async () => {
+    const { found, json } = await statusIn({
+      services: {},
+      disconnected: { 's1:1': { faults: [lost('n1')] } },
+    });
+    expect(found).toEqual(['node-unreachable s1:1']);
+    expect(json.availability).toMatchObject({ canBuy: 'yes' });
+  });
+
+  it('do not repeat that a node has stopped', async () => {
+    const { found } = await statusIn({ stopped: ['n3'], services: { 's1:1': { faults: [lost('n3')] } } });
+    expect(found).toEqual(['node-silent n3']);
   });
 
   it('get a note, and exit code 0, for a certificate that expires within 14 days', async () => {

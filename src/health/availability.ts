@@ -42,7 +42,7 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
   // Sales continue without the placement driver.
   const groups = view.groups.filter(({ group }) => group !== PLACEMENT_GROUP);
   const selling = groups.filter((group) => isSelling(group, network));
-  const pools = servicePools(view);
+  const pools = servicePools(view, network);
   const textFor = (texts: Readonly<Record<string, string>>): string | undefined =>
     problems.map(({ kind }) => texts[kind]).find((text) => text !== undefined);
 
@@ -77,12 +77,17 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
 }
 
 /** Returns, for each service that a sale needs, the addresses of the processes that provide it now. */
-function servicePools(view: SalesView): string[][] {
+function servicePools(view: SalesView, network: Network): string[][] {
   if (!needsServices(view)) return [];
+  const running = view.nodes.map(({ node }) => node.nodeId).filter((nodeId) => network.isRunning(nodeId));
+  const reachesNode = ({ status }: ServiceView): boolean =>
+    running.some((nodeId) => !status?.faults?.some(({ node }) => node === nodeId));
   const works = ({ status }: ServiceView, name: string): boolean =>
     status?.services.includes(name) === true && !status.faults?.some(({ kind }) => DISABLING.includes(kind));
   return ['orders', 'payments'].map((name) =>
-    view.services.filter((service) => works(service, name)).map(({ address }) => address),
+    view.services
+      .filter((service) => works(service, name) && reachesNode(service))
+      .map(({ address }) => address),
   );
 }
 

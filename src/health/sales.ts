@@ -17,14 +17,12 @@ import {
   expiringCertificates,
   isMissing,
   isServed,
-  type ServiceView,
   serviceProblems,
+  withoutStoppedNodes,
 } from './services.js';
 import { findSuspended, suspensionProblems } from './suspended-runs.js';
 
 export interface SalesView extends OutboxView {
-  /** The service processes that are running, but that no node lists any more. */
-  readonly disconnected?: readonly ServiceView[];
   /** Undefined if the lines could not be read. */
   readonly lines: readonly Line[] | undefined;
   /** Why no run can be bought, or the error that ended the search. Undefined if a run can be bought. */
@@ -44,12 +42,13 @@ export async function viewSales(
   { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
 ): Promise<SalesView> {
   const call = { timeoutMs };
-  const [services, disconnected, givenUp] = await Promise.all([
+  const [listed, disconnected, givenUp] = await Promise.all([
     askServices(client, view.cluster.services, call),
     askDisconnected(client, view, call),
     askGivenUp(client, view, call),
   ]);
-  const known = { ...view, services, disconnected, givenUp };
+  const services = [...listed, ...disconnected].map((each) => withoutStoppedNodes(each, view));
+  const known = { ...view, services, givenUp };
   let lines: readonly Line[] | undefined;
   try {
     lines = await client.tickets.lines(call);
@@ -82,7 +81,7 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
 
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
-  ...serviceProblems([...view.services, ...(view.disconnected ?? [])]),
+  ...serviceProblems(view.services),
   ...expiringCertificates(view.services, clusterTimeMs(view)),
   ...timetableProblems(view),
   ...ambiguousProblems(view.ambiguous),

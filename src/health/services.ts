@@ -4,6 +4,7 @@ import { DAY_MS } from '../proto/dates.js';
 import { escapeControlsInLines } from '../text/escape.js';
 import { plural } from '../text/format.js';
 import { CERTIFICATE_DAYS, type ClusterView, NODE_TIMEOUT_MS } from './cluster-view.js';
+import { Network } from './network.js';
 import type { FaultKind, Problem } from './problem.js';
 
 export interface ServiceView {
@@ -43,6 +44,15 @@ export async function askDisconnected(
   const addresses = new Set(nodes.flatMap(({ status }) => status?.disconnectedServices ?? []));
   const absent = [...addresses].filter((address) => !cluster.services.includes(address));
   return (await askServices(client, absent, call)).filter(({ status }) => status !== undefined);
+}
+
+/** Removes a process's reports that it cannot reach a node that has stopped, because the node itself is reported. */
+export function withoutStoppedNodes(service: ServiceView, view: ClusterView): ServiceView {
+  const { status } = service;
+  if (status?.faults === undefined) return service;
+  const network = new Network(view);
+  const faults = status.faults.filter(({ node }) => node === undefined || network.isRunning(node));
+  return { ...service, status: { ...status, faults } };
 }
 
 /** Whether a process that responded runs the service. */
