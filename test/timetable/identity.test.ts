@@ -1,10 +1,14 @@
 /** Tests that trains, stations and lines keep their published identity when a feed changes. */
+
+import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { renderTally, unpublishedAdvice } from '../../src/cli/commands/timetable/import-report.js';
+import { runWith } from '../../src/cli/testing/fakes.js';
 import { ambiguousProblems, findAmbiguous } from '../../src/health/ambiguous-trains.js';
+import { EXIT } from '../../src/proto/exit-codes.js';
 import type { Tally } from '../../src/timetable/publish/tally.js';
-import { DEFAULTS } from '../../src/timetable/testing/feeds.js';
-import { type Feed, RailwayInMemory, type Trip } from './railway-in-memory.js';
+import { DEFAULTS, writeFeed } from '../../src/timetable/testing/feeds.js';
+import { type Feed, filesOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
 const NEXT_WEEK = '2026-12-08';
 const EARLY = 'A 480, B 500, C 520';
@@ -223,6 +227,34 @@ describe('an ambiguous train', () => {
     railway.amend(decided);
     expect(outcome(await railway.import(after))).toBe('t1 missing');
     expect(railway.keys.size).toBe(0);
+  });
+
+  it('makes the import exit with 1 until --match names it', async () => {
+    const { tickets, kv } = (await railwayWith(before)).client;
+    const client = { tickets, kv };
+    const path = writeFeed(filesOf(after));
+    const args = [
+      'timetable',
+      'import',
+      path,
+      '--from',
+      DEFAULTS.from,
+      '--layout',
+      'examples/layouts/one-class.yaml',
+      '-o',
+      'json',
+    ];
+    const held = await runWith(args, client);
+    expect([held.code, JSON.parse(held.stdout)]).toMatchObject([
+      EXIT.refused,
+      { published: 0, ambiguous: [{ run: { train: 'u1' }, candidates: { length: 2 } }] },
+    ]);
+    expect((await runWith([...args, '--match', 'u9=t1'], client)).code).toBe(EXIT.usage);
+    expect(JSON.parse((await runWith([...args, '--match', 'u1=new'], client)).stdout)).toMatchObject({
+      published: 1,
+      ambiguous: [],
+    });
+    rmSync(path, { recursive: true });
   });
 
   it('is published once it is declared new', async () => {
