@@ -7,7 +7,7 @@ groups:
       # These kinds are reported only after some seconds without contact, so the alert does not wait any longer.
       - alert: RailkvNetworkFault
         expr: >-
-          max without (instance) (railkv_problems{kind=~"node-isolated|network-partition|provider-unreachable"}) > 0
+          max without (instance) (railkv_problems{kind=~"node-isolated|network-partition|node-unreachable|provider-unreachable"}) > 0
         labels: { severity: critical }
         annotations:
           summary: 'The cluster has {{ $value }} network faults of the kind {{ $labels.kind }}.'
@@ -15,7 +15,7 @@ groups:
 
       - alert: RailkvProblem
         expr: >-
-          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|provider-unreachable|cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
+          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
