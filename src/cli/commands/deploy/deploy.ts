@@ -170,7 +170,7 @@ function humanOf(
       ...describe(machine, machine.added.includes('machine.json')),
       ...machine.firstStarts.map(
         ({ node, by, untilMs }) =>
-          `    ${node} can ${by === 'join' ? 'join the cluster' : 'start from its initial data'} once, until ${isoIn(timezone, untilMs)}`,
+          `    if ${node} has never run, it can ${by === 'join' ? 'join the cluster' : 'start from its initial data'} until ${isoIn(timezone, untilMs)}`,
       ),
     ]),
     ...removedMachines.map((name) => `  machines/${name}: removed; stop the units on that machine yourself`),

@@ -106,7 +106,7 @@ describe('railkv install', () => {
       clusterId,
       nodes: [{ nodeId: 'n1', clientAddress: addresses[1] }],
     } as unknown as Cluster;
-    const peers = [{ nodeId: 'n2', heard: true, silentMs: 60_000, clockOffsetMs: 0 }];
+    const peers = [{ nodeId: 'n2', heard: false, silentMs: 60_000, clockOffsetMs: 0 }];
     const apis = {
       cluster: { describe: async () => cluster, nodeStatus: async () => sampleNode('n1', [], { peers }) },
     };

@@ -101,7 +101,8 @@ function clusterOf(host: CliHost, folder: string): InstallOptions['cluster'] {
         const asked = cluster.nodes.find(({ clientAddress }) => clientAddress === seed);
         if (cluster.clusterId !== clusterId || asked === undefined) return false;
         const { peers } = await client.cluster.nodeStatus(asked.nodeId, call);
-        return peers.some(({ nodeId, heard }) => nodeId === id && heard);
+        // `heard` is false once a peer has fallen silent, but `silentMs` stays 0 only for a peer that was never heard.
+        return peers.some(({ nodeId, heard, silentMs }) => nodeId === id && (heard || silentMs > 0));
       } finally {
         await client.close();
       }
