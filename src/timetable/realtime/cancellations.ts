@@ -2,14 +2,17 @@
  * The two stages of a cancellation that a realtime feed reports. Feeds often take a cancellation back, and a refund cannot be undone,
  * so the run is first only suspended. It is cancelled once it should have arrived and the feed has not taken the cancellation back.
  * The suspension is stored in the run, so a restart of the follower changes nothing.
+ *
+ * A through train that is cancelled only in its middle is suspended too, because dropping stops cannot end the journeys across that
+ * gap. Only a person cancels such a run, because its other passengers travel.
  */
-import type { RunDetail, RunKey } from '../../client/index.js';
+import type { RunDetail, RunKey, StopTime } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { RailkvError } from '../../proto/errors.js';
 import { expectedAt } from '../../proto/expected-times.js';
 import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { isServed } from '../publish/plan-difference.js';
-import { nameOf } from './run-states.js';
+import { nameOf, type RunState } from './run-states.js';
 import type { RunChange, Tickets } from './run-updates.js';
 
 /** A suspended run is cancelled this long after its last expected arrival. */
@@ -20,6 +23,10 @@ const CONCURRENCY = 8;
 /** The reason that passengers are given. */
 const CANCELLED_REASON = 'The railway has cancelled this train';
 const SUSPENDED_REASON = "The railway's realtime information lists this train as cancelled";
+/** The start of the reason for a gap. It is stored with the run, and marks the suspension as one for a gap, so it must not be reworded. */
+const GAP_REASON = 'The train is cancelled only from ';
+
+const isForGap = ({ suspension }: RunDetail): boolean => suspension?.reason.startsWith(GAP_REASON) === true;
 
 interface Pending {
   readonly run: RunKey;
@@ -51,7 +58,7 @@ export const cancellation = (tickets: Tickets, run: RunDetail): RunChange => ({
       run: run.run,
       baseVersion: run.planVersion,
       reason: CANCELLED_REASON,
-      sinceMs: run.suspension?.sinceMs ?? effectiveMs(run),
+      sinceMs: (isForGap(run) ? undefined : run.suspension?.sinceMs) ?? effectiveMs(run),
     }),
 });
 
@@ -89,11 +96,30 @@ export class PendingCancellations {
   }
 
   /** Ends the suspension of a run that the feed shows as running. @returns whether the run was suspended */
-  async takeBack(tickets: Tickets, key: RunKey): Promise<boolean> {
-    const { suspension, suspensionLifted } = await tickets.run(key, { read: 'linearizable' });
+  async takeBack(tickets: Tickets, { planned: { run: key }, mayHaveGap }: RunState): Promise<boolean> {
+    const run = await tickets.run(key, { read: 'linearizable' });
+    const { suspension, suspensionLifted } = run;
+    if (mayHaveGap && (isForGap(run) || suspensionLifted)) return false;
     if (suspension ?? suspensionLifted) await tickets.resumeRun(key);
     this.forget(key);
     return suspension !== undefined;
+  }
+
+  /** Returns the suspension of a run with a gap, unless it has one already or no journey leads across the gap. */
+  suspendingForGap(tickets: Tickets, run: RunDetail, { planned, gap }: RunState): RunChange | undefined {
+    const [from, to] = gap === undefined ? [] : [planned.stops[gap.from], planned.stops[gap.to]];
+    if (from === undefined || to === undefined || run.suspension || run.suspensionLifted) return undefined;
+    const indexOf = ({ station }: StopTime): number =>
+      run.stops.findIndex((stop) => stop.station === station);
+    const isCrossed =
+      run.stops.some(({ boarding }, at) => boarding !== 'none' && at <= indexOf(from)) &&
+      run.stops.some(({ alighting }, at) => alighting !== 'none' && at >= indexOf(to));
+    const reason = `${GAP_REASON}${from.name} to ${to.name}`;
+    const make = async (): Promise<void> => {
+      await tickets.suspendRun({ run: run.run, reason, sinceMs: run.dayStartMs + 1000 * from.departureS });
+      this.#pending.set(nameOf(run.run), { run: run.run });
+    };
+    return isCrossed ? { change: 'suspended', make } : undefined;
   }
 
   /**
@@ -101,7 +127,10 @@ export class PendingCancellations {
    * @param suspends whether the present snapshot is a reason to suspend the run
    */
   nextStage(tickets: Tickets, run: RunDetail, suspends: boolean, nowMs: number): RunChange | undefined {
-    const { run: key, suspension, suspensionLifted } = run;
+    const { run: key, suspensionLifted } = run;
+    // The suspension for a gap is never confirmed. It is replaced if the feed cancels the whole run.
+    if (isForGap(run) && !suspends) return undefined;
+    const suspension = isForGap(run) ? undefined : run.suspension;
     const name = nameOf(key);
     const unstoredMs = this.#pending.get(name)?.unstoredMs;
     if (suspension ?? suspensionLifted)
@@ -113,6 +142,7 @@ export class PendingCancellations {
     if (suspension !== undefined || (!suspends && unstoredMs === undefined)) return undefined;
     const make = async (): Promise<void> => {
       try {
+        if (isForGap(run)) await tickets.resumeRun(key);
         await tickets.suspendRun({ run: key, reason: SUSPENDED_REASON, sinceMs: effectiveMs(run) });
         this.#pending.set(name, { run: key });
       } catch (error) {

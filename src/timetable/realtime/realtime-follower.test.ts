@@ -14,7 +14,9 @@ const { FeedMessage } = bindings.transit_realtime;
 const MINUTE = 60_000;
 /** 07:00 in the feed's time zone. Every train leaves Köln at 08:00. */
 const START_MS = Date.parse('2026-12-01T06:00Z');
-const TRIPS = Array.from({ length: 40 }, (_, at) => at);
+const TRIPS = Array.from({ length: 39 }, (_, at) => at);
+/** The trips of the last train, which is a through train with one trip between each two stops. */
+const PARTS = [50, 51, 52];
 
 let index: TripIndex;
 beforeAll(async () => {
@@ -27,8 +29,15 @@ beforeAll(async () => {
   const files = {
     'stops.txt':
       'stop_id,stop_name,location_type,parent_station\nK,Köln,,\nD,Düsseldorf,1,\nD1,Düsseldorf,0,D\nH,Hannover,,\nB,Berlin,,\n',
-    'trips.txt': `route_id,service_id,trip_id,trip_short_name\n${TRIPS.map((at) => `west,daily,t${at},ICE${at}\n`).join('')}`,
-    'stop_times.txt': stopTimes(...TRIPS.flatMap(calls)),
+    'trips.txt': `route_id,service_id,trip_id,trip_short_name\n${TRIPS.map((at) => `west,daily,t${at},ICE${at}\n`).join('')}${PARTS.map((at) => `west,daily,t${at},IC1\n`).join('')}`,
+    'stop_times.txt': stopTimes(
+      ...TRIPS.flatMap(calls),
+      ...PARTS.flatMap((id, at) =>
+        calls(id)
+          .slice(at, at + 2)
+          .map((row) => row.replace('8:22', '8:20')),
+      ),
+    ),
   };
   index = new TripIndex(await planOf(files, { days: 2 }));
 });
@@ -363,6 +372,81 @@ describe('a cancellation', () => {
     expect(railway.writes).toBe(0);
     railway.nowMs = CONFIRMED_MS;
     expect(changes(await railway.poll([]))).toEqual(['cancelled']);
+  });
+});
+
+describe('the forms in which feeds cancel a trip', () => {
+  const SKIPS_ALL = stopping(
+    ...[1, 5, 7, 9].map((stopSequence) => ({ stopSequence, scheduleRelationship: 1 })),
+  );
+  const cancelledWith = (descriptor: rt.ITripDescriptor) =>
+    trip(0, {}, { scheduleRelationship: 3, ...descriptor });
+
+  it.each<[string, rt.ITripUpdate[], boolean]>([
+    ['the same update twice', [cancelled(0), cancelled(0)], true],
+    ['every stop skipped', [SKIPS_ALL], true],
+    ['the start time of the trip', [cancelledWith({ startTime: '08:01:00' })], true],
+    ['the start time of another train', [cancelledWith({ startTime: '09:00:00' })], false],
+    ['no date', [cancelledWith({ startDate: null })], true],
+  ])('%s', async (_, updates, isSuspended) => {
+    const railway = new Railway();
+    await railway.repeat(40, updates);
+    expect([railway.first.suspension !== undefined, railway.writes]).toEqual([
+      isSuspended,
+      Number(isSuspended),
+    ]);
+  });
+
+  it('an update without a date does not cancel a train that arrived hours ago', async () => {
+    const railway = new Railway();
+    railway.nowMs += 8 * 60 * MINUTE;
+    await railway.repeat(40, [cancelledWith({ startDate: null })]);
+    expect(railway.writes).toBe(0);
+  });
+
+  it.each<[string, rt.ITripUpdate[]]>([
+    ['two updates that differ in their delays', [trip(0, { delay: 60 }), trip(0, { delay: 120 })]],
+    ['a replacement of its stop times', [trip(0, { delay: 600 }, { scheduleRelationship: 5 })]],
+  ])('%s take a cancellation back', async (_, updates) => {
+    const railway = new Railway();
+    await railway.poll([cancelled(0)]);
+    await railway.poll(updates);
+    expect([railway.first.suspension, railway.delays]).toEqual([undefined, undefined]);
+  });
+});
+
+describe('a cancelled trip in the middle of a through train', () => {
+  const through = ({ runs }: Railway): RunDetail =>
+    [...runs.values()].find(({ run }) => run.train === 'IC1')!;
+
+  it('suspends the run, and leaves the decision to a person, also after a restart', async () => {
+    const railway = new Railway();
+    await railway.repeat(40, [cancelled(51)]);
+    railway.follower = railway.start();
+    await railway.poll([trip(50), cancelled(51), trip(52)]);
+    await railway.poll([trip(52)]);
+    railway.nowMs += 600 * MINUTE;
+    await railway.poll([]);
+    expect(through(railway).suspension?.reason).toMatch(/from Düsseldorf to Hannover$/);
+    expect(railway.writes).toBe(1);
+    await railway.poll([trip(51)]);
+    expect(through(railway).suspension).toBeUndefined();
+  });
+
+  it('ends in a cancellation if the feed cancels the other trips too', async () => {
+    const railway = new Railway();
+    await railway.poll([cancelled(51)]);
+    await railway.poll(PARTS.map(cancelled));
+    railway.nowMs += 600 * MINUTE;
+    await railway.poll([]);
+    expect(through(railway).cancelled).toBe(true);
+  });
+
+  it('does not suspend a run that has lost the stops before it', async () => {
+    const railway = new Railway();
+    await railway.repeat(40, [cancelled(50), cancelled(51)]);
+    await railway.poll([cancelled(51), trip(52)]);
+    expect([through(railway).suspension, railway.writes]).toEqual([undefined, 1]);
   });
 });
 

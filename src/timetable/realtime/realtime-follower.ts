@@ -94,18 +94,18 @@ export class RealtimeFollower {
     // A feed drops each trip once it is over, which does not take back the cancellation of a whole through train.
     for (const [name, { planned, mayBeCancelled }] of states)
       if (mayBeCancelled && this.#pending.has(planned.run)) states.delete(name);
-    const running = [...states.values()]
-      .filter(({ cancelled }) => !cancelled)
-      .map(({ planned }) => planned.run);
-    const takenBack = running.filter((run) => this.#pending.has(run));
-    await inParallel(takenBack, CONCURRENCY, (run) =>
-      this.#onRun(run, round, async () => {
-        if (await this.#pending.takeBack(tickets, run)) round.applied.push({ run, change: 'resumed' });
-      }),
+    const running = [...states.values()].filter(
+      ({ cancelled, planned }) => !cancelled && this.#pending.has(planned.run),
     );
+    await inParallel(running, CONCURRENCY, (state) => {
+      const { run } = state.planned;
+      return this.#onRun(run, round, async () => {
+        if (await this.#pending.takeBack(tickets, state)) round.applied.push({ run, change: 'resumed' });
+      });
+    });
     // A run that could not be resumed is left out, because the feed's last word on it is not CANCELED.
     const awaited = this.#pending.runs.filter((run) => states.get(nameOf(run))?.cancelled !== false);
-    const listed = [...states.values()].filter((state) => disruptionsOf(state).length > 0);
+    const listed = [...states.values()].filter((state) => disruptionsOf(state).length > 0 || state.gap);
     const disrupted = new Map(
       [...awaited, ...listed.map(({ planned }) => planned.run)].map((run) => [nameOf(run), run]),
     );
@@ -203,13 +203,21 @@ export class RealtimeFollower {
   ): Promise<RunChange | undefined> {
     const [state, due] = [day.states.get(nameOf(key)), day.due.get(nameOf(key))];
     const suspends = this.amends && !this.cancelsEarly && state?.cancelled === true;
-    if (due === undefined && !suspends && (state?.cancelled === false || !this.#pending.has(key))) {
+    if (
+      due === undefined &&
+      !suspends &&
+      !state?.gap &&
+      (state?.cancelled === false || !this.#pending.has(key))
+    ) {
       round.waiting += 1;
       return undefined;
     }
     const run = await tickets.run(key, { read: 'linearizable' });
-    if (state?.cancelled === false)
-      return due && !run.cancelled ? droppingStops(tickets, run, state, due) : undefined;
+    if (state?.cancelled === false) {
+      if (run.cancelled) return undefined;
+      const dropping = due && droppingStops(tickets, run, state, due);
+      return dropping ?? this.#pending.suspendingForGap(tickets, run, state);
+    }
     const next = this.amends ? this.#pending.nextStage(tickets, run, suspends, day.nowMs) : undefined;
     if (run.cancelled || run.suspensionLifted) return undefined;
     if (due !== undefined && !suspends) return cancellation(tickets, run);

@@ -2,9 +2,11 @@
  * Maps trip updates to runs and stop indexes through the static feed, because the cluster knows no trip_id and no stop_sequence. An update
  * that does not identify exactly one run or stop is left out, because a wrong guess could cancel the wrong tickets.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { RunKey } from '../../client/index.js';
 import { DELAY_S_MAX } from '../../proto/run-limits.js';
 import { groupBy } from '../group-by.js';
+import { NEAR_S } from '../match/likeness.js';
 import { gtfsTime } from '../service-day.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
 import { matchStops, only } from './stop-matching.js';
@@ -17,6 +19,10 @@ export interface RunState {
   readonly cancelled: boolean;
   /** True for a through train of which the feed cancels some trips and does not mention the others. */
   readonly mayBeCancelled?: boolean;
+  /** For a through train that is cancelled only between two sections that run, the indexes of the stops at the ends of that gap. */
+  readonly gap?: { readonly from: number; readonly to: number } | undefined;
+  /** True for a through train that has a gap, or of which the feed does not mention a trip in the middle. */
+  readonly mayHaveGap?: boolean;
   /** For a through train, how many trip updates the state combines. */
   readonly updates?: number;
   /** The indexes of the skipped stops. */
@@ -36,6 +42,9 @@ export interface RunState {
  * ago.
  */
 const UNDATED_MARGIN_MS = 6 * 3_600_000;
+/** A cancellation without a start_date has a shorter margin after the arrival, because it may be meant for the next day's train. */
+const UNDATED_CANCELLED_MS = 3_600_000;
+const DAY_S = 86_400;
 
 export const nameOf = ({ line, train, date }: RunKey): string => `${line}/${train}/${date}`;
 
@@ -58,11 +67,11 @@ export class TripIndex {
     );
   }
 
-  /** @returns the states by the name of their run. A trip with several updates is left out, because they may contradict each other. */
+  /** @returns the states by the name of their run. */
   statesOf(updates: readonly TripUpdate[], nowMs: number): Map<string, RunState> {
     const byTrip = groupBy(updates, (update) => [this.#tripOf(update, nowMs)]);
     const stateOf = (trip: PlannedTrip): RunState | undefined => {
-      const update = only(byTrip.get(trip) ?? []);
+      const update = agreedUpdate(byTrip.get(trip) ?? []);
       return update && this.#stateOf(ownSection(trip), update);
     };
     const states = new Map<string, RunState>();
@@ -74,17 +83,24 @@ export class TripIndex {
         const first = each.part?.first ?? 0;
         return { first, last: first + each.sequences.length - 1, state: stateOf(each) };
       });
-      states.set(name, parts === undefined ? state : joinStates(trip.planned, parts));
+      states.set(name, cancelledIfAllSkipped(parts === undefined ? state : joinStates(trip.planned, parts)));
     }
     return states;
   }
 
   #tripOf({ tripId, startDate, startTime, status }: TripUpdate, nowMs: number): PlannedTrip | undefined {
     if (status === 'other') return undefined;
+    const afterMs = status === 'cancelled' ? UNDATED_CANCELLED_MS : UNDATED_MARGIN_MS;
     const isOfDate = ({ feedDate, planned }: PlannedTrip): boolean =>
-      startDate === '' ? isNear(planned, nowMs) : feedDate.replaceAll('-', '') === startDate;
-    const isOfTime = ({ repeated, planned }: PlannedTrip): boolean =>
-      !repeated || planned.stops[0]?.departureS === gtfsTime(startTime);
+      startDate === '' ? isNear(planned, nowMs, afterMs) : feedDate.replaceAll('-', '') === startDate;
+    const startS = gtfsTime(startTime);
+    const isOfTime = ({ repeated, planned, part }: PlannedTrip): boolean => {
+      const departureS = planned.stops[part?.first ?? 0]?.departureS ?? 0;
+      if (repeated) return departureS === startS;
+      // A cancellation with another start time is meant for an extra train with this trip_id, or for another version of the static feed.
+      const apartS = Math.abs(departureS - (startS ?? departureS)) % DAY_S;
+      return status !== 'cancelled' || Math.min(apartS, DAY_S - apartS) <= NEAR_S;
+    };
     return only((this.#byId.get(tripId) ?? []).filter((trip) => isOfDate(trip) && isOfTime(trip)));
   }
 
@@ -126,10 +142,23 @@ export class TripIndex {
   }
 }
 
-function isNear({ stops, dayStartMs }: PlannedRun, nowMs: number): boolean {
+/** Combines the updates of one trip. It returns undefined if they disagree on whether the trip runs, and keeps no details that differ. */
+function agreedUpdate([first, ...others]: readonly TripUpdate[]): TripUpdate | undefined {
+  if (first === undefined || others.some(({ status }) => status !== first.status)) return undefined;
+  const isRepeated = others.every((other) => isDeepStrictEqual(other, first));
+  return isRepeated ? first : { ...first, delayS: undefined, stops: [] };
+}
+
+/** Some feeds cancel a trip by skipping all its stops. That gets the same reversible first stage as CANCELED. */
+const cancelledIfAllSkipped = (state: RunState): RunState =>
+  state.skipped.length < state.planned.stops.length
+    ? state
+    : { ...state, cancelled: true, skipped: [], delaysS: [] };
+
+function isNear({ stops, dayStartMs }: PlannedRun, nowMs: number, afterMs: number): boolean {
   const departureMs = dayStartMs + 1000 * (stops[0]?.departureS ?? 0);
   const arrivalMs = dayStartMs + 1000 * (stops.at(-1)?.arrivalS ?? 0);
-  return nowMs >= departureMs - UNDATED_MARGIN_MS && nowMs <= arrivalMs + UNDATED_MARGIN_MS;
+  return nowMs >= departureMs - UNDATED_MARGIN_MS && nowMs <= arrivalMs + afterMs;
 }
 
 const delayOf = (event: StopEvent | undefined, plannedMs: number): number | undefined =>
@@ -185,10 +214,18 @@ function joinStates(planned: PlannedRun, unordered: readonly PartState[]): RunSt
     delaysS.push(source?.state?.delaysS[event - 2 * source.first] ?? passedOn);
     if (source !== ordered[0] || source?.state?.inferred.has(event - 2 * source.first)) inferred.add(event);
   }
+  const runsOn = [...planned.stops.keys()].map((stop) =>
+    serving(stop).some(({ last, state }) => stop < last && !state?.cancelled),
+  );
+  const from = runsOn.indexOf(false, runsOn.indexOf(true));
+  const to = runsOn.indexOf(true, from);
+  const gap = from > 0 && to > 0 ? { from, to } : undefined;
   return {
     planned,
     cancelled,
-    mayBeCancelled: !cancelled && states.every((state) => state.cancelled),
+    mayBeCancelled: !cancelled && gap === undefined && states.every((state) => state.cancelled),
+    gap,
+    mayHaveGap: gap !== undefined || parts.slice(1, -1).some(({ state }) => state === undefined),
     updates: states.length,
     skipped: cancelled
       ? []

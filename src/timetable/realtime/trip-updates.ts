@@ -28,7 +28,7 @@ export interface TripUpdate {
   readonly startDate: string;
   /** The first departure as HH:MM:SS, or empty. */
   readonly startTime: string;
-  /** `other` is an added, duplicated, replacement or unscheduled trip, which has no published run. */
+  /** `other` is an added, duplicated or unscheduled trip, which has no published run. */
   readonly status: 'scheduled' | 'cancelled' | 'other';
   /** The delay of the whole trip, which applies up to the first stop that has its own prediction. */
   readonly delayS: number | undefined;
@@ -41,6 +41,8 @@ export interface FeedSnapshot {
   readonly trips: readonly TripUpdate[];
 }
 
+/** A replacement shows that its trip runs. Its stops and delays are not used, because they refer to stop times of its own. */
+const REPLACEMENT = 5;
 /**
  * The status for each value of the GTFS-Realtime enum ScheduleRelationship. The keys are numbers, because the bindings for
  * Node.js 20 decode DELETED (7) but have no name for it.
@@ -48,6 +50,7 @@ export interface FeedSnapshot {
 const TRIP_STATUS: Readonly<Record<number, TripUpdate['status']>> = {
   0: 'scheduled',
   3: 'cancelled',
+  [REPLACEMENT]: 'scheduled',
   7: 'cancelled',
 };
 const STOP_STATUS: Readonly<Record<number, StopUpdate['status']>> = { 0: 'served', 1: 'skipped' };
@@ -94,13 +97,14 @@ const given = <T extends object, K extends keyof T>(message: T, field: K): NonNu
 
 function tripFrom(update: rt.ITripUpdate): TripUpdate {
   const { tripId, startDate, startTime, scheduleRelationship } = update.trip;
+  const isReplaced = Number(scheduleRelationship) === REPLACEMENT;
   return {
     tripId: tripId ?? '',
     startDate: startDate ?? '',
     startTime: startTime ?? '',
     status: TRIP_STATUS[scheduleRelationship ?? 0] ?? 'other',
-    delayS: given(update, 'delay'),
-    stops: (update.stopTimeUpdate ?? []).map((stop) => ({
+    delayS: isReplaced ? undefined : given(update, 'delay'),
+    stops: (isReplaced ? [] : (update.stopTimeUpdate ?? [])).map((stop) => ({
       sequence: given(stop, 'stopSequence'),
       stopId: stop.stopId ?? '',
       status: STOP_STATUS[stop.scheduleRelationship ?? 0] ?? 'unknown',
