@@ -11,7 +11,7 @@
 #
 # `rules` assigns layouts to trains. The first matching rule applies, and a train that matches no rule is not published:
 #   trains   train number patterns, where * matches any text and ? one character. C2909/C2912 matches if either number does.
-#   lines    line ids
+#   lines    line ids, as they are published
 #   routes   route_id values of the timetable
 #   layout   the name of the layout
 # A rule without trains, lines or routes matches every train. An import warns of any other rule that applies to no train.

@@ -15,7 +15,7 @@ import { checkPeriod } from './feed-period.js';
 import { openFeed } from './feed-source.js';
 import { Findings, TimetableError } from './finding.js';
 import { groupBy } from './group-by.js';
-import type { SeatLayout } from './layout/seat-layouts.js';
+import { ANY_LAYOUT, type LayoutQuery, type SeatLayout } from './layout/seat-layouts.js';
 import { RefusalList } from './refusal-list.js';
 import { readAgencies, readRoutes } from './routes.js';
 import { displayName, lengthProblem, limitProblem } from './run-limits.js';
@@ -61,7 +61,6 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const routes = await readRoutes(feed, agencies, columns, findings);
     const calendar = await readCalendar(feed, from, options.days, findings);
     await checkPeriod(feed, from, addDays(from, options.days - 1), findings);
-    checkLines(options.lines, new Set(trainLines?.all() ?? [...routes.values()].map((route) => route.line)));
     const modes = new Set<Mode>(options.modes ?? ['rail']);
     const trips = await readTrips({
       feed,
@@ -77,8 +76,9 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
     const lines = new Set(
       trainLines?.all() ?? [...routes.values()].filter(({ mode }) => modes.has(mode)).map(({ line }) => line),
     );
-    return new Planner({
+    const input: PlannerInput = {
       options,
+      lineIds: new Map(),
       findings,
       calendar,
       stations,
@@ -89,15 +89,34 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
       as,
       timezone,
       today,
-    }).plan();
+    };
+    const lineIds = await lineIdsOf(input);
+    const all = trainLines?.all() ?? [...routes.values()].map((route) => route.line);
+    const selected = options.lines && selectLines(options.lines, new Set(all), lineIds);
+    return new Planner({ ...input, lineIds, options: { ...options, lines: selected } }).plan();
   } finally {
     feed.close();
   }
 }
 
-function checkLines(asked: readonly string[] | undefined, known: ReadonlySet<string>): void {
-  const unknown = asked?.filter((line) => !known.has(line)) ?? [];
-  if (unknown.length === 0) return;
+/** Finds the published ids of the feed's lines, if an option or a layout rule names lines. */
+async function lineIdsOf(input: PlannerInput): Promise<PlannerInput['lineIds']> {
+  const { lines, layouts, published } = input.options;
+  if (published === undefined || (lines === undefined && !layouts.namesLines)) return new Map();
+  const options = { ...input.options, lines: undefined, layouts: ANY_LAYOUT };
+  return (await published(new Planner({ ...input, options, findings: new Findings() }).plan())).lines;
+}
+
+/** @returns the ids in the feed of the lines that are asked for */
+function selectLines(
+  asked: readonly string[],
+  all: ReadonlySet<string>,
+  lineIds: PlannerInput['lineIds'],
+): string[] {
+  const idsOf = (line: string): readonly string[] => lineIds.get(line) ?? [line];
+  const known = new Set([...all].flatMap(idsOf));
+  const unknown = asked.filter((line) => !known.has(line));
+  if (unknown.length === 0) return [...all].filter((line) => idsOf(line).some((id) => asked.includes(id)));
   const some = [...known].sort().slice(0, 10).join(', ');
   throw new TimetableError(
     `the timetable has no line ${unknown.join(', ')}; it has ${known.size}, such as ${some}`,
@@ -106,6 +125,8 @@ function checkLines(asked: readonly string[] | undefined, known: ReadonlySet<str
 
 interface PlannerInput {
   readonly options: TimetableOptions;
+  /** The ids by which the user names a line, if they may differ from its id in the feed. */
+  readonly lineIds: ReadonlyMap<string, readonly string[]>;
   readonly findings: Findings;
   readonly calendar: Calendar;
   /** By stop_id. */
@@ -160,7 +181,7 @@ class Planner {
   }
 
   plan(): TimetablePlan {
-    const { options, findings, timezone } = this.#input;
+    const { options, findings, timezone, lineIds } = this.#input;
     const wanted = options.lines === undefined ? undefined : new Set(options.lines);
     this.#placeTrains(wanted);
     for (const date of this.#dates) this.#nameRunsOf(date);
@@ -182,7 +203,7 @@ class Planner {
           const whole = { planned: plan(each), id, number, feedDate, repeated, sequences };
           if (parts === undefined) yield whole;
           for (const { trip, first } of parts ?? []) {
-            const layout = options.layouts.layoutOf(layoutKey(trip)) ?? each.layout;
+            const layout = options.layouts.layoutOf(layoutKey(trip, lineIds)) ?? each.layout;
             const part = { first, alone: plan({ trip, layout, train: trip.train }), number: trip.number };
             yield { ...whole, id: trip.id, sequences: trip.sequences, part };
           }
@@ -258,7 +279,7 @@ class Planner {
       );
     const problem = trip.problem ?? limitProblem(trip, this.#input.options.railway);
     if (problem !== undefined) return refuse(problem);
-    const layout = this.#input.options.layouts.layoutOf(layoutKey(trip));
+    const layout = this.#input.options.layouts.layoutOf(layoutKey(trip, this.#input.lineIds));
     if (layout !== undefined) return { trip, layout };
     const message = `no rule of the layout file fits train ${trip.train} of line ${trip.route.line}`;
     return refuse({ reason: 'NO_LAYOUT', file: 'trips.txt', fileLine: trip.fileLine, message });
@@ -267,7 +288,7 @@ class Planner {
   #nameRunsOf(date: { date: string; planned: Planned[]; runs: readonly Named[] }): void {
     const { named, twice } = nameRuns(date.planned);
     for (const { trip, as } of twice) {
-      const message = `trip ${as.id} (trips.txt:${as.fileLine}) is the same train on ${date.date}: same number, stations and times`;
+      const message = `trip ${as.id} (trips.txt:${as.fileLine}) is the same train on ${date.date}: same ${trip.number === '' ? '' : 'number, '}stations and times`;
       const problem: TripProblem = {
         reason: 'NUMBER_TAKEN',
         file: 'trips.txt',
@@ -324,9 +345,9 @@ class Planner {
       // A faulty trip may have lost one of its ends.
       ...(number === '' && trip.problem !== undefined ? [`from ${span.fromS}`, `to ${toS}`] : []),
     ];
-    // `#leftOut` records the trains that have no planned run. A rejected duplicate is not added, because its other trip is
-    // planned.
-    if (problem.reason !== 'NUMBER_TAKEN')
+    // `#leftOut` records the trains that have no planned run. A rejected duplicate with a number is not added, because its
+    // other trip is planned. Older versions published a duplicate without a number, and its passengers still travel.
+    if (problem.reason !== 'NUMBER_TAKEN' || number === '')
       for (const date of dates) for (const key of keys) this.#leftOut.add(`${date} ${key}`);
     this.#refusals.add({ ...problem, line: route.line, train, date: dates[0] ?? '', trip: id }, dates.length);
   }
@@ -359,7 +380,12 @@ class Planner {
   }
 }
 
-const layoutKey = ({ route, train }: FeedTrip) => ({ line: route.line, route: route.id, train });
+const layoutKey = ({ route, train }: FeedTrip, lineIds: PlannerInput['lineIds']): LayoutQuery => ({
+  line: route.line,
+  lineIds: lineIds.get(route.line),
+  route: route.id,
+  train,
+});
 
 function datesAdvice({ first, last }: { first: string; last: string }, today: string): string {
   if (last <= today)

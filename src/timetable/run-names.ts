@@ -4,7 +4,8 @@
  * part.
  *
  * Two trips count as one train listed twice if they have the same number, and have the same times at two or more stations. This
- * applies even if they are on different lines. Only the first trip is kept, because publishing both would sell each seat twice.
+ * applies even if they are on different lines. Trips without a number must be alike in all their stations and times.
+ * Only the first trip is kept, because publishing both would sell each seat twice.
  */
 import { numbersOf } from '../proto/train-names.js';
 import type { FeedTrip } from './trips.js';
@@ -27,7 +28,7 @@ export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
   const onLine = new Map<string, number>();
   const twice: { trip: FeedTrip; as: FeedTrip }[] = [];
   const kept = planned.filter(({ trip }) => {
-    const numbers = numbersOf(trip.train);
+    const numbers = [...numbersOf(trip.train), ...(trip.number === '' ? [callsOf(trip)] : [])];
     const as = numbers
       .flatMap((number) => byNumber.get(number) ?? [])
       .find((other) => isSameTrain(trip, other));
@@ -53,6 +54,9 @@ export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
   });
   return { named, twice };
 }
+
+const callsOf = ({ stations, times }: FeedTrip): string =>
+  `${stations.map(({ code }) => code).join('\n')}\n${times.join()}`;
 
 const keysOf = ({ train, route }: FeedTrip): string[] =>
   numbersOf(train).map((number) => `${route.line}\n${number}`);

@@ -2,7 +2,7 @@
  * The options and the result of reading a timetable. The result lists the lines to register, and generates the runs lazily so
  * that they are never all in memory.
  */
-import type { LineRegistration, RunPlan, RunSummary } from '../client/index.js';
+import type { LineRegistration, RunPlan, RunSummary, Station } from '../client/index.js';
 import type { Finding, FindingCode } from './finding.js';
 import type { SeatLayouts } from './layout/seat-layouts.js';
 import type { FeedStation } from './stations.js';
@@ -29,11 +29,23 @@ export interface TimetableOptions {
   /** A prefix for line and station ids, which avoids conflicts with other railways in the cluster. There is none by default. */
   readonly railway?: string | undefined;
   readonly layouts: SeatLayouts;
+  /** Gives the published ids, by which `lines` and the layout rules name lines. Without it, they use the feed's ids. */
+  readonly published?: FindPublishedIds | undefined;
   /** The encoding of non-Unicode files, such as windows-1252. By default it is detected for each file. */
   readonly encoding?: string | undefined;
   /** The current time in milliseconds since the epoch. It defines `today` in the feed's time zone. */
   readonly nowMs: number;
 }
+
+/** The identities that a feed's lines and stations have in the cluster. The user's options and files name them by these. */
+export interface PublishedIds {
+  /** The ids that name each line, by its id in the feed. None has the prefix of `railway`. */
+  readonly lines: ReadonlyMap<string, readonly string[]>;
+  /** The stations that are published, by their code in the feed. */
+  readonly stations: ReadonlyMap<string, Station>;
+}
+
+export type FindPublishedIds = (plan: TimetablePlan) => Promise<PublishedIds>;
 
 /** Why a run of the feed is not published. */
 export type RefusalReason =

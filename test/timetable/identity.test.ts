@@ -145,6 +145,18 @@ describe('a train', () => {
     );
   });
 
+  it('without a number is published once if a merged feed lists it twice', async () => {
+    const railway = await railwayWith([...UNNUMBERED, trip('t1_merged', EARLY, '', { route: 'merged' })]);
+    expect(railway.on()).toEqual(['main t1: A B C', 'main t2: A B C']);
+  });
+
+  it('that an earlier version published twice is not cancelled', async () => {
+    const railway = await railwayWith(UNNUMBERED);
+    const [first] = railway.runs.values();
+    railway.runs.set('main twin 2026-12-01', { ...first!, run: { ...first!.run, train: 'twin' } });
+    expect(outcome(await railway.import({ trips: [...UNNUMBERED, trip('twin', EARLY)] }))).toBe('');
+  });
+
   it('keeps its number if a whole series moves by its interval', async () => {
     const series = (first: number) =>
       [0, 1, 2].map((at) => trip(`t${at}`, `A ${first + 10 * at}, B ${first + 10 * at + 30}`, `10${at}`));

@@ -7,6 +7,7 @@ import type { RailkvClient } from '../../client/index.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { type DayLosses, exceededDays, STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { applyChanges, previewChanges, type RunChanges } from '../amend/run-changes.js';
+import { publishedIds } from '../match/match-feed.js';
 import { type PublishValues, publishPlan } from '../publish/publish-plan.js';
 import { type SaleRules, saleSchedule } from '../publish/sale-rules.js';
 import { readSource, type SourceOptions } from '../publish/source.js';
@@ -97,8 +98,9 @@ export class TimetableFollower {
     const seenBefore = this.#firstSeenMs;
     this.#firstSeenMs = new Map(); // If this round fails, the waiting time of every change starts again.
     const source = this.#options.source(clock.nowMs());
-    const plan = await this.#readSettled(source);
-    const { saleOf, warnings } = await saleSchedule(sale, plan, source.encoding);
+    const published = publishedIds(this.#options.client, values);
+    const plan = await this.#readSettled({ ...source, published });
+    const { saleOf, warnings } = await saleSchedule(sale, plan, source.encoding, () => published(plan));
     const client = await this.#options.client();
     const tally = await publishPlan(
       plan,

@@ -7,7 +7,10 @@ import type { Coach } from '../../client/index.js';
 import { trainPattern } from './train-pattern.js';
 
 export interface LayoutQuery {
+  /** The line's id in the feed. */
   readonly line: string;
+  /** The ids by which rules name the line. The default is `line`. */
+  readonly lineIds?: readonly string[] | undefined;
   /** The feed's route_id, or an empty string if there is none. */
   readonly route: string;
   readonly train: string;
@@ -16,6 +19,8 @@ export interface LayoutQuery {
 export interface SeatLayouts {
   /** The layouts by name, in file order. */
   readonly layouts: ReadonlyMap<string, SeatLayout>;
+  /** Whether any rule names a line or a route. */
+  readonly namesLines: boolean;
   /** Returns the layout of the first matching rule, or undefined if no rule matches. */
   layoutOf(train: LayoutQuery): SeatLayout | undefined;
   /** Describes each rule with a condition that `layoutOf` has not applied to any train so far. */
@@ -27,6 +32,7 @@ const NO_SEATS: SeatLayout = { name: '', coaches: [], seatsByClass: new Map() };
 /** Fits every train, and has no seats. It is for reading a feed whose trains are only matched, and not published. */
 export const ANY_LAYOUT: SeatLayouts = {
   layouts: new Map(),
+  namesLines: false,
   layoutOf: () => NO_SEATS,
   unusedRules: () => [],
 };
@@ -149,11 +155,13 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
   );
   const rules = file.rules.map((value) => ({ ...value, patterns: value.trains?.map(trainPattern) }));
   const unused = new Set(rules.filter((value) => conditionsOf(value) !== ''));
-  const layoutOf = ({ line, route, train }: LayoutQuery): SeatLayout | undefined => {
+  const layoutOf = ({ line, lineIds = [line], route, train }: LayoutQuery): SeatLayout | undefined => {
+    // A route that is a line has the ids of that line.
+    const routeIds = route === line ? lineIds : [route];
     const fits = rules.find(
       (value) =>
-        (value.lines?.includes(line) ?? true) &&
-        (value.routes?.includes(route) ?? true) &&
+        (value.lines?.some((id) => lineIds.includes(id)) ?? true) &&
+        (value.routes?.some((id) => routeIds.includes(id)) ?? true) &&
         (value.patterns?.some((matches) => matches(train)) ?? true),
     );
     if (fits === undefined) return undefined;
@@ -165,7 +173,7 @@ export function seatLayouts(file: z.output<typeof layoutFile>): SeatLayouts {
       (value) =>
         `rule ${rules.indexOf(value) + 1} (${conditionsOf(value)}) applies to no train of these dates: use ids for lines and routes, and put the rule before more general ones`,
     );
-  return { layouts, layoutOf, unusedRules };
+  return { layouts, namesLines: rules.some(({ lines, routes }) => lines ?? routes), layoutOf, unusedRules };
 }
 
 const conditionsOf = (value: z.output<typeof rule>): string =>

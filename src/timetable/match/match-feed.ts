@@ -5,10 +5,16 @@
  * The matcher uses only the cluster's catalogue and runs, and keeps no state. It matches the stations first, then the lines, and then
  * the runs of each date.
  */
-import type { RunSummary, Station } from '../../client/index.js';
+import type { Line, RunSummary, Station } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
 import { publishedId } from '../stations.js';
-import type { PlannedLine, PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
+import type {
+  FindPublishedIds,
+  PlannedLine,
+  PlannedRun,
+  PlannedTrip,
+  TimetablePlan,
+} from '../timetable-plan.js';
 import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
 import { isUnchangedLine, type MatchedLines, matchLines } from './match-lines.js';
 import { StationMatcher } from './match-stations.js';
@@ -57,12 +63,54 @@ export interface MatchedFeed {
 export async function matchFeed(
   tickets: Tickets,
   selected: TimetablePlan,
-  { railway, isRenamed = false, isWhole = true, decisions = new Map() }: MatchOptions,
+  options: MatchOptions,
   retry?: Retry,
 ): Promise<MatchedFeed> {
+  const { isWhole = true, decisions = new Map() } = options;
   // Lines that are not selected are matched too, because a train may have moved to or from one of them.
   const plan = selected.withAllLines();
   const cluster = new Published(tickets, retry);
+  const { stations, lines, present } = await matchCatalogue(cluster, plan, options);
+  const registered = await stations.registrations();
+  const matcher = new DateMatcher(cluster, present, registered, lines, { isWhole, decisions });
+  const placements = await matcher.match(plan);
+  return new Rewriting(selected, plan, registered, lines, placements).result(present, matcher, isWhole);
+}
+
+/**
+ * Returns a function that matches only the lines and stations of a plan. A line is named by its published id. Its id in the feed
+ * names it too, unless a published line has that id.
+ * @param client is called only if the function is
+ */
+export const publishedIds =
+  (client: () => Promise<{ readonly tickets: Tickets }>, options: MatchOptions): FindPublishedIds =>
+  async (plan) => {
+    const cluster = new Published((await client()).tickets);
+    const { stations, lines, known } = await matchCatalogue(cluster, plan.withAllLines(), options);
+    const bare = (id: string): string => id.slice(publishedId(options.railway)('').length);
+    const namesOf = (feed: string, published: string): string[] =>
+      known.has(feed) || feed === published ? [published] : [published, feed];
+    return {
+      lines: new Map([...lines.idOf].map(([feed, id]) => [bare(feed), namesOf(feed, id).map(bare)])),
+      stations: new Map(
+        [...stations.stations.keys()].flatMap((code) => {
+          const station = stations.publishedOf(code);
+          return station === undefined ? [] : [[code, station]];
+        }),
+      ),
+    };
+  };
+
+async function matchCatalogue(
+  cluster: Published,
+  plan: TimetablePlan,
+  { railway, isRenamed = false }: MatchOptions,
+): Promise<{
+  known: ReadonlyMap<string, Line>;
+  stations: StationMatcher;
+  lines: MatchedLines;
+  present: readonly RunSummary[];
+}> {
   const known = await cluster.lines();
   const prefix = publishedId(railway)('');
   const stations = new StationMatcher(plan, cluster, { prefix, isRenamed });
@@ -80,10 +128,7 @@ export async function matchFeed(
   const lines = await matchLines(plan, known, stations, witnesses);
   const conflicts = { stations: known.size === 0 ? [] : await stations.conflicts(), lines: lines.conflicts };
   if (!isRenamed) refuseOtherRailway(stations, known, conflicts);
-  const registered = await stations.registrations();
-  const matcher = new DateMatcher(cluster, present, registered, lines, { isWhole, decisions });
-  const placements = await matcher.match(plan);
-  return new Rewriting(selected, plan, registered, lines, placements).result(present, matcher, isWhole);
+  return { known, stations, lines, present };
 }
 
 class Rewriting {

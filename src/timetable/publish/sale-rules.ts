@@ -7,8 +7,9 @@ import { encodingNamed } from '../../text/encoding.js';
 import { readTable, TableError } from '../../text/table.js';
 import { dateIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
+import { groupBy } from '../group-by.js';
 import { gtfsTime, localTimeMs } from '../service-day.js';
-import type { TimetablePlan } from '../timetable-plan.js';
+import type { PublishedIds, TimetablePlan } from '../timetable-plan.js';
 
 export interface SaleRules {
   readonly opens?: {
@@ -33,11 +34,15 @@ export interface SaleSchedule {
 const QUARTER_HOUR_MS = 900_000;
 const DAY_S = 86_400;
 
-/** @throws UsageError if the table of opening times is unreadable or invalid */
+/**
+ * @param published Gives the published stations, by whose codes and names the table may name them. It is called only for a table.
+ * @throws UsageError if the table of opening times is unreadable or invalid
+ */
 export async function saleSchedule(
   { opens, closesBeforeS = 0 }: SaleRules,
   plan: Pick<TimetablePlan, 'lines'>,
   encoding?: string,
+  published?: () => Promise<PublishedIds>,
 ): Promise<SaleSchedule> {
   const closes = closesBeforeS > 0 ? { closesBeforeS } : undefined;
   if (opens === undefined) return { saleOf: closes && (() => closes), warnings: [] };
@@ -45,7 +50,7 @@ export async function saleSchedule(
   const { byStation, warnings } =
     opens.table === undefined
       ? { byStation: new Map<string, number>(), warnings: [] }
-      : await readOpeningTimes(opens.table, stations, encoding);
+      : await readOpeningTimes(opens.table, codesByName(stations, (await published?.())?.stations), encoding);
   // The results are cached, because time zone lookups are slow and a national timetable has a million stops.
   const known = new Map<string, number>();
   const opensAt = (departureMs: number, timezone: string, timeS: number): number => {
@@ -70,12 +75,34 @@ export async function saleSchedule(
   return { saleOf, warnings };
 }
 
+/**
+ * Returns the codes in the feed of the stations that each text names. A code takes precedence over a name, and a published code or
+ * alias over one of the feed, because the feed may have given it to another station.
+ */
+function codesByName(
+  stations: readonly Station[],
+  published: PublishedIds['stations'] = new Map(),
+): ReadonlyMap<string, readonly string[]> {
+  const by = (textsOf: (station: Station) => readonly string[]): [string, string[]][] =>
+    [...groupBy(stations, textsOf)].map(([text, named]) => [text, named.map(({ code }) => code)]);
+  const names = new Set(stations.map(({ name }) => name));
+  return new Map([
+    ...by(({ name, also = [] }) => [name, ...also]),
+    ...by(({ code }) => [code]),
+    ...by(({ code }) => {
+      const { name, also = [] } = published.get(code) ?? {};
+      return name === undefined ? [] : [name, ...also].filter((text) => !names.has(text));
+    }),
+    ...by(({ code }) => [published.get(code)?.code ?? []].flat()),
+  ]);
+}
+
 /** @returns the opening times in seconds since midnight, by station code */
-async function readOpeningTimes(path: string, stations: readonly Station[], encoding: string | undefined) {
-  const codes = new Map<string, Set<string>>();
-  for (const { code, name, also = [] } of stations)
-    for (const each of [name, ...also]) codes.set(each, (codes.get(each) ?? new Set<string>()).add(code));
-  for (const { code } of stations) codes.set(code, new Set([code]));
+async function readOpeningTimes(
+  path: string,
+  codes: ReadonlyMap<string, readonly string[]>,
+  encoding: string | undefined,
+) {
   const byStation = new Map<string, number>();
   const warnings: string[] = [];
   const refuse = (line: number, message: string): never => {

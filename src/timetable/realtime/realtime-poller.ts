@@ -2,11 +2,12 @@
 import type { RailkvClient } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { addDays } from '../../proto/dates.js';
+import { RailkvError } from '../../proto/errors.js';
 import { dateIn } from '../../text/time-zones.js';
 import { feedStamp } from '../follow/feed-stamp.js';
 import type { FollowOptions } from '../follow/follower.js';
 import { ANY_LAYOUT } from '../layout/seat-layouts.js';
-import { type MatchOptions, matchFeed } from '../match/match-feed.js';
+import { type MatchOptions, matchFeed, publishedIds } from '../match/match-feed.js';
 import { readSource } from '../publish/source.js';
 import { RealtimeFollower, type RealtimeRound } from './realtime-follower.js';
 import { TripIndex } from './run-states.js';
@@ -49,11 +50,14 @@ export class RealtimePoller {
     if (this.#read?.stamp !== stamp || clock.monotonicMs() - this.#read.atMs >= options.everyMs) {
       const earlier = this.#read?.index;
       const from = addDays(dateIn('UTC', clock.wallMs()), -DAYS_AROUND);
-      const index = await readSource({ ...source, layout: ANY_LAYOUT, from, days: 2 * DAYS_AROUND + 1 }).then(
-        async (plan) => new TripIndex((await matchFeed(tickets, plan, options.values ?? {})).timetable),
+      const { values = {} } = options;
+      const days = 2 * DAYS_AROUND + 1;
+      const published = publishedIds(this.client, values);
+      const index = await readSource({ ...source, layout: ANY_LAYOUT, from, days, published }).then(
+        async (plan) => new TripIndex((await matchFeed(tickets, plan, values)).timetable),
         // If the static feed has become invalid, keep applying delays with its last valid version. The periodic import reports the
         // error.
-        (error: unknown) => earlier ?? Promise.reject(error),
+        (error: unknown) => (error instanceof RailkvError ? undefined : earlier) ?? Promise.reject(error),
       );
       this.#read = { index, stamp, atMs: clock.monotonicMs() };
     }

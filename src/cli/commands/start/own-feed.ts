@@ -10,12 +10,13 @@ import { plural } from '../../../text/format.js';
 import { dateIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { checkFeedFares, type FareCoverage, journeysOf } from '../../../timetable/fares/fare-coverage.js';
+import { publishedIds } from '../../../timetable/match/match-feed.js';
 import {
   exceededLimits,
   refuseIfExceeded,
   suggestTrainLines,
 } from '../../../timetable/publish/line-limits.js';
-import { readSource } from '../../../timetable/publish/source.js';
+import { readSource, type SourceOptions } from '../../../timetable/publish/source.js';
 import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { startProgress } from '../../output/progress.js';
 import type { Terminal } from '../../terminal.js';
@@ -58,7 +59,8 @@ export interface OwnFeed {
 /** @throws UsageError if the feed has nothing to sell, exceeds a limit, or has fares that are needed but unusable */
 export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
   const { path, values, terminal } = options;
-  const { plan, lineBy } = await readPlan(options);
+  const { plan, source } = await readPlan(options);
+  const { lineBy } = source;
   const coverage: FareCoverage =
     options.fares === undefined && options.trial !== 'given'
       ? await checkFeedFares(path, plan, options.sold)
@@ -86,14 +88,18 @@ export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
     example: exampleOf(plan, coverage, terminal.now()),
     window: windowOf(options, plan, lineBy),
     async publish(client) {
-      const progress = startProgress(terminal, 'runs', plan.runCount);
+      // The first read had no cluster to ask for the published ids, by which the user's layout rules may name lines.
+      const published = publishedIds(async () => client, {});
+      const isReadAgain = values.layout !== undefined && (await client.tickets.lines()).length > 0;
+      const current = isReadAgain ? await readSource({ ...source, published }) : plan;
+      const progress = startProgress(terminal, 'runs', current.runCount);
       const tally = await publishWithProgress(
-        plan,
+        current,
         { lineBy, isWhole: true },
         { client, terminal, progress },
       );
       const { aside, next = '' } = unpublishedAdvice(tally);
-      const report = `${path}: ${renderOutline(plan)}${renderTally(tally)}${aside}${next}`;
+      const report = `${path}: ${renderOutline(current)}${renderTally(tally)}${aside}${next}`;
       return [...report.trimEnd().split('\n'), ...notes];
     },
   };
@@ -127,7 +133,7 @@ async function readPlan({
   values,
   defaultLayout,
   terminal,
-}: OwnFeedOptions): Promise<{ plan: TimetablePlan; lineBy: string | undefined }> {
+}: OwnFeedOptions): Promise<{ plan: TimetablePlan; source: SourceOptions }> {
   const source = { ...sourceOptions(path, values, terminal.now()), layout: values.layout ?? defaultLayout };
   let { lineBy } = values;
   let plan = await readSource(source);
@@ -146,7 +152,7 @@ async function readPlan({
       `the last train to publish runs on ${last}, which is in the past, so no ticket could be sold`,
       'add --as tomorrow, which publishes the same trains on future dates',
     );
-  return { plan, lineBy };
+  return { plan, source: { ...source, lineBy } };
 }
 
 function seatsOf(plan: TimetablePlan): string {

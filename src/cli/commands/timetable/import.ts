@@ -12,7 +12,7 @@ import { UsageError } from '../../../text/usage-error.js';
 import { exceededDays } from '../../../timetable/amend/cancellation-limit.js';
 import { previewChanges, type RunChanges } from '../../../timetable/amend/run-changes.js';
 import { checkFeedFares, type FareCoverage } from '../../../timetable/fares/fare-coverage.js';
-import { matchFeed } from '../../../timetable/match/match-feed.js';
+import { matchFeed, publishedIds } from '../../../timetable/match/match-feed.js';
 import {
   type ExceededLimit,
   exceededInCluster,
@@ -22,7 +22,7 @@ import type { PublishValues } from '../../../timetable/publish/publish-plan.js';
 import { saleSchedule } from '../../../timetable/publish/sale-rules.js';
 import { readSource } from '../../../timetable/publish/source.js';
 import { newTally, refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
-import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
+import type { FindPublishedIds, TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { type Cli, examples } from '../../cli.js';
 import { soldFareArguments, soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';
@@ -124,15 +124,20 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   const rules = saleRules(values, values.opensDays);
   const consent = consentOf(values);
   const source = sourceOptions(path, { ...values, layout: layoutFor(values, invocation) }, terminal.now());
-  const plan = await readSource({ ...source, lines: values.line, railway: flags.railway });
+  const published = publishedIdsFor(values, flags, invocation);
+  const plan = await readSource({ ...source, lines: values.line, railway: flags.railway, published });
   const feed = { path, plan, sold: values, fares: await checkFeedFares(path, plan, values) };
-  const { saleOf, warnings } = await saleSchedule(rules, plan, source.encoding);
+  const { saleOf, warnings } = await saleSchedule(
+    rules,
+    plan,
+    source.encoding,
+    published && (() => published(plan)),
+  );
   for (const warning of warnings) invocation.note(`warning: ${warning}\n`);
   const how = { ...flags, saleOf, decisions: decisionsOf(values.match ?? [], plan) };
   if (values.dryRun === true && consent !== undefined && plan.runCount > 0)
     return await dryRunAmend(feed, how, invocation);
-  if (values.dryRun === true)
-    return await dryRun(feed, how, (values.cluster ?? values.config) !== undefined, invocation);
+  if (values.dryRun === true) return await dryRun(feed, how, namesCluster(values), invocation);
   invocation.note(renderFeed(feed));
   if (plan.runCount === 0)
     return {
@@ -149,6 +154,25 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   // The counts are printed first, because the new runs stay published if the user declines the changes.
   if (!json) terminal.out(escapeForTerminal(renderCounts(tally)));
   return amendResult(feed, tally, past, await amendRuns(tally, consent, invocation));
+}
+
+const namesCluster = ({ cluster, config }: ImportValues): boolean => (cluster ?? config) !== undefined;
+
+/** A dry run without --amend works without a cluster, and then uses the feed's own ids. */
+function publishedIdsFor(
+  values: ImportValues,
+  flags: PublishValues,
+  invocation: Invocation,
+): FindPublishedIds | undefined {
+  const find = publishedIds(() => invocation.client(), flags);
+  if (values.dryRun !== true || values.amend === true) return find;
+  if (!namesCluster(values)) return undefined;
+  return (plan) =>
+    find(plan).catch((error: unknown) => {
+      // `checkAgainstCluster` warns of a cluster that does not respond.
+      if (error instanceof RailkvError) return { lines: new Map(), stations: new Map() };
+      throw error;
+    });
 }
 
 /** @throws UsageError if a value of --match names no train of the feed */
