@@ -35,6 +35,7 @@ import type { ReturnedTickets } from './returned-tickets.js';
 
 /** How long a caller should wait before it asks again about a pending refund. */
 const PENDING_RETRY_MS = 2_000;
+const HOLD_ENDED: ReadonlySet<string> = new Set(['HOLD_EXPIRED', 'ALREADY_CANCELLED']);
 
 /** The part of the SDK that the payment service uses. */
 export interface PaymentStore {
@@ -275,7 +276,10 @@ export class Payments {
     )
       return order;
     if (state === 'held' && (money?.payment ?? payment.id) === payment.id)
-      await this.store.tickets.cancel(reference, { buyer });
+      await this.store.tickets.cancel(reference, { buyer }).catch((error: unknown) => {
+        // A restored hold is usually past its deadline, and the first command on its run makes it expire.
+        if (!(error instanceof RailkvError && HOLD_ENDED.has(error.reason))) throw error;
+      });
     return await this.store.ledger.paid(reference, paid, { buyer });
   }
 

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Order } from '../../client/index.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -190,6 +190,23 @@ describe('a refund that a restore lost', () => {
       300,
     ]);
     expect(await shop.reconcile()).toEqual([]);
+  });
+
+  it('is reconciled in one pass although the restored hold ends just before it is cancelled', async () => {
+    const order = shop.orders.place('o1', [200, 100]);
+    await shop.service.begin(ALICE, { reference: order.reference });
+    const restore = shop.save();
+    const payment = await shop.pay(order);
+    await shop.refund(order, 100, ['P1']);
+    await restore('second');
+    vi.spyOn(shop.orders.tickets, 'cancel').mockImplementation(async (reference) => {
+      await shop.orders.ledger.unpaid(reference, payment);
+      throw new RailkvError('HOLD_EXPIRED', 'the hold ended at its deadline');
+    });
+    await shop.reconcile();
+    await shop.service.checkSalesOpen();
+    await shop.settle();
+    expect(await shop.returned(payment)).toBe(300);
   });
 });
 
