@@ -132,7 +132,7 @@ describe('of commit 892d2f25', () => {
     await old.restoreSnapshot();
     const stage = await open(old, `  formerly: [${script.clusterId}]\n`);
     const before = await keptAtBank(old);
-    await old.run('payments reconcile --yes');
+    await old.run(`payments reconcile --former-gone ${script.clusterId}`);
     expect(await keptAtBank(old)).toEqual(before);
     await expectWhole(old, stage);
   });
