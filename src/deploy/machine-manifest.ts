@@ -1,8 +1,8 @@
 /** The format of machine.json, which `railkv deploy` writes into a machine's folder and which tells `railkv install` what to do. */
 import { z } from 'zod';
+import { MACHINE_FORMAT } from '../proto/versions.js';
 
 export const MANIFEST_FILE = 'machine.json';
-export const MACHINE_FORMAT = 1;
 
 /** The places on a machine. The units in deploy/ name the same ones. */
 export const PLACES = {

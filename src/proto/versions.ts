@@ -116,6 +116,10 @@ export const RECOVERY_PLAN_FORMAT = 1;
 export const ARCHIVE_FORMAT = 1;
 /** The format of the list that `railkv check --save` writes for offline ticket checks. There has been only one. */
 export const TICKET_LIST_FORMAT = 1;
+/** The format of the machine.json that `railkv deploy` writes into a machine's folder. There has been only one. */
+export const MACHINE_FORMAT = 1;
+/** The format of the deployment.json in which `railkv deploy` records its decisions. There has been only one. */
+export const DEPLOYMENT_FORMAT = 1;
 
 // --- cluster levels, which enable features ---
 

@@ -2,11 +2,11 @@
 import { existsSync, linkSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fail } from '../../env/invariant.js';
+import { MACHINE_FORMAT } from '../../proto/versions.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type FolderFile, sha256Of } from '../folder-files.js';
 import {
   initialDataOf,
-  MACHINE_FORMAT,
   MANIFEST_FILE,
   type MachineManifest,
   type ManifestNode,

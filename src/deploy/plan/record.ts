@@ -1,14 +1,14 @@
 /** Reads and writes deployment.json, in which `railkv deploy` records the decisions that a later run must not make again. */
 import { join } from 'node:path';
 import { z } from 'zod';
+import { DEPLOYMENT_FORMAT } from '../../proto/versions.js';
 import { readIfThere, writeDurably } from '../../server/main/durable-file.js';
 import { UsageError } from '../../text/usage-error.js';
 
 const FILE = 'deployment.json';
-export const RECORD_FORMAT = 1;
 
 const shape = z.object({
-  format: z.literal(RECORD_FORMAT),
+  format: z.literal(DEPLOYMENT_FORMAT),
   name: z.string(),
   clusterId: z.string(),
   /** The ids of the clusters that restores have replaced. */

@@ -10,6 +10,7 @@ import { BARCODE_PUBLIC_FILE } from '../../local-cluster/barcode-key.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { createNodes } from '../../local-cluster/create-nodes.js';
 import { holdsAnything } from '../../local-cluster/node-directories.js';
+import { DEPLOYMENT_FORMAT } from '../../proto/versions.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
@@ -33,7 +34,7 @@ import { type FolderSources, type MachineReport, writeMachineFolder } from './ma
 import { notesOf } from './notes.js';
 import { type FolderChanges, updateFolder } from './output-folder.js';
 import { describeProgram, findPackage, packProgram } from './program.js';
-import { type DeploymentRecord, RECORD_FORMAT, readRecord, writeRecord } from './record.js';
+import { type DeploymentRecord, readRecord, writeRecord } from './record.js';
 import { isGenerated, sourceFilesOf } from './source-files.js';
 
 export interface DeployOptions {
@@ -199,7 +200,7 @@ async function clusterOf(
   const replaced = earlier === undefined ? [] : [...earlier.formerly, earlier.clusterId];
   const firstStartUntilMs = createsData ? options.validity.nowMs + FIRST_START_MS : 0;
   return {
-    format: RECORD_FORMAT,
+    format: DEPLOYMENT_FORMAT,
     name,
     clusterId,
     formerly: replaced,
