@@ -201,6 +201,21 @@ describe('a train', () => {
     expect([outcome(tally), tally.alreadyThere]).toEqual(['1 new', 1]);
   });
 
+  it.each([
+    ['previous', 'A 90, B 110', 'A 1530, B 1550'],
+    ['next', 'A 1530, B 1550', 'A 90, B 110'],
+  ])(
+    'that moves to the %s service date is not cancelled at the edge of the imported dates',
+    async (_, before, after) => {
+      const railway = new RailwayInMemory();
+      await railway.import({ trips: [trip('t1', before, '101')] }, { days: 3 });
+      const moved = { trips: [trip('t1', after, '101')] };
+      expect(outcome(await railway.import(moved, { days: 3 }))).toBe('1 new');
+      for (const from of ['2026-12-01', '2026-12-03'])
+        expect(await railway.import(moved, { from })).toMatchObject({ differing: [], cancelled: [] });
+    },
+  );
+
   it('is not cancelled when it moves to a line that is not selected', async () => {
     const railway = await railwayWith(NUMBERED);
     const trips = [{ ...NUMBERED[0]!, route: 'fast' }, NUMBERED[1]!];

@@ -10,6 +10,7 @@ import {
   type RunSummary,
   type Station,
 } from '../../client/index.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { foldName } from '../../proto/station-names.js';
 import { numbersOf } from '../../proto/train-names.js';
 import { groupBy } from '../group-by.js';
@@ -95,6 +96,7 @@ export class DateMatcher {
   /** @returns a function that gives the placement of a trip, or undefined if the trip must not be published */
   async match(plan: TimetablePlan): Promise<(trip: PlannedTrip) => Placement | undefined> {
     this.#matchAcrossDates(plan);
+    this.#keepMovedOutside(plan);
     let day: PlannedTrip[] = [];
     for (const trip of plan.trips()) {
       if (trip.feedDate !== day[0]?.feedDate) {
@@ -123,6 +125,26 @@ export class DateMatcher {
       if (startMs + 1_000 * (stops[0]?.arrivalS ?? 0) < ownStartMs) continue;
       this.#accounted.add(there);
       this.#placements.set(keyOf(trip, false), { run: there.run, there, dayStartMs: ownStartMs });
+    }
+  }
+
+  /**
+   * Leaves a run as it is if its train has moved to a service date outside the plan. The sign of that is a train on the plan's first
+   * date that is exactly 24 hours later than the run, or one on its last date that is 24 hours earlier.
+   */
+  #keepMovedOutside(plan: TimetablePlan): void {
+    for (const [edge, shiftMs] of [
+      [plan.dates[0], DAY_MS],
+      [plan.dates.at(-1), -DAY_MS],
+    ] as const) {
+      const runs = this.#byDate.get(edge?.date ?? '') ?? [];
+      if (runs.length === 0) continue;
+      const trains = new Set<string>();
+      for (const train of plan.runs())
+        if (train.run.date === edge?.date) trains.add(`${timesOf(train)} ${train.stops[0]?.name}`);
+      const has = ({ departureMs, arrivalMs, fromName }: RunSummary, byMs: number): boolean =>
+        trains.has(`${departureMs + byMs} ${arrivalMs + byMs} ${fromName}`);
+      for (const run of runs) if (has(run, shiftMs) && !has(run, 0)) this.#accounted.add(run);
     }
   }
 
