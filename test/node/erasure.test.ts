@@ -5,6 +5,8 @@ import type { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
 import { LOG_KEPT_MS_MAX } from '../../src/proto/retention.js';
 import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
+import { lossNotices } from '../../src/services/loss-notices.js';
+import { DifferenceBook } from '../../src/services/payments/difference-book.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { notAfter } from '../sim/sample-commands.js';
@@ -103,6 +105,21 @@ describe('erasing a buyer', () => {
     expect(await causes()).toEqual(['notification']);
     expect(await erase({ force: true })).toMatchObject({ hadContact: true, unsettledOrders: 1 });
     expect(await keys()).toEqual([]);
+  });
+
+  it('waits for the refund and the notice of an order that the store has lost, and deletes the notice', async () => {
+    await start();
+    const lost = { reference: 'jinghu/G1/2026-12-02/lost', buyer: 'alice' };
+    const [{ open }, notices] = [new DifferenceBook(shop.railkv.kv), lossNotices(shop.railkv.kv)];
+    await shop.finish(open.put('p1', { ...lost, what: ['there is no such order'], sinceMs: 0 }));
+    expect(await causes()).toEqual(['refund']);
+    await shop.finish(open.delete('p1'));
+    const notice = { ...lost, amount: 100, currency: 'CNY', atMs: 0, dueMs: 0 };
+    await shop.finish(notices.put('p1', notice));
+    await shop.finish(notices.put('p2', { ...notice, buyer: 'bob' }));
+    expect(await causes()).toEqual(['notification']);
+    await erase({ force: true });
+    expect(await keys()).toEqual(['railkv/notices/p2']);
   });
 
   it('empties the logs of leaders and followers within the promised time, and a node that was down catches up', async () => {

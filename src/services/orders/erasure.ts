@@ -1,6 +1,6 @@
 /**
- * Erases a buyer's contact details and order list. The orders themselves stay until their runs are retired, because they record seats
- * and money.
+ * Erases a buyer's contact details, order list and undelivered loss notices. The orders themselves stay until their runs are retired,
+ * because they record seats and money.
  *
  * Without the contact the buyer gets no more notifications, and without the list the buyer's orders cannot be found by name. The
  * erasure is therefore refused, unless it is forced, while an order is unsettled. The check is not atomic with the deletion: a buyer
@@ -16,6 +16,8 @@ import { NO_CONTACT } from '../../proto/order-reports.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
 import { plural } from '../../text/format.js';
 import { contactKey } from '../contacts.js';
+import { lossNotices } from '../loss-notices.js';
+import { DifferenceBook } from '../payments/difference-book.js';
 import { decodePage, pageKey, pagesAround, parsePageKey } from './list-page.js';
 
 /** The highest limit of `ledger.listOutbox`. */
@@ -62,6 +64,9 @@ export async function eraseBuyer(
         { metadata: { ...first } },
       );
     await kv.delete(contactKey(buyer), call);
+    const notices = lossNotices(kv);
+    for (const [payment, notice] of await notices.all())
+      if (notice.buyer === buyer) await notices.delete(payment);
     // Delete page 0 last, because it records which other pages exist. An interrupted erasure can then be repeated.
     for (const page of [...pages.keys()].sort((a, b) => b - a)) await kv.delete(pageKey(buyer, page), call);
   }
@@ -76,7 +81,10 @@ export async function eraseBuyer(
   };
 }
 
-/** Checks every listed order, and the oldest outbox tasks, which include orders that were bought without the order service. */
+/**
+ * Checks every listed order, the oldest outbox tasks, which include orders that were bought without the order service, and the
+ * records of reconciliation, which include orders that the store has lost.
+ */
 async function findUnsettled(
   { railkv, find, clock }: ErasureParts,
   buyer: string,
@@ -88,6 +96,10 @@ async function findUnsettled(
     const cause = order && causeOf(order, clock.wallMs());
     if (order !== undefined && cause !== undefined) causes.set(order.reference, cause);
   };
+  for (const notice of (await lossNotices(railkv.kv).all()).values())
+    if (notice.buyer === buyer && notice.failure !== NO_CONTACT) causes.set(notice.reference, 'notification');
+  for (const difference of (await new DifferenceBook(railkv.kv).open.all()).values())
+    if (difference.buyer === buyer) causes.set(difference.reference, 'refund');
   for (const givenUp of [false, true])
     for (const task of (await railkv.ledger.listOutbox({ ...call, givenUp, limit: TASKS_MAX })).orders)
       if (task.buyer === buyer) check(task.order);
