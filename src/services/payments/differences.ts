@@ -94,12 +94,16 @@ export const amountIn = ({ paid, currency }: ProviderPayment, amount: number): s
 export const CHARGEBACK = 'the payer has disputed the payment (a chargeback): respond at the provider';
 
 /** Describes a refund, or the part of one, that no refund record accounts for. */
-export const describeRest = (payment: ProviderPayment, { id }: ProviderRefund, amount: number): string =>
-  `the provider refunded ${amountIn(payment, amount)}${id && ` (refund ${id})`}, but the order has no such refund`;
+export const describeRest = (
+  payment: ProviderPayment,
+  { id, state }: ProviderRefund,
+  amount: number,
+): string =>
+  `the provider ${state === 'failed' ? 'failed to refund' : 'refunded'} ${amountIn(payment, amount)}${id && ` (refund ${id})`}, but the order has no such refund`;
 
 /** Describes where the amounts that the provider received and returned differ from those that the order records. */
 export function discrepancies(order: Pick<Order, 'money'>, payment: ProviderPayment): readonly string[] {
-  const { covers, rests } = coverageOf(order, payment);
+  const { covers, rests, lostFailures } = coverageOf(order, payment);
   const recorded = recordedMoney(order, payment.id);
   const { amount: received = 0, currency = recorded.currency } = payment.paid ?? {};
   const isReceived = recorded.amount === 0 || (received >= recorded.amount && currency === recorded.currency);
@@ -110,6 +114,13 @@ export function discrepancies(order: Pick<Order, 'money'>, payment: ProviderPaym
           `the order records ${formatAmount(recorded.amount, recorded.currency)} as received, but the provider received ${formatAmount(received, currency)}`,
         ]),
     ...rests.map(({ refund, amount }) => describeRest(payment, refund, amount)),
+    ...[...lostFailures.values()].map((refund) => describeRest(payment, refund, refund.amount)),
+    ...covers
+      .filter(({ debt, missing }) => debt.note !== undefined && missing < debt.amount)
+      .map(
+        ({ debt: { number, amount }, missing }) =>
+          `refund record ${number} was closed with a note, and the provider refunded ${amountIn(payment, amount - missing)} for it: the buyer may have been paid twice`,
+      ),
     ...covers
       .filter(({ debt, missing }) => debt.state === 'back' && missing > 0)
       .map(

@@ -12,7 +12,7 @@ import { AGREES, type Comparison, type Finding, type Pass } from './comparison.j
 import type { DifferenceBook } from './difference-book.js';
 import { amountIn, CHARGEBACK } from './differences.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
-import { isOfLoss, keyOfLoss, returnedBy } from './refund-coverage.js';
+import { failedRecords, isOfLoss, keyOfLoss, returnedBy } from './refund-coverage.js';
 
 /** A finished order stays in the store for at least this long, whether or not it was paid (docs/orders.md). */
 const ENDED_KEPT_MS = DAY_MS;
@@ -49,8 +49,14 @@ export class LostPayments {
         : { findings: [await this.#notify(payment, lostAmount)] };
     const what = describeLoss(payment, balance);
     const closed = (await book.closed.get(id))?.what ?? [];
-    if (payment.isDisputed) return closed.includes(CHARGEBACK) ? AGREES : stillOpen({ what: CHARGEBACK });
-    if (closed.includes(what)) return AGREES;
+    if (payment.isDisputed && !closed.includes(CHARGEBACK))
+      return stillOpen({ what: `${what}, and ${CHARGEBACK}` }, [what, CHARGEBACK]);
+    if (payment.isDisputed || closed.includes(what)) return AGREES;
+    // An operator may have closed the failed refund with a note, which is gone with the order.
+    if (failedRecords(payment).size > 0) {
+      const doubt = 'a refund of it failed: unless the buyer was paid another way, refund it at the provider';
+      return stillOpen({ what: `${what}, and ${doubt}` }, [what, doubt]);
+    }
     if (!this.#isLost(payment, pass))
       return stillOpen(
         { what: `${what} (any more): if the order was lost, refund the payment at the provider` },

@@ -2,7 +2,6 @@ import { beforeEach, expect, it } from 'vitest';
 import type { Order } from '../../client/index.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { ProviderPayment } from './provider.js';
 import { OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 
 const MINUTE_MS = 60_000;
@@ -14,16 +13,6 @@ beforeEach(() => {
   order = shop.orders.place('o1', [200]);
 });
 
-/** Makes the provider report something else about every payment. */
-function report(change: Partial<ProviderPayment>): void {
-  const { provider } = shop.bank;
-  const [get, list] = [provider.get.bind(provider), provider.list.bind(provider)];
-  provider.get = async (id) => get(id).then((payment) => payment && { ...payment, ...change });
-  provider.list = async function* (sinceMs) {
-    for await (const payment of list(sinceMs)) yield { ...payment, ...change };
-  };
-}
-
 async function runFor(ms: number): Promise<void> {
   const { service } = shop;
   service.start();
@@ -33,7 +22,7 @@ async function runFor(ms: number): Promise<void> {
 
 it('a chargeback is a fault until an operator closes it, and a new difference of its payment is one again', async () => {
   const payment = await shop.pay(order);
-  report({ isDisputed: true });
+  shop.report({ isDisputed: true });
   await runFor(2 * MINUTE_MS);
   expect(await shop.faults()).toEqual(['chargeback']);
   await expect(shop.service.closeDifference(OPERATOR, { payment })).rejects.toThrow('give a note');
@@ -47,7 +36,7 @@ it('a chargeback is a fault until an operator closes it, and a new difference of
 
 it('a payment of less than the order records is a difference', async () => {
   await shop.pay(order);
-  report({ paid: { amount: 150, currency: 'CNY', atMs: 0 } });
+  shop.report({ paid: { amount: 150, currency: 'CNY', atMs: 0 } });
   expect(await shop.reconcile()).toMatchObject([
     { what: 'the order records CNY 2.00 as received, but the provider received CNY 1.50', mended: false },
   ]);

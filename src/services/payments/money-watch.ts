@@ -20,13 +20,20 @@ const STALLED_MS = 35 * 60_000;
 
 interface Seen {
   readonly restore: Restore | undefined;
+  readonly unlisted: Awaited<ReturnType<Takeover['unlisted']>>;
   readonly differences: number;
   readonly chargebacks: number;
   readonly reconciliations: readonly ReconciliationStatus[];
 }
 
 export class MoneyWatch implements Worker, HasFaults, HasMetrics {
-  #seen: Seen = { restore: undefined, differences: 0, chargebacks: 0, reconciliations: [] };
+  #seen: Seen = {
+    restore: undefined,
+    unlisted: undefined,
+    differences: 0,
+    chargebacks: 0,
+    reconciliations: [],
+  };
   #timer: Timer | undefined;
   #isRunning = false;
   /** Counts the reads, so that a slow read does not replace the result of a later one. */
@@ -60,25 +67,32 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
   async refresh(): Promise<void> {
     const read = ++this.#begun;
     try {
-      const [restore, open, ...reconciliations] = await Promise.all([
+      const [restore, unlisted, open, ...reconciliations] = await Promise.all([
         this.takeover.unreconciled(),
+        this.takeover.unlisted(),
         this.book.open.all(COUNTED_MAX),
         ...this.shares.map((shares) => shares.status()),
       ]);
       if (read < this.#shown) return;
       this.#shown = read;
       const chargebacks = [...open.values()].filter(({ what }) => what.includes(CHARGEBACK)).length;
-      this.#seen = { restore, differences: open.size - chargebacks, chargebacks, reconciliations };
+      this.#seen = { restore, unlisted, differences: open.size - chargebacks, chargebacks, reconciliations };
     } catch (error) {
       this.env.log.debug({ error: describe(error) }, 'open payment differences could not be read');
     }
   }
 
   faults(): readonly Fault[] {
-    const { restore, differences, chargebacks, reconciliations } = this.#seen;
+    const { restore, unlisted, differences, chargebacks, reconciliations } = this.#seen;
     const count = (payments: number): string =>
       `${differences + chargebacks === COUNTED_MAX ? 'at least ' : ''}${payments} ${payments === 1 ? 'payment' : 'payments'}`;
     const faults: Fault[] = restore === undefined ? [] : [unreconciled(restore)];
+    if (unlisted !== undefined)
+      faults.push({
+        kind: 'restore-unreconciled',
+        cause: `the payments that cluster ${unlisted.from} took after its snapshot are neither compared nor refunded, because services.formerly is not set`,
+        next: `if this cluster replaces ${unlisted.from}, add that id to services.formerly and restart the services; if it is only a copy: railkv kv del ${unlisted.key}`,
+      });
     if (differences > 0)
       faults.push({
         kind: 'payments-differ',

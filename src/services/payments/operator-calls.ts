@@ -40,15 +40,14 @@ export function checkNote(text: string | null | undefined, field: string): strin
 export class OperatorCalls {
   constructor(private readonly parts: OperatorParts) {}
 
-  /** After a restore, the pass always reaches back to the snapshot, because completing it lets the sale resume. */
   async *reconcile(
     request: pb.ReconcileRequest.$Properties,
   ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
     const { providers, reconciliations, takeover, watch } = this.parts;
     const { onlyLook, formerGone, archiveChecked, archivedRuns } = request;
-    const lostPeriod = (await takeover.unreconciled()) && (await takeover.lostPeriod());
+    const unreconciled = await takeover.unreconciled();
     const options = {
-      sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, lostPeriod?.sinceMs ?? Number.POSITIVE_INFINITY)),
+      sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, await this.#unsettledSinceMs())),
       repairScope: onlyLook ? 'nothing' : 'all',
       archivedRuns: archiveChecked ? new Set(archivedRuns) : undefined,
     } as const;
@@ -67,10 +66,25 @@ export class OperatorCalls {
       const message = `the provider's payments could not be listed: ${describe(cause)}: check the credentials and their permissions`;
       throw new RailkvError('INVALID_REQUEST', message, { cause });
     }
-    if (lostPeriod && isComplete) await takeover.noteReconciled();
+    if (unreconciled && isComplete) await takeover.noteReconciled();
     await watch.refresh();
-    const restore = lostPeriod && { restoredFrom: lostPeriod.restore.from, restoreReconciled: isComplete };
+    const restore = unreconciled && { restoredFrom: unreconciled.from, restoreReconciled: isComplete };
     yield { compared, differences: [], done: true, ...restore };
+  }
+
+  /**
+   * After a restore, a pass reaches back to the snapshot until one has completed, because that lets the sale resume. It also does so
+   * while a difference that such a pass found is open, because the operator may repeat the command with the archive.
+   */
+  async #unsettledSinceMs(): Promise<number> {
+    const { takeover, book } = this.parts;
+    const lostPeriod = await takeover.lostPeriod();
+    if (lostPeriod === undefined) return Number.POSITIVE_INFINITY;
+    const { reconciledMs } = lostPeriod.restore;
+    const isUnsettled =
+      reconciledMs === undefined ||
+      [...(await book.open.all()).values()].some(({ sinceMs }) => sinceMs <= reconciledMs);
+    return isUnsettled ? lostPeriod.sinceMs : Number.POSITIVE_INFINITY;
   }
 
   async listDifferences({

@@ -54,6 +54,9 @@ const CONCURRENCY = 32;
  */
 const PERMANENT: ReadonlySet<string> = new Set(['TOO_MANY_DEBTS', 'INVALID_REQUEST']);
 
+const ARCHIVED_UNRECONCILED =
+  'the run was archived before the restore was reconciled: if railkv order --archive DIR does not find the order, refund the payment at the provider';
+
 export class Reconciliation {
   readonly #lost: LostPayments;
 
@@ -95,7 +98,9 @@ export class Reconciliation {
       batch.map(async (payment) => {
         const findings = await this.#compareAndStore(payment, pass).catch((error: unknown): Finding[] => {
           unread += 1;
-          return [{ what: notCompared(error), mended: false }];
+          // The caller searches the archive for these orders, and the next pass may be able to compare this one.
+          const isInDoubt = pass.archivedRuns === undefined && pass.lostPeriod?.mayBeArchived(payment);
+          return [{ what: notCompared(error), mended: false, ...(isInDoubt && { mayBeArchived: true }) }];
         });
         const { reference, buyer } = payment.order;
         return findings.map((finding) => ({ reference, buyer, payment: payment.id, ...finding }));
@@ -108,7 +113,7 @@ export class Reconciliation {
     const { book, clock } = this.parts;
     const { id, order } = payment;
     const { findings, open } = await this.#compare(payment, pass).catch((error: unknown) => {
-      if (isRetired(error)) return this.#archived(payment);
+      if (isRetired(error)) return this.#archived(payment, pass);
       if (!(error instanceof RailkvError && PERMANENT.has(error.reason))) throw error;
       return this.#unlessClosed(payment, [notCompared(error)]);
     });
@@ -182,17 +187,25 @@ export class Reconciliation {
     return { ...next, findings: [mended, ...next.findings] };
   }
 
-  /** The archive has the order, so the payment stays open only if something has happened that the archive may not show. */
-  async #archived(payment: ProviderPayment): Promise<Comparison> {
+  /**
+   * The payment stays open only if something has happened that the archive may not show. That includes a difference that was open
+   * when the run was archived, and an order that a restore may have lost before this cluster archived its run.
+   */
+  async #archived(payment: ProviderPayment, { open, lostPeriod }: Pass): Promise<Comparison> {
     if (payment.paid === undefined) return AGREES;
     const last = payment.refunds.at(-1);
-    const what = [
+    const mayBeLost = lostPeriod?.includes(payment) && lostPeriod.restore.reconciledMs === undefined;
+    const unsettled = open.get(payment.id)?.what ?? (mayBeLost ? [ARCHIVED_UNRECONCILED] : []);
+    const found = new Set([
+      ...(payment.paid.amount > returnedBy(payment) ? unsettled : []),
       ...(payment.isDisputed ? [CHARGEBACK] : []),
       ...(last?.state === 'failed'
-        ? [`the order is archived, and refund ${last.id} failed: ${last.failure}`]
+        ? [
+            `the order is archived, and refund ${last.id} failed (${last.failure}): railkv order --archive DIR shows whether it was closed`,
+          ]
         : []),
-    ];
-    if (what.length > 0) return await this.#unlessClosed(payment, what);
+    ]);
+    if (found.size > 0) return await this.#unlessClosed(payment, [...found]);
     const advice = 'the order is archived: compare the payment manually with railkv order --archive DIR';
     return { findings: [{ what: advice, mended: false }] };
   }
@@ -220,8 +233,14 @@ function isOfLostOrder(order: Order, payment: ProviderPayment, { lostPeriod }: P
   return !canBuy({ order, payment }) && lostPeriod?.mayBeArchived(payment) === true;
 }
 
-/** Returns the first refund that railkv made for tickets of this order, and whose record the store has lost. */
+/**
+ * Returns the first refund that railkv made for tickets of this order, and whose record the store has lost. A failed refund may have
+ * been paid another way, so it must get its own record back and stay failed. That is certain only if no other refund is lost.
+ */
 function lostRefund(order: Order, payment: ProviderPayment): Rest | undefined {
   if (order.money?.payment !== payment.id) return undefined;
-  return coverageOf(order, payment).rests.find(({ refund }) => isOfRecord(payment, refund));
+  const { rests, lostFailures } = coverageOf(order, payment);
+  if (lostFailures.size === 0) return rests.find(({ refund }) => isOfRecord(payment, refund));
+  const refund = lostFailures.get(order.money.debts.length + 1);
+  return refund && lostFailures.size + rests.length === 1 ? { refund, amount: refund.amount } : undefined;
 }

@@ -29,6 +29,15 @@ export function triesOf({ id, refunds }: ProviderPayment, debt: number): readonl
   return refunds.filter(({ key }) => key === first || key.startsWith(`${first}/`));
 }
 
+/** Returns the refund records whose last attempt has failed, as the provider shows them, by their numbers. */
+export function failedRecords(payment: ProviderPayment): ReadonlyMap<number, ProviderRefund> {
+  const tries = payment.refunds.filter((refund) => isOfRecord(payment, refund));
+  const last = new Map(
+    tries.map((each) => [Number.parseInt(each.key.slice(payment.id.length + 1), 10), each]),
+  );
+  return new Map([...last].filter(([, { state }]) => state === 'failed'));
+}
+
 export const totalOf = (items: readonly { readonly amount: number }[]): number =>
   items.reduce((sum, { amount }) => sum + amount, 0);
 
@@ -59,6 +68,8 @@ export interface Coverage {
   /** One for each refund record of the payment. */
   readonly covers: readonly Cover[];
   readonly rests: readonly Rest[];
+  /** The failed refunds whose records the order lacks, by the numbers of those records. */
+  readonly lostFailures: ReadonlyMap<number, ProviderRefund>;
   /**
    * False if a refund is not accounted for by the record that its key names. The result can then be trusted only if the order was
    * read after the payment, because an older order may lack the record of a refund that another process has just issued.
@@ -79,7 +90,9 @@ export function coverageOf({ money }: Pick<Order, 'money'>, payment: ProviderPay
   // Records that count as paid come first, so that a refund stays with the record for which it was counted earlier.
   for (const state of ['back', 'owed', 'failed'])
     for (const cover of covers) if (cover.debt.state === state) for (const rest of rests) assign(rest, cover);
-  return { covers, rests: rests.filter(({ amount }) => amount > 0), isByKeys };
+  const lostFailures = new Map(failedRecords(payment));
+  for (const { debt } of covers) lostFailures.delete(debt.number);
+  return { covers, rests: rests.filter(({ amount }) => amount > 0), lostFailures, isByKeys };
 }
 
 function assign(rest: Rest, cover: Cover): void {

@@ -68,6 +68,42 @@ describe('an order that a restore lost', () => {
     expect([await shop.returned(payment), await shop.faults()]).toEqual([0, []]);
   });
 
+  it('is still within reach of a short period when the archive is named in a second call', async () => {
+    const restore = shop.save();
+    const { payment } = await sold('lost');
+    await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
+    await restore('second');
+    await shop.reconcile({ sinceMs: shop.clock.wallMs() });
+    await shop.reconcile({ ...NO_ARCHIVE, sinceMs: shop.clock.wallMs() });
+    expect(await shop.returned(payment)).toBe(200);
+  });
+
+  it('is named for the search in the archive even if the dry run cannot compare it', async () => {
+    const restore = shop.save();
+    await sold('travelled');
+    await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
+    await restore('second');
+    shop.orders.failure = new RailkvError('SERVER_BUSY', 'no leader');
+    expect(await shop.reconcile({ onlyLook: true })).toMatchObject([{ mayBeArchived: true }]);
+  });
+
+  it.each(['before', 'after'])(
+    'stays a difference if this cluster archives its run %s the first reconciliation',
+    async (when) => {
+      const restore = shop.save();
+      const { payment } = await sold('lost');
+      await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
+      await restore('second');
+      if (when === 'after') await shop.reconcile();
+      shop.orders.failure = new RailkvError('RUN_RETIRED', 'the run is archived');
+      for (const _ of ['first', 'second']) await shop.reconcile(NO_ARCHIVE);
+      expect([await shop.returned(payment), await shop.faults()]).toEqual([0, ['payments-differ']]);
+      await shop.bank.provider.refund(payment, 200, 'by hand');
+      await shop.reconcile();
+      expect(await shop.faults()).toEqual([]);
+    },
+  );
+
   it('is not refunded through its expired hold from the snapshot if its run is archived', async () => {
     const order = shop.orders.place('travelled', [200]);
     await shop.service.begin(ALICE, { reference: order.reference });
@@ -267,6 +303,32 @@ describe('a restored cluster', () => {
     await expect(shop.reconcile({ formerGone: 'first' })).rejects.toThrow('it is still selling');
     await shop.clock.advance(3_600_000);
     await expect(shop.reconcile()).rejects.toThrow('after the restore');
+  });
+
+  it('reports the restore if services.formerly is not set, and takes orders', async () => {
+    await shop.save()('second');
+    shop.clusters = { own: 'second', formerly: [] };
+    expect(await shop.faults()).toEqual(['restore-unreconciled']);
+    await expect(shop.service.checkSalesOpen()).resolves.toBeUndefined();
+    shop.keys.clear();
+    await shop.service.watch.refresh();
+    expect(shop.service.faults()).toEqual([]);
+  });
+
+  it('refunds no ticket of a live cluster that was restored from the same snapshot', async () => {
+    const held = shop.orders.place('held', [200]);
+    const restore = shop.save();
+    const payment = await shop.pay(held);
+    await restore('second');
+    await shop.reconcile();
+    await sold('live');
+    await shop.clock.advance(PAY_MS);
+    await restore('copy');
+    shop.clusters = { own: 'copy', formerly: ['first'] };
+    shop.restart();
+    await expect(shop.reconcile(NO_ARCHIVE)).rejects.toThrow('cluster second has taken payment');
+    await shop.settle();
+    expect(await shop.returned(payment)).toBe(0);
   });
 
   it("is not reconciled with the list of former clusters from the original's cluster file", async () => {

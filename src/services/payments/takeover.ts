@@ -14,11 +14,11 @@ import { z } from 'zod';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
-import { RESTORE_KEYS } from '../../proto/restore-record.js';
+import { RESTORE_KEYS, restoreKey } from '../../proto/restore-record.js';
 import { SEAL_AFTER_MS } from '../../proto/run-limits.js';
 import { type RecordStore, StoredRecords } from '../stored-records.js';
 import type { PaymentClusters } from './payments.js';
-import type { PaymentProvider, ProviderPayment } from './provider.js';
+import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './provider.js';
 
 const recordSchema = z.object({
   from: z.string(),
@@ -78,6 +78,7 @@ export class Takeover {
   readonly #records: StoredRecords<Restore>;
   /** The record as it was last read, or null if there is none. Its steps are never undone, so a step that it shows needs no new read. */
   #known: Restore | null | undefined;
+  #mayBeUnlisted: boolean;
 
   constructor(
     kv: RecordStore,
@@ -86,7 +87,18 @@ export class Takeover {
     private readonly probeNode: ProbeNode = async () => 'unknown',
   ) {
     this.#records = new StoredRecords(kv, RESTORE_KEYS, recordSchema);
-    if (clusters.formerly.length === 0) this.#known = null;
+    this.#mayBeUnlisted = clusters.formerly.length === 0;
+    if (this.#mayBeUnlisted) this.#known = null;
+  }
+
+  /** Returns the record of an unreconciled restore that cannot be taken over, because `services.formerly` is not set. */
+  async unlisted(): Promise<(Restore & { readonly key: string }) | undefined> {
+    const { own } = this.clusters;
+    const restore = this.#mayBeUnlisted ? await this.#records.get(own) : undefined;
+    if (restore !== undefined && restore.reconciledMs === undefined)
+      return { ...restore, key: restoreKey(own) };
+    this.#mayBeUnlisted = false;
+    return undefined;
   }
 
   /** Returns the restore record, unless there is none or it satisfies `isDone`. */
@@ -141,7 +153,7 @@ export class Takeover {
 
   /**
    * Records that the former cluster is gone, unless that is known already. The evidence is that nothing listens at the addresses of
-   * its nodes, and that it has created no payment since the restore.
+   * its nodes, that it has created no payment since the restore, and that no unlisted cluster has taken one since the snapshot.
    * @param confirmed The id of the cluster that an operator declares to be gone. It settles every doubt except a current sale.
    * @throws RailkvError INVALID_REQUEST if the former cluster may be running
    */
@@ -166,6 +178,11 @@ export class Takeover {
     if (latest && Math.abs(this.clock.wallMs() - latest.atMs) < SELLING_MS)
       throw refusal(
         `${sale}, so it is still selling: in a drill, do not reconcile; otherwise stop its services and wait 10 minutes`,
+      );
+    const other = confirmed === '' ? await this.#unlistedSale(providers, restore) : undefined;
+    if (other !== undefined)
+      throw refusal(
+        `cluster ${other.order.cluster} has taken payment ${other.id} since the snapshot, and services.formerly does not list it: if it is the live cluster, do not reconcile; if this cluster replaces it, add that id and restart the services; if it sells other trains, add --former-gone ${from}`,
       );
     const doubt = confirmed === '' ? (sale ?? (await this.#doubtAbout(addresses))) : undefined;
     if (doubt !== undefined)
@@ -198,6 +215,20 @@ export class Takeover {
           latest = { id, cluster: order.cluster, atMs };
       }
     return latest;
+  }
+
+  /** Returns a payment that another cluster took after the snapshot. That cluster may be an earlier restore of the same orders. */
+  async #unlistedSale(
+    providers: readonly PaymentProvider[],
+    { savedMs }: Restore,
+  ): Promise<ProviderPayment | undefined> {
+    const listed = [this.clusters.own, ...this.clusters.formerly];
+    for (const provider of providers)
+      for await (const payment of provider.list(savedMs)) {
+        const isOther = !listed.includes(payment.order.cluster) && !hasUnknownOrder(payment);
+        if (isOther && (payment.paid?.atMs ?? 0) > savedMs) return payment;
+      }
+    return undefined;
   }
 
   noteReconciled(): Promise<void> {

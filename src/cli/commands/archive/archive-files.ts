@@ -201,6 +201,14 @@ export async function findArchived(
   return found;
 }
 
+/** Whether the folder is the root of an archive that has at least one file. */
+export async function hasArchiveFiles(directory: string): Promise<boolean> {
+  for (const cluster of await namesIn(directory))
+    for (const date of cluster === slugOf(cluster) ? await namesIn(join(directory, cluster)) : [])
+      if ((await namesIn(join(directory, cluster, date))).some((name) => FILE_NAME.test(name))) return true;
+  return false;
+}
+
 /** Lists a folder, which need not exist. */
 async function namesIn(folder: string): Promise<string[]> {
   try {

@@ -101,11 +101,11 @@ describe('railkv payments', () => {
 
 describe('railkv payments reconcile', () => {
   const difference = { reference: REF, payment: 'pay_1', what: '55300 CNY came in' };
-  const found = (mended: boolean, asked: unknown[] = []): { payments: Partial<PaymentsApi> } => ({
+  const found = (mended: boolean, asked: unknown[] = [], more = {}): { payments: Partial<PaymentsApi> } => ({
     payments: {
       async *reconcile(options) {
         asked.push(options);
-        yield { compared: 32, differences: [{ ...difference, mended }] };
+        yield { compared: 32, differences: [{ ...difference, mended, ...more }] };
         yield { compared: 40, differences: [] };
       },
     },
@@ -136,6 +136,19 @@ describe('railkv payments reconcile', () => {
     expect(await run('n', '--yes')).toMatchObject({ code: EXIT.ok, looks: [false] });
     for (const flag of ['--dry-run', '--only-look'])
       expect(await run('y', flag)).toMatchObject({ code: EXIT.attention, looks: [true] });
+  });
+
+  it('repairs nothing if the folder that is named as the archive has no archive file', async () => {
+    const asked: unknown[] = [];
+    const ran = await runWith(
+      ['payments', 'reconcile', '--archive', import.meta.dirname],
+      found(false, asked, { mayBeArchived: true }),
+    );
+    expect([ran.code, ran.stderr, asked]).toEqual([
+      EXIT.usage,
+      expect.stringContaining('no archive file'),
+      [{ sinceMs: 0, onlyLook: true }],
+    ]);
   });
 
   it('exits 0 when all differences were repaired, and 5 when some remain', async () => {

@@ -17,7 +17,7 @@ import { parseDurationFlag } from '../../dates.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { aliasOption, clusterOptions } from '../../options.js';
 import { renderTable } from '../../output/table.js';
-import { findArchived } from '../archive/archive-files.js';
+import { findArchived, hasArchiveFiles } from '../archive/archive-files.js';
 
 const NOTES = `The payment service reconciles automatically every ten minutes. Only this command refunds a payment that has no order, and
 ends tickets whose refund the store has lost. Both remain after a restore, or after a recovery that lost sales. On a terminal, the
@@ -97,18 +97,18 @@ async function findArchivedRuns(
   sinceMs: number,
   invocation: Invocation,
 ): Promise<string[]> {
-  if (!existsSync(directory))
-    throw new UsageError(
-      `the archive ${directory} does not exist`,
-      'pass the folder that railkv archive writes to, or --no-archive',
-    );
+  const next = 'pass the folder that railkv archive writes to, or --no-archive if nothing was archived';
+  if (!existsSync(directory)) throw new UsageError(`the archive ${directory} does not exist`, next);
+  const { differences } = await compare({ sinceMs, onlyLook: true }, invocation);
+  const doubts = differences.filter(({ mayBeArchived }) => mayBeArchived);
+  // A wrong folder, or the mount point of a missing disk, would make every archived order look lost.
+  if (doubts.length > 0 && !(await hasArchiveFiles(directory)))
+    throw new UsageError(`nothing was reconciled, because ${directory} has no archive file`, next);
   const runs = new Set<string>();
-  for (const { reference, mayBeArchived } of (await compare({ sinceMs, onlyLook: true }, invocation))
-    .differences) {
+  for (const { reference } of doubts) {
     const order = parseOrderReference(reference);
     const run = reference.slice(0, reference.lastIndexOf('/'));
-    if (mayBeArchived && order && !runs.has(run) && (await findArchived(directory, order)).length > 0)
-      runs.add(run);
+    if (order && !runs.has(run) && (await findArchived(directory, order)).length > 0) runs.add(run);
   }
   return [...runs];
 }

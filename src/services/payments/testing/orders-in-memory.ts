@@ -25,6 +25,9 @@ export class OrdersInMemory implements PaymentStore {
   /** When each order entered the money state `closing`. */
   readonly #closingMs = new Map<string, number>();
 
+  /** If it is set, every call fails with this error, such as RUN_RETIRED. */
+  failure: RailkvError | undefined;
+
   constructor(private readonly clock: Clock) {}
 
   readonly tickets: PaymentStore['tickets'] = {
@@ -144,7 +147,13 @@ export class OrdersInMemory implements PaymentStore {
       if (debt.number !== number) return debt;
       if (note !== undefined) return { ...debt, note };
       const { payment, amount } = debt;
-      const known = { number, payment, amount, ...(refund !== undefined && { refund }) };
+      const known = {
+        number,
+        payment,
+        amount,
+        ...(refund !== undefined && { refund }),
+        ...(debt.note && { note: debt.note }),
+      };
       return failure === undefined ? { ...known, state: 'back' } : { ...known, state: 'failed', failure };
     });
     return this.#money(order, { debts });
@@ -176,6 +185,7 @@ export class OrdersInMemory implements PaymentStore {
 
   /** Returns an order, after applying any deadline that has passed. */
   #find(reference: string): Order {
+    if (this.failure !== undefined) throw this.failure;
     const order = this.#orders.get(reference);
     if (order === undefined) throw new RailkvError('ORDER_NOT_FOUND', `there is no order ${reference}`);
     const nowMs = this.clock.wallMs();

@@ -7,6 +7,7 @@ import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { type RestoreRecord, restoreKey } from '../../../proto/restore-record.js';
 import { ProviderPayments } from '../payments-service.js';
+import type { ProviderPayment } from '../provider.js';
 import { returnedBy } from '../refund-coverage.js';
 import type { ProbeNode } from '../takeover.js';
 import { BankInMemory } from './bank-in-memory.js';
@@ -50,6 +51,16 @@ export class RestorableShop {
       this.keys = new Map(keys).set(restoreKey(own), Buffer.from(JSON.stringify(record)));
       this.clusters = { own, formerly: [...this.clusters.formerly, this.clusters.own] };
       this.restart();
+    };
+  }
+
+  /** Makes the provider report something else about every payment. */
+  report(change: Partial<ProviderPayment>): void {
+    const { provider } = this.bank;
+    const [get, list] = [provider.get.bind(provider), provider.list.bind(provider)];
+    provider.get = async (id) => get(id).then((payment) => payment && { ...payment, ...change });
+    provider.list = async function* (sinceMs) {
+      for await (const payment of list(sinceMs)) yield { ...payment, ...change };
     };
   }
 
