@@ -3,9 +3,9 @@ import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { filesIn } from '../../../deploy/folder-files.js';
+import { readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { parseClusterConfig } from '../../../server/config/cluster-config.js';
 import { TrialSite } from '../../testing/trial-site.js';
 
 const node = (id: string, at: number, port = 1): string =>
@@ -60,7 +60,7 @@ describe('railkv deploy', () => {
     expect(certificate('s2/etc/certs/services-s2.crt').checkIP('192.0.2.8')).toBeDefined();
     expect(certificate('w1/etc/certs/shop-w1.crt').checkHost('tickets.example')).toBeDefined();
     const configOf = (machine: string) =>
-      parseClusterConfig(site.read(`site/machines/${machine}/etc/cluster.yaml`), machine);
+      readClusterFile(site.path(`site/machines/${machine}/etc/cluster.yaml`)).config;
     expect(configOf('m1')).toMatchObject({
       services: undefined,
       web: undefined,
