@@ -306,6 +306,7 @@ it('fares are returned for each class of a journey, and none for an unknown run'
   expect(await done(shop.orders.fares(ALICE, { journeys }, shop.byMs))).toEqual({
     currency: 'CNY',
     journeys: [{ classes: [{ class: 'second', amount: 55_300 }] }, { classes: [] }],
+    trial: false,
   });
 });
 

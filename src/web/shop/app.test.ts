@@ -4,7 +4,6 @@ import { runOf } from '../../../test/sim/split-world.js';
 import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { RailkvError, type Reason } from '../../client/index.js';
 import { VirtualClock } from '../../client/testing/virtual-clock.js';
-import { NO_FARES } from '../../fares/fare-table.js';
 import { pb } from '../../proto/index.js';
 import { apiApp } from '../api/app.js';
 import type { Identity } from '../gateway.js';
@@ -80,7 +79,7 @@ describe('the first page', () => {
   });
 
   it('suggests no journey that has no fare', async () => {
-    sim.services.fares = NO_FARES;
+    sim.services.fares = { ...sim.services.fares, pairs: [] };
     await alice.open('/en/');
     expect([alice.status, alice.text]).toEqual([200, expect.not.stringMatching(/VNP|No trains are on sale/)]);
   });
