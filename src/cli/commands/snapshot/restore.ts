@@ -152,7 +152,7 @@ function remainingSteps(
     'start the services; they take no orders until step 7; repeat the cancellations of trains since the snapshot now',
     'list the losses: railkv payments reconcile --dry-run',
     'refund the lost orders, notify their buyers and resume the sale: railkv payments reconcile',
-    'restart the gateways and every other client, because a client stays with the cluster id that it first saw',
+    'restart the gateways and every other client, because a client stays with the cluster id that it first saw; before a timetable follower, resume the suspended trains that have run (railkv status lists them)',
     'repeat the timetable imports, amendments, erasures and closing notes since the snapshot',
     'check the result: railkv status',
   ];
