@@ -134,9 +134,7 @@ export class Reconciliation {
       return await this.#unlessClosed(listed, balance > 0 ? [what] : []);
     }
     const { reference, buyer } = listed.order;
-    const found = await payments.order(reference, buyer).catch((error: unknown) => {
-      if (!isOrderGone(error)) throw error;
-    });
+    const found = await unlessGone(payments.order(reference, buyer));
     if (found === undefined || isOfLostOrder(found, listed, pass))
       return await this.#lost.compare(listed, pass);
     const { order, payment } = await payments.confirmed(found, buyer, listed);
@@ -148,7 +146,9 @@ export class Reconciliation {
       ...(isDry && { remedy: 'the order is updated' }),
     }));
     if (isDry && news.length > 0) return { findings: updates };
-    const updated = news.length > 0 ? await payments.updateOrder(order, buyer, payment) : order;
+    const updated = news.length > 0 ? await unlessGone(payments.updateOrder(order, buyer, payment)) : order;
+    // The first command on a run deletes its orders that ended long ago, so the update itself may have deleted this one.
+    if (updated === undefined) return await this.#lost.compare(listed, pass);
     const { findings, open } = await this.#compareAmounts(updated, payment, pass);
     return { findings: [...updates, ...findings], ...(open && { open }) };
   }
@@ -220,6 +220,12 @@ export class Reconciliation {
       : { findings: what.map((each) => ({ what: each, mended: false })), open: { what } };
   }
 }
+
+const unlessGone = (call: Promise<Order>): Promise<Order | undefined> =>
+  call.catch((error: unknown) => {
+    if (!isOrderGone(error)) throw error;
+    return undefined;
+  });
 
 const notCompared = (error: unknown): string => `could not be compared: ${describe(error)}`;
 

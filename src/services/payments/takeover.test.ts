@@ -119,6 +119,22 @@ describe('an order that a restore lost', () => {
     expect([await shop.ticketStates(order), await shop.returned(payment)]).toEqual([['expired'], 0]);
   });
 
+  it('is refunded in one pass if the store deletes its ended hold while the payment is being recorded', async () => {
+    const order = shop.orders.place('ended', [200]);
+    await shop.service.begin(ALICE, { reference: order.reference });
+    const restore = shop.save();
+    const payment = await shop.pay(order);
+    await restore('second');
+    vi.spyOn(shop.orders.ledger, 'paid').mockImplementation(async (reference) => {
+      shop.orders.lose(reference);
+      throw new RailkvError('ORDER_NOT_FOUND', 'there is no such order');
+    });
+    shop.restart();
+    expect(await shop.reconcile(NO_ARCHIVE)).toMatchObject([{ mended: true }]);
+    await shop.service.checkSalesOpen();
+    expect(await shop.returned(payment)).toBe(200);
+  });
+
   it('is refunded once and its buyer notified if the response to the refund is lost', async () => {
     const restore = shop.save();
     const { payment } = await sold('lost');
