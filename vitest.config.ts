@@ -31,6 +31,7 @@ const SLOW = [
   'test/security/**/*.test.ts',
   'test/web/**/*.test.ts',
   'test/sim/sim.test.ts',
+  'test/sim/railway/railway.test.ts',
   'bench/**/*.test.ts',
   'examples/**/*.test.ts',
 ];

@@ -25,6 +25,8 @@ export class Figures {
   told = 0;
   toldAgain = 0;
   byKind: Partial<Record<FaultKind, number>> = {};
+  /** How often each event happened. Only simulations of the railway count them. */
+  happened: Partial<Record<string, number>> = {};
 
   readonly #ids = new Set<string>();
 
@@ -96,5 +98,7 @@ export class Figures {
     this.toldAgain += other.toldAgain;
     for (const [kind, count] of Object.entries(other.byKind) as [FaultKind, number][])
       this.byKind[kind] = (this.byKind[kind] ?? 0) + count;
+    for (const [event, count = 0] of Object.entries(other.happened))
+      this.happened[event] = (this.happened[event] ?? 0) + count;
   }
 }

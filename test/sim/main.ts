@@ -3,7 +3,13 @@ import { InvalidArgumentError } from 'commander';
 import { count, developmentCommand, positive, whole, wholes } from '../command-line.js';
 import { runSeeds } from './cli/pool.js';
 import { Progress } from './cli/progress.js';
-import { printCoreFigures, printFailure, printFigures, type RunFlags } from './cli/report.js';
+import {
+  printCoreFigures,
+  printFailure,
+  printFigures,
+  printRailwayFigures,
+  type RunFlags,
+} from './cli/report.js';
 import { shrink } from './cli/shrink.js';
 import { work } from './cli/worker.js';
 import { printMenu } from './menu.js';
@@ -24,6 +30,8 @@ interface Flags {
   readonly keepGoing?: true;
   readonly menu?: true;
   readonly core?: true;
+  readonly railway?: true;
+  readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
   readonly planted?: true | readonly string[];
 }
@@ -66,6 +74,11 @@ const program = developmentCommand('sim')
   .option('--shrink', 'look for the fewest faults that still break the property')
   .option('--keep-going', 'do not stop at the first failure')
   .option('--core', 'consensus cores alone, many more schedules in the same time')
+  .option(
+    '--railway',
+    'three weeks of a railway: changing feeds, late trains, refunds, archives and restores',
+  )
+  .option('--diary', 'with --railway, print every event')
   .option('--menu', 'print every kind of fault and how often it is drawn, as test/sim/FAULTS.md has it')
   .option(
     '--planted [names]',
@@ -92,6 +105,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.services !== undefined && { services: flags.services }),
     ...(flags.duration !== undefined && { durationMs: flags.duration }),
     ...(flags.core && { core: true as const }),
+    ...(flags.railway && { railway: true as const, diary: flags.diary === true }),
   };
   const progress = new Progress(count, flags.minutes);
   const result = await runSeeds({
@@ -110,6 +124,7 @@ async function main(flags: Flags): Promise<number> {
   });
   progress.clear();
   const [failure] = result.failures;
+  if (flags.railway) return printRailwayFigures(result, first) && failure === undefined ? 0 : 1;
   if (flags.shrink === true && flags.core !== true && failure !== undefined) await shrink(failure, run);
   if (flags.core) printCoreFigures(result, first);
   else printFigures(result, first);

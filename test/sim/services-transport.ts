@@ -3,6 +3,7 @@
  * but do not cross the simulated network.
  */
 import type { Attempt } from '../../src/client/client-transport.js';
+import type { Clock } from '../../src/env/env.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { ADMIN, type Method, ORDERS, PAYMENTS, PLACEMENT, ROOMS } from '../../src/proto/services.js';
@@ -10,7 +11,6 @@ import type { Rooms } from '../../src/services/rooms/rooms.js';
 import type { OrdersService, PaymentsService } from '../../src/services/services.js';
 import { SimClientTransport } from './client-transport.js';
 import type { Cluster } from './cluster.js';
-import { EPOCH_MS } from './virtual-clock.js';
 
 const SERVICES_ADDRESS = 'services.sim:7400';
 
@@ -18,6 +18,7 @@ export interface SimServices {
   readonly orders: OrdersService;
   readonly payments: PaymentsService;
   readonly rooms: Rooms;
+  readonly clock: Clock;
 }
 
 export class ServicesTransport extends SimClientTransport {
@@ -70,7 +71,7 @@ export class ServicesTransport extends SimClientTransport {
     request: Q,
     attempt: Attempt,
   ): unknown {
-    const { orders, payments, rooms } = this.services();
+    const { orders, payments, rooms, clock } = this.services();
     for (const [methods, service] of [
       [ORDERS, orders],
       [PAYMENTS, payments],
@@ -79,7 +80,7 @@ export class ServicesTransport extends SimClientTransport {
       const name = Object.entries(methods).find(([, { path }]) => path === method.path)?.[0];
       if (name === undefined) continue;
       const decoded = method.requestDeserialize(method.requestSerialize(request));
-      const deadlineMs = EPOCH_MS + this.cluster.time.nowMs + attempt.timeoutMs;
+      const deadlineMs = clock.wallMs() + attempt.timeoutMs;
       return Reflect.apply(Reflect.get(service, name), service, [this.caller, decoded, deadlineMs]);
     }
     throw new RailkvError('NOT_IMPLEMENTED', `${method.path} is not simulated`);

@@ -3,16 +3,22 @@
  */
 import { compareText } from '../../../src/env/sorted.js';
 import type { FaultKind, PlanOptions } from '../plan.js';
+import { EVENTS } from '../railway/diary.js';
 import type { PoolResult } from './pool.js';
 import type { Report } from './worker.js';
 
 export interface RunFlags extends PlanOptions {
   /** Simulates only Raft cores, without nodes or clients. See `test/sim/core/`. */
   readonly core?: true;
+  /** Simulates weeks of a railway. See `test/sim/railway/`. */
+  readonly railway?: true;
+  /** Prints every event of the railway. */
+  readonly diary?: boolean;
 }
 
 /** Returns the shell command that replays the seed with the same options. */
 export function replayCommand(seed: number, run: RunFlags): string {
+  if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];
   if (run.durationMs !== undefined) parts.push(`--duration ${run.durationMs}`);
   if (run.kinds !== undefined)
@@ -47,6 +53,23 @@ export function printCoreFigures({ figures, failures, tookMs }: PoolResult, firs
   console.log();
   for (const [name, value] of rows) console.log(`${name.padEnd(16)} ${value}`);
   printVerdict(failures);
+}
+
+/** From this many seeds on, each event of the railway must have happened. */
+const RAILWAY_SEEDS_MIN = 20;
+
+/** Prints how often each event of the railway happened. @returns false if there were enough seeds, and yet an event never happened */
+export function printRailwayFigures({ figures, failures, tookMs }: PoolResult, first: number): boolean {
+  const days = count(figures.simulatedMs / 86_400_000);
+  console.log(
+    `\n${count(figures.seeds)} seeds from ${first}: ${days} days in ${(tookMs / 1_000).toFixed(1)} s\n`,
+  );
+  for (const event of EVENTS) console.log(`${count(figures.happened[event] ?? 0).padStart(8)}  ${event}`);
+  printVerdict(failures);
+  const missing = EVENTS.filter((event) => figures.happened[event] === undefined);
+  if (figures.seeds < RAILWAY_SEEDS_MIN || missing.length === 0) return true;
+  console.log(`These seeds tested too little, because these events never happened: ${missing.join(', ')}`);
+  return false;
 }
 
 export function printFigures({ figures, failures, tookMs }: PoolResult, first: number): void {

@@ -31,6 +31,12 @@ interface Ran {
 }
 
 async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
+  if (run.railway) {
+    // The import is lazy, because the other simulations need neither the CLI nor the services.
+    const { diary, ...ran } = await (await import('../railway/railway.js')).simulateRailway(seed);
+    if (run.diary) process.stdout.write(`${diary.join('\n')}\n`);
+    return { ...ran, faults: [] };
+  }
   if (run.core) {
     const { schedule, hash, figures, failure } = simulateCore(seed);
     const shape = `${schedule.voters} cores, ack quorum ${schedule.ackQuorum}, ${schedule.steps} steps`;
@@ -47,7 +53,7 @@ export async function perform({ seed, run, twice }: Task): Promise<Report> {
   const ran = await runOnce(seed, run);
   let { failure } = ran;
   if (twice && failure === undefined) {
-    const again = await runOnce(seed, run);
+    const again = await runOnce(seed, { ...run, diary: false });
     if (again.hash !== ran.hash)
       failure = {
         property: 'Determinism',

@@ -15,8 +15,11 @@ import { type FilePatch, parsePatch } from './patch.js';
 const PLACES = ['any', 'largeAckQuorum', 'smallAckQuorum', 'services'] as const;
 export type Where = (typeof PLACES)[number];
 
-/** `nodes` simulates whole clusters with clients. `core` simulates only Raft, and runs many more schedules in the same time. */
-const STAGES = ['nodes', 'core'] as const;
+/**
+ * `nodes` simulates whole clusters with clients. `core` simulates only Raft, and runs many more schedules in the same time.
+ * `railway` simulates weeks of feeds, trains and payments.
+ */
+const STAGES = ['nodes', 'core', 'railway'] as const;
 export type Stage = (typeof STAGES)[number];
 
 export interface PlantedBug {
@@ -28,8 +31,7 @@ export interface PlantedBug {
   readonly why: string;
   readonly runs: Stage;
   /**
-   * The allowed kinds of fault. If undefined, each seed draws from all kinds. Core simulations ignore this and use all their
-   * faults.
+   * The allowed kinds of fault. If undefined, each seed draws from all kinds. Only simulations of whole nodes use this.
    */
   readonly faults: readonly FaultKind[] | undefined;
   readonly where: Where;

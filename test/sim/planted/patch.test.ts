@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readCatalogue } from './catalogue.js';
 import { applyHunks, PatchError, parsePatch } from './patch.js';
-import { projectRoot } from './run-planted.js';
+import { projectRoot } from './project-root.js';
 
 const PATCH = `--- a/src/x.ts
 +++ b/src/x.ts

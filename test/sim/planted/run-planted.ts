@@ -2,13 +2,11 @@
  * Plants each bug of the catalogue in a copy of the tree, and runs seeds until the named property finds it. The same seeds and
  * faults must pass on a copy without the bug. The first seed is not tuned to any bug.
  */
-import { existsSync } from 'node:fs';
 import { loadavg } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { argumentsOf, baselineTasks } from './baseline.js';
 import { type PlantedBug, readCatalogue, type Stage } from './catalogue.js';
 import { PatchError } from './patch.js';
+import { projectRoot } from './project-root.js';
 import type { Tried } from './try-seeds.js';
 import { Workshop } from './workshop.js';
 
@@ -35,7 +33,7 @@ interface PlantedResult {
 }
 
 /** The most seeds that are tried for one bug. */
-export const BUDGET: Readonly<Record<Stage, number>> = { nodes: 120, core: 2_000 };
+export const BUDGET: Readonly<Record<Stage, number>> = { nodes: 120, core: 2_000, railway: 60 };
 export const FIRST_SEED_DEFAULT = 1;
 
 /** @returns whether every bug was found by its property, and the tree without bugs passed the same seeds */
@@ -53,7 +51,7 @@ export async function runPlanted(options: PlantedOptions): Promise<boolean> {
   const workshop = new Workshop(project);
   try {
     write(
-      `${bugs.length} planted bugs, ${jobs} at a time; at most ${BUDGET.nodes} seeds of whole nodes or ${BUDGET.core} of cores each, from ${firstSeed} on`,
+      `${bugs.length} planted bugs, ${jobs} at a time; at most ${BUDGET.nodes} seeds of whole nodes, ${BUDGET.core} of cores or ${BUDGET.railway} of the railway each, from ${firstSeed} on`,
     );
     write(row('bug', 'found by', 'seeds', 'runs'));
     const results: PlantedResult[] = [];
@@ -129,10 +127,3 @@ function rowOf({ bug, found, seeds, message, others }: PlantedResult): string {
 
 const row = (bug: string, property: string, seeds: string, runs: string): string =>
   `${bug.padEnd(40)} ${property.padEnd(25)} ${seeds.padStart(6)}  ${runs}`.trimEnd();
-
-/** Returns the directory with package.json, whether this file runs from the sources or from the compiled output. */
-export function projectRoot(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, 'package.json'))) folder = dirname(folder);
-  return folder;
-}

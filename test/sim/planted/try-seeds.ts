@@ -1,10 +1,10 @@
 /**
- * The child process of a workshop. It runs seeds in sequence and prints a line of JSON for each. Its arguments are `nodes` or
- * `core`, the first seed, the number of seeds, the kinds of fault (`all`, or a list that may be empty), and the kind of cluster.
+ * The child process of a workshop. It runs seeds in sequence and prints a line of JSON for each. Its arguments are the stage
+ * (`nodes`, `core` or `railway`), the first seed, the number of seeds, the kinds of fault (`all`, or a list that may be empty), and the kind of cluster.
  */
 import { drawSchedule, simulateCore } from '../core/core-simulation.js';
 import { drawPlan, FAULT_KINDS } from '../plan.js';
-import { type SimulationOptions, simulate } from '../simulation.js';
+import { type Failure, type SimulationOptions, simulate } from '../simulation.js';
 
 export interface Tried {
   readonly seed: number;
@@ -37,11 +37,16 @@ function isThere(seed: number): boolean {
   return where !== 'smallAckQuorum' || (ackQuorum < majority && voters > 1);
 }
 
+async function run(seed: number): Promise<{ readonly failure: Failure | undefined }> {
+  if (stage === 'railway') return await (await import('../railway/railway.js')).simulateRailway(seed);
+  return stage === 'core' ? simulateCore(seed) : await simulate(seed, options);
+}
+
 let seed = Number(first);
 for (let tries = 0; tries < Number(count); seed += 1) {
   if (!isThere(seed)) continue;
   tries += 1;
-  const { failure } = stage === 'core' ? simulateCore(seed) : await simulate(seed, options);
+  const { failure } = await run(seed);
   const { property, message } = failure ?? {};
   process.stdout.write(`${JSON.stringify({ seed, tries, property, message } satisfies TriedLine)}\n`);
 }

@@ -44,7 +44,8 @@ export class Workshop {
     for (const folder of ['src', 'test/sim'])
       cpSync(join(project, folder), join(copy, folder), { recursive: true });
     cpSync(join(project, 'package.json'), join(this.#root, 'package.json'));
-    symlinkSync(join(project, 'node_modules'), join(this.#root, 'node_modules'));
+    for (const folder of ['node_modules', 'examples'])
+      symlinkSync(join(project, folder), join(this.#root, folder));
     this.sound = new Bench(copy);
     for (const folder of ['src', 'test/sim']) compileAll(copy, join(copy, folder));
   }

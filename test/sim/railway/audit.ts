@@ -1,0 +1,187 @@
+/**
+ * Checks the promise from outside: a passenger who can travel has one seat on the physical train and has paid once, and a passenger
+ * whom the railway cannot carry has the money back. The expected results come from the true trains and the bank, never from the store.
+ */
+import { findArchived } from '../../../src/cli/commands/archive/archive-files.js';
+import { type Order, parseOrderReference, RailkvError } from '../../../src/client/index.js';
+import { balanceOf } from '../../../src/services/payments/sandbox/book.js';
+import { type Diary, ensure } from './diary.js';
+import type { Installation } from './installation.js';
+import { keptTickets, mayHaveEnded, type Purchase } from './passengers.js';
+import { LAST_STOP } from './trains.js';
+
+const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
+
+/** Call it only when every disruption so far has been entered, and no task is pending. */
+export async function audit(
+  site: Installation,
+  purchases: readonly Purchase[],
+  archive: string,
+  diary: Diary,
+): Promise<void> {
+  const accounts = await site.bank.bank.list(0);
+  const listed = await listedOrders(site, purchases);
+  const { differences } = await site.railkv.payments.differences();
+  const seats = new Map<string, string>();
+  for (const purchase of purchases) {
+    const { reference, journey } = purchase;
+    const own = accounts.filter(({ order, paid }) => order.reference === reference && paid !== undefined);
+    const kept = sum(own.map(balanceOf));
+    if (purchase.isRefundUnclear && differences.some((each) => each.reference === reference)) {
+      // Once the train has left, reconciliation leaves this to an operator, and must move no money.
+      const { from, to, fare, fees, mayBeDisplaced } = purchase;
+      const isEnded = !journey.carries(from, to) || (mayBeDisplaced && kept === fees);
+      const due = (isEnded ? 0 : keptTickets(purchase).length * fare) + fees;
+      const hasLeft = journey.plannedDepartureMs(from) < site.nowMs;
+      ensure(
+        hasLeft && kept === due,
+        'PaidOnce',
+        `the bank keeps ${kept} of ${due} for ${reference}, which is left to an operator`,
+      );
+      continue;
+    }
+    if (purchase.isArchived) {
+      ensure(
+        kept === purchase.archivedWith,
+        'PaidOnce',
+        `the bank keeps ${kept} for the archived ${reference}, not ${purchase.archivedWith}`,
+      );
+      continue;
+    }
+    const order = listed.get(reference) ?? (await unlistedOrder(site, purchase, archive, diary));
+    const state = `${reference} on ${journey.name}: the bank keeps ${kept}, and the order is ${describe(order)}`;
+    if (purchase.isArchived) purchase.archivedWith = kept;
+    else ensure(order?.money?.state !== 'paid' || listed.has(reference), 'PaidOrdersAreListed', state);
+    const riders = checkTickets(purchase, order, kept, state);
+    checkMoney(order, kept, state);
+    if (purchase.isOver || purchase.isLost || order === undefined) continue;
+    checkSeats(purchase, order, seats);
+    if (riders > 0) purchase.soldMs ??= site.nowMs;
+    const isEnded = purchase.soldMs !== undefined && riders < keptTickets(purchase).length;
+    const isNotified = site.messages.some((line) => line.includes(`${reference}#${order.changes?.length}`));
+    ensure(!isEnded || isNotified, 'StrandedAreRefunded', `the buyer was not notified of ${state}`);
+    if (journey.arrivalMs(LAST_STOP) > site.nowMs) continue;
+    purchase.isOver = true;
+    if (riders > 0) diary.count('passenger carried', reference);
+    else if (isEnded)
+      diary.count(
+        journey.carries(purchase.from, purchase.to) ? 'passenger displaced' : 'passenger stranded',
+        reference,
+      );
+  }
+  const unexplained = differences.find(
+    (each) =>
+      !purchases.some(({ reference, isRefundUnclear }) => isRefundUnclear && reference === each.reference),
+  );
+  ensure(
+    unexplained === undefined,
+    'BankEqualsStore',
+    `reconciliation reports ${JSON.stringify(unexplained)}`,
+  );
+  diary.note(`audit of ${purchases.length} orders: the bank keeps ${sum(accounts.map(balanceOf))}`);
+}
+
+/** Compares the valid tickets and the money that the bank keeps with what should have happened. @returns the number of valid tickets */
+function checkTickets(purchase: Purchase, order: Order | undefined, kept: number, state: string): number {
+  const { journey, from, to, fare, fees } = purchase;
+  const valid = (order?.tickets ?? [])
+    .filter((ticket) => ticket.state === 'sold')
+    .map(({ passengerId }) => passengerId);
+  if (purchase.isLost) {
+    ensure(kept === 0 && order === undefined, 'StrandedAreRefunded', `the restore lost ${state}`);
+    return 0;
+  }
+  if (purchase.soldMs === undefined && valid.length === 0 && kept === 0) return 0;
+  const wanted = keptTickets(purchase);
+  ensure(
+    valid.every((passenger) => wanted.includes(passenger)),
+    'RefundedTicketsEnd',
+    `${[...purchase.returned.keys()].join(' and ')} returned ${state}`,
+  );
+  if (!journey.carries(from, to))
+    ensure(valid.length === 0 && kept <= fees, 'StrandedAreRefunded', `the train does not carry ${state}`);
+  else if (!mayHaveEnded(purchase) || valid.length > 0)
+    ensure(valid.length === wanted.length, 'TravellersKeepTickets', `the train carries ${state}`);
+  // If it is unclear which ticket was returned, the whole order ends, and the fee of that refund goes back too.
+  if (purchase.isRefundUnclear && valid.length === 0 && kept <= fees) return 0;
+  const due = valid.length * fare + fees;
+  ensure(kept === due, 'PaidOnce', `tickets and fees are worth ${due} in ${state}`);
+  return valid.length;
+}
+
+function checkMoney(order: Order | undefined, kept: number, state: string): void {
+  const { paid = 0, debts = [] } = order?.money ?? {};
+  const refunded = sum(debts.filter((debt) => debt.state === 'back').map(({ amount }) => amount));
+  ensure(
+    paid - refunded === kept,
+    'BankEqualsStore',
+    `the store has ${paid} paid and ${refunded} refunded for ${state}`,
+  );
+}
+
+/** @param seats the passenger in each seat of each physical train between two stops, to which this order's are added */
+function checkSeats(
+  { journey, from, to, reference }: Purchase,
+  order: Order,
+  seats: Map<string, string>,
+): void {
+  for (const { passengerId, coach, seat, state } of order.tickets) {
+    if (state !== 'sold') continue;
+    const isOnTrain =
+      order.departureMs === journey.plannedDepartureMs(from) &&
+      order.arrivalMs === journey.plannedArrivalMs(to);
+    const departure = new Date(order.departureMs).toISOString();
+    ensure(
+      isOnTrain,
+      'OneSeatEach',
+      `${reference} departs at ${departure}, which is not the time of ${journey.name}`,
+    );
+    ensure(
+      coach !== journey.missingCoach,
+      'OneSeatEach',
+      `${reference} has a seat in the missing coach ${coach}`,
+    );
+    for (let stop = from; stop < to; stop += 1) {
+      const place = `seat ${coach}-${seat} of ${journey.name} after stop ${stop}`;
+      ensure(!seats.has(place), 'OneSeatEach', `${passengerId} and ${seats.get(place)} share ${place}`);
+      seats.set(place, passengerId);
+    }
+  }
+}
+
+async function listedOrders(site: Installation, purchases: readonly Purchase[]): Promise<Map<string, Order>> {
+  const listed = new Map<string, Order>();
+  for (const buyer of new Set(purchases.map((each) => each.buyer)))
+    for (const { order } of (await site.railkv.orders.list({ buyer, limit: 50 })).orders)
+      listed.set(order.reference, order);
+  return listed;
+}
+
+/** Finds an order in the store or in the archive, and marks the purchase in the second case. */
+async function unlistedOrder(
+  site: Installation,
+  purchase: Purchase,
+  archive: string,
+  diary: Diary,
+): Promise<Order | undefined> {
+  const { reference, buyer } = purchase;
+  try {
+    return await site.railkv.tickets.order(reference, { buyer, read: 'linearizable' });
+  } catch (error) {
+    const reason = error instanceof RailkvError ? error.reason : '';
+    if (['ORDER_NOT_FOUND', 'RUN_NOT_FOUND'].includes(reason)) return undefined;
+    if (reason !== 'RUN_RETIRED') throw error;
+  }
+  const [archived] = await findArchived(archive, parseOrderReference(reference)!);
+  if (archived === undefined) return undefined;
+  purchase.isArchived = true;
+  diary.count('order archived', reference);
+  return archived.order;
+}
+
+function describe(order: Order | undefined): string {
+  if (order === undefined) return 'missing';
+  const tickets = order.tickets.map(({ passengerId, state }) => `${passengerId} ${state}`);
+  const changes = (order.changes ?? []).map(({ kind, reason }) => (reason ? `${kind} (${reason})` : kind));
+  return `${order.state} (${tickets.join(', ')}) after: ${changes.join(', ')}`;
+}

@@ -1,0 +1,81 @@
+/** Records what happens in one simulation of the railway: for the report of a failure, for the statistics, and for the determinism check. */
+import { createHash } from 'node:crypto';
+import { PropertyViolation } from '../world.js';
+
+/** The events that a simulation is meant to contain. A series of seeds in which one of them never happens has tested too little. */
+export const EVENTS = [
+  'new ids',
+  'shuffled ids',
+  'renamed station',
+  'parent stations',
+  'retimed train',
+  'train in parts',
+  'withdrawn train',
+  'false cancellation',
+  'feed cancellation',
+  'skipped stop',
+  'platform change',
+  'delay',
+  'feed gap',
+  'follower restart',
+  'late cancellation',
+  'corrected --since',
+  'amendment after arrival',
+  'removed coach',
+  'confirmation by a person',
+  'sale',
+  'sale while keys fail',
+  'refund by a buyer',
+  'free refund for a delay',
+  'refund refused after arrival',
+  'ticket check',
+  'passenger carried',
+  'passenger stranded',
+  'passenger displaced',
+  'order archived',
+  'split',
+  'crash',
+  'restore',
+  'sale lost in a restore',
+  'refund lost in a restore',
+] as const;
+export type RailwayEvent = (typeof EVENTS)[number];
+
+export type Property =
+  | 'OneRunATrain'
+  | 'TrainsAreOnSale'
+  | 'DelaysAreKnown'
+  | 'OneSeatEach'
+  | 'TravellersKeepTickets'
+  | 'FinishedJourneysStayPaid'
+  | 'StrandedAreRefunded'
+  | 'RefundedTicketsEnd'
+  | 'PaidOnce'
+  | 'BankEqualsStore'
+  | 'PaidOrdersAreListed'
+  | 'CommandsSucceed';
+
+export class Diary {
+  readonly lines: string[] = [];
+  readonly counts: Partial<Record<RailwayEvent, number>> = {};
+
+  constructor(private readonly nowMs: () => number) {}
+
+  get hash(): string {
+    return createHash('sha256').update(this.lines.join('\n')).digest('hex').slice(0, 16);
+  }
+
+  note(text: string): void {
+    this.lines.push(`${new Date(this.nowMs()).toISOString().slice(5, 23)}  ${text}`);
+  }
+
+  count(event: RailwayEvent, detail = ''): void {
+    this.counts[event] = (this.counts[event] ?? 0) + 1;
+    this.note(detail === '' ? event : `${event}: ${detail}`);
+  }
+}
+
+/** @throws PropertyViolation unless the condition holds */
+export function ensure(holds: boolean, property: Property, message: string): asserts holds {
+  if (!holds) throw new PropertyViolation(property, message);
+}

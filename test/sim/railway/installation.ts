@@ -1,0 +1,299 @@
+/**
+ * The railway's installation of railkv, all of it production code: one node, one process of services, the sandbox bank and the CLI.
+ * They share a virtual clock that jumps from one event to the next.
+ */
+import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { join } from 'node:path';
+import { readGroup, verifyGroup } from '../../../src/cli/commands/snapshot/group-file.js';
+import { readManifest } from '../../../src/cli/commands/snapshot/manifest.js';
+import { runCli } from '../../../src/cli/program.js';
+import type { Terminal } from '../../../src/cli/terminal.js';
+import type { ClientTransport } from '../../../src/client/client-transport.js';
+import { connectOver } from '../../../src/client/connect.js';
+import { BarcodeVerifier, type RailkvClient, RailkvError } from '../../../src/client/index.js';
+import { type Env, silentLogger } from '../../../src/env/env.js';
+import { loadFares } from '../../../src/fares/fare-folder.js';
+import { BarcodeSigner } from '../../../src/proto/barcode.js';
+import { planRestore, restoreReplica, takePlacementRows } from '../../../src/server/recovery/restore.js';
+import { factoriesOf } from '../../../src/services/main/make-services.js';
+import type { Notifications, Orders, Payments } from '../../../src/services/main/run-services.js';
+import { readTemplates } from '../../../src/services/main/template-files.js';
+import { readRules } from '../../../src/services/orders/rules.js';
+import type { Tariff } from '../../../src/services/orders/tariff.js';
+import { BankInMemory } from '../../../src/services/payments/testing/bank-in-memory.js';
+import { Rooms } from '../../../src/services/rooms/rooms.js';
+import { NodeStore } from '../../../src/store/node-store.js';
+import { SimClientTransport } from '../client-transport.js';
+import { Cluster, SimNode } from '../cluster.js';
+import { projectRoot } from '../planted/project-root.js';
+import { ServicesTransport } from '../services-transport.js';
+import { TimeDriver } from '../time-driver.js';
+import { NodeClock } from '../virtual-clock.js';
+import { type Diary, ensure } from './diary.js';
+
+const RULES = readRules('{ timezone: UTC, unpaidOrders: 5, droppedADay: 100 }', 'rules.yaml');
+const TEMPLATES = readTemplates(join(projectRoot(), 'examples/messages'));
+/** An Ed25519 key with a seed of zeros. */
+const BARCODE_KEY = createPrivateKey({
+  key: Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), Buffer.alloc(32)]),
+  format: 'der',
+  type: 'pkcs8',
+});
+export const BARCODES = new BarcodeVerifier(
+  createPublicKey(BARCODE_KEY).export({ type: 'spki', format: 'pem' }).toString(),
+);
+/** Only a jump of at least this length makes timers fire, because each round of them costs as much as an order. */
+const LONG_JUMP_MS = 3 * 3_600_000;
+/** The time that passes after a long jump, in which overdue timers do their work. */
+const WAKING_MS = 150;
+/** A task that was interrupted is delivered again within two minutes. */
+const SETTLED_WITHIN_MS = 150_000;
+
+interface ServiceProcess {
+  readonly clock: NodeClock;
+  readonly railkv: RailkvClient;
+  readonly orders: Orders;
+  readonly payments: Payments;
+  readonly notifications: Notifications;
+  readonly rooms: Rooms;
+}
+
+export interface CliResult {
+  readonly code: number;
+  readonly json: unknown;
+}
+
+export class Installation {
+  readonly cluster: Cluster;
+  readonly driver: TimeDriver;
+  readonly bank: BankInMemory;
+  /** One line for each message to a buyer. */
+  readonly messages: string[] = [];
+  /** While this is true, the services cannot write plain keys, such as the buyers' order lists. */
+  keysFail = false;
+  readonly #formerly: string[] = [];
+  /** The clock of the bank and the clients. */
+  readonly #clock: NodeClock;
+  #client: RailkvClient | undefined;
+  #services: ServiceProcess | undefined;
+  #tariff: Tariff | undefined;
+
+  constructor(
+    seed: number,
+    private readonly diary: Diary,
+  ) {
+    this.cluster = new Cluster({ seed, nodes: 1, replicas: 1, ackQuorum: 1, sales: 'paid' });
+    this.driver = new TimeDriver(this.cluster.time);
+    this.#clock = new NodeClock(this.cluster.time);
+    this.bank = new BankInMemory(this.#clock, async ({ headers, body }) => {
+      await this.#running.payments.takeWebhook({ provider: 'sandbox', headers, body: Buffer.from(body) });
+      return { status: 200, headers: {}, body: '' };
+    });
+  }
+
+  get nowMs(): number {
+    return this.#clock.wallMs();
+  }
+
+  /** An operator's client, whose calls let virtual time pass. */
+  get railkv(): RailkvClient {
+    if (this.#client === undefined) throw new Error('the cluster has not started');
+    return this.#client;
+  }
+
+  get #running(): ServiceProcess {
+    if (this.#services === undefined) throw new RailkvError('UNREACHABLE', 'the services are down');
+    return this.#services;
+  }
+
+  get #node(): SimNode {
+    return this.cluster.nodes[0]!;
+  }
+
+  async start(): Promise<void> {
+    await this.cluster.bootstrap();
+    await this.#connect();
+  }
+
+  stop(): void {
+    this.#services?.clock.kill();
+    this.cluster.shutDown();
+  }
+
+  /** After a short jump, only the wall clocks have moved. A long one is like suspending all machines. */
+  async jumpTo(wallMs: number): Promise<void> {
+    const jumpMs = Math.max(0, wallMs - this.nowMs);
+    if (jumpMs >= LONG_JUMP_MS) {
+      const { time } = this.cluster;
+      time.skipTo(time.nowMs + jumpMs);
+      return await this.driver.sleep(WAKING_MS);
+    }
+    for (const clock of [this.#clock, this.#node.clock, this.#services?.clock])
+      if (clock !== undefined) clock.offsetMs += jumpMs;
+  }
+
+  /** Waits until the services have made every refund and sent every message. */
+  async settle(): Promise<void> {
+    const endMs = this.nowMs + SETTLED_WITHIN_MS;
+    for (let pauseMs = 200; ; pauseMs *= 2) {
+      await this.driver.sleep(Math.min(pauseMs, 10_000));
+      const { waiting, orders } = await this.railkv.ledger.owed({ limit: 1 });
+      if (waiting === 0) return;
+      ensure(this.nowMs < endMs, 'CommandsSucceed', `a task stays pending: ${JSON.stringify(orders[0])}`);
+    }
+  }
+
+  /** Runs a command of the CLI in this process. It must exit with one of `codes`. */
+  async cli(args: readonly string[], codes: readonly number[] = [0]): Promise<CliResult> {
+    let out = '';
+    let err = '';
+    const terminal: Terminal = {
+      out: (text) => {
+        out += String(text);
+      },
+      err: (text) => {
+        err += text;
+      },
+      outIsTty: false,
+      errIsTty: false,
+      inIsTty: false,
+      columns: undefined,
+      env: { RAILKV_CLUSTER: this.#node.address, RAILKV_TIMEZONE: 'UTC' },
+      now: () => this.nowMs,
+      pause: (ms) => this.driver.sleep(ms),
+      ask: () => Promise.resolve(''),
+      readInput: () => Promise.resolve(new Uint8Array()),
+    };
+    const connect = () => Promise.resolve({ ...this.railkv, close: () => Promise.resolve() });
+    const host = { terminal, connect, defaultCaller: () => 'railway', version: 'sim', main: '' };
+    const code = await runCli([...args, '-o', 'json'], host);
+    // A path differs between two runs of a seed, so only its last part is recorded.
+    const command = `railkv ${args.map((arg) => arg.replace(/^\/.*\//, '')).join(' ')}`;
+    this.diary.note(`${command}: exit code ${code}`);
+    ensure(codes.includes(code), 'CommandsSucceed', `${command} exited with code ${code}: ${out}${err}`);
+    return { code, json: JSON.parse(out) };
+  }
+
+  /** Reads the fares of a feed, as the services do when its files change. */
+  async loadFares(feed: string): Promise<void> {
+    this.#tariff = { fares: await loadFares(feed), rules: RULES };
+  }
+
+  /** Starts the services, after killing those that run. */
+  async restartServices(): Promise<void> {
+    await this.#killServices();
+    const clock = new NodeClock(this.cluster.time);
+    clock.offsetMs = this.#clock.offsetMs;
+    const env = this.#env(clock);
+    const railkv = this.#withFailingKeys(
+      await this.#dial(new SimClientTransport(this.cluster), 'services', env),
+    );
+    const factories = factoriesOf({
+      formerly: [...this.#formerly],
+      tariff: () => this.#tariff!,
+      provider: 'sandbox',
+      bank: undefined,
+      providers: [this.bank.provider],
+      notifications: { templates: TEMPLATES, show: (line) => this.messages.push(line) },
+      barcodes: new BarcodeSigner(BARCODE_KEY),
+    });
+    const surroundings = { railkv, clusterId: this.#node.config.clusterId, env, http: 'shop' };
+    const payments = factories.payments(surroundings);
+    const rooms = new Rooms(railkv, env);
+    const orders = factories.orders(surroundings, payments, rooms);
+    const notifications = await factories.notifications(surroundings);
+    for (const worker of [orders, payments, notifications]) worker.start?.();
+    this.#services = { clock, railkv, orders, payments, notifications, rooms };
+  }
+
+  /** Cuts the node's power, and starts it again. */
+  async restartNode(): Promise<void> {
+    this.#node.kill();
+    await this.driver.drive(this.#node.start());
+  }
+
+  /** Destroys the cluster, and replaces it as `railkv snapshot restore` does, but on a simulated disk. The services stay down. */
+  async restore(directory: string): Promise<void> {
+    await this.#killServices();
+    await this.railkv.close();
+    const { cluster } = this;
+    const lost = this.#node;
+    lost.kill();
+    this.#formerly.push(lost.config.clusterId);
+    const node = new SimNode(cluster, { ...lost.config, clusterId: `sim-${this.#formerly.length}` });
+    node.clock.offsetMs = this.#clock.offsetMs;
+    cluster.nodes[0] = node;
+
+    const rows = new Map<string, Uint8Array>();
+    const groups = [];
+    const manifest = readManifest(directory);
+    for (const saved of manifest.groups) {
+      const chunks = [];
+      for await (const chunk of readGroup(directory, saved)) chunks.push(chunk);
+      const meta = await verifyGroup(
+        directory,
+        saved,
+        (chunk) => saved.group === 0 && takePlacementRows(rows, chunk),
+      );
+      groups.push({ meta, chunks });
+    }
+    const plan = planRestore(
+      node.config,
+      groups.map(({ meta }) => meta),
+      rows,
+      { savedMs: Date.parse(manifest.savedAt), restoredMs: this.nowMs },
+    );
+    const identity = { cluster: node.config.clusterId, node: node.id };
+    const { driver } = this;
+    await driver.drive(NodeStore.create(node.store.disk, identity, cluster.storeLimits));
+    const options = { ...identity, env: this.#env(node.clock), limits: cluster.storeLimits };
+    const store = await driver.drive(NodeStore.open(node.store.disk, options));
+    for (const { meta, chunks } of groups)
+      await driver.drive(
+        restoreReplica(store, plan, meta, async function* () {
+          yield* chunks;
+        }),
+      );
+    await driver.drive(store.close());
+    await driver.drive(node.start());
+    await this.#connect();
+  }
+
+  async #killServices(): Promise<void> {
+    const services = this.#services;
+    this.#services = undefined;
+    services?.clock.kill();
+    await services?.railkv.close();
+  }
+
+  async #connect(): Promise<void> {
+    const transport = new ServicesTransport(
+      this.cluster,
+      { id: 'railway', role: 'operator' },
+      () => this.#running,
+    );
+    const env = this.#env(this.#clock);
+    this.#client = this.driver.client(await this.#dial(transport, 'railway', env));
+  }
+
+  #dial(transport: ClientTransport, caller: string, env: Env): Promise<RailkvClient> {
+    return this.driver.drive(connectOver(transport, env, { seeds: [this.#node.address], caller }));
+  }
+
+  #env(clock: NodeClock): Env {
+    const fatal = (reason: string, cause?: unknown): never => {
+      throw new Error(reason, { cause });
+    };
+    return { clock, random: this.cluster.random.fork(), log: silentLogger, fatal };
+  }
+
+  #withFailingKeys(railkv: RailkvClient): RailkvClient {
+    const { kv } = railkv;
+    const compareAndSet = kv.compareAndSet.bind(kv);
+    kv.compareAndSet = (...call) =>
+      this.keysFail
+        ? Promise.reject(new RailkvError('DEADLINE_EXCEEDED', 'the group of the plain keys does not respond'))
+        : compareAndSet(...call);
+    return railkv;
+  }
+}
