@@ -163,7 +163,7 @@ export class Takeover {
     const { from, addresses } = restore;
     const refusal = (why: string): RailkvError =>
       new RailkvError('INVALID_REQUEST', `nothing was reconciled, because ${why}`, {
-        metadata: { cluster: from },
+        metadata: { cluster: from, cause: 'restore' },
       });
     if (!this.clusters.formerly.includes(from))
       throw refusal(

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LedgerApi, Order, OwedList, PaymentsApi } from '../../../client/index.js';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
+import { RailkvError } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { memoryKv } from '../../../services/orders/testing/memory-kv.js';
 import { TaskErrors } from '../../../services/payments/task-errors.js';
@@ -149,6 +150,14 @@ describe('railkv payments reconcile', () => {
       expect.stringContaining('no archive file'),
       [{ sinceMs: 0, onlyLook: true }],
     ]);
+  });
+
+  it('does not ask for another value when the former cluster may be running', async () => {
+    const reconcile = (): never => {
+      throw new RailkvError('INVALID_REQUEST', 'it may be running', { metadata: { cause: 'restore' } });
+    };
+    const { stderr } = await runWith(['payments', 'reconcile'], { payments: { reconcile } });
+    expect(stderr).toContain('docs/operations.md#restoring');
   });
 
   it('exits 0 when all differences were repaired, and 5 when some remain', async () => {
