@@ -128,6 +128,17 @@ describe('a refund at Stripe', () => {
     expect(rig.accounts()[0]?.refunds).toHaveLength(1);
   });
 
+  it('fails for an operator to close if the payment was charged back', async () => {
+    const payment = await sold();
+    rig.fake.dispute(payment.id);
+    scene.orders.refund(payment.order.reference);
+    await scene.settle();
+    expect((await scene.stored(payment)).money?.debts).toMatchObject([
+      { state: 'failed', failure: expect.stringContaining('charged back') },
+    ]);
+    expect(rig.accounts()[0]?.refunds).toEqual([]);
+  });
+
   it('is not sent under a new key after a server error, because it may have been made', async () => {
     const { id } = await sold();
     rig.fake.crashes = 'after';
