@@ -10,6 +10,7 @@ import { RailkvError } from '../../proto/errors.js';
 export class Hedging<R> {
   #succeeded: { readonly response: R } | undefined;
   #resolveLatest: (response: R) => void = () => {};
+  readonly #sent: Promise<void>[] = [];
 
   /** @param mayLeave Called when an attempt has taken `afterMs`. If it returns false, the call keeps waiting for that attempt. */
   constructor(
@@ -37,7 +38,7 @@ export class Hedging<R> {
       };
       const timer = isHedged ? this.clock.after(this.afterMs, leave) : undefined;
       this.#resolveLatest = resolve;
-      send().then(
+      const sent = send().then(
         (response) => {
           timer?.cancel();
           this.#succeeded = { response };
@@ -48,6 +49,19 @@ export class Hedging<R> {
           reject(error);
         },
       );
+      this.#sent.push(sent);
+    });
+  }
+
+  /**
+   * Waits for the attempts that were left behind, and resolves with the first success.
+   * @throws `error` once all of them have failed.
+   */
+  earlierSuccess(error: Error): Promise<R> {
+    if (this.#succeeded !== undefined) return Promise.resolve(this.#succeeded.response);
+    return new Promise((resolve, reject) => {
+      this.#resolveLatest = resolve;
+      void Promise.all(this.#sent).then(() => reject(error));
     });
   }
 }

@@ -66,6 +66,47 @@ describe('a sick process', () => {
     expect(keyUses).toEqual([pb.KeyUse.KEY_USE_NEW, pb.KeyUse.KEY_USE_OPEN]);
   });
 
+  /** The first process that is called completes the request after 4 s. The other process refuses it immediately. */
+  async function withSlowProcess(refusal: RailkvError) {
+    const client = await withServices('a.test:1', 'b.test:1');
+    const { cluster, clock } = client;
+    const unary = cluster.unary.bind(cluster);
+    const called: string[] = [];
+    for (const method of [ORDERS.place, ORDERS.refund, ORDERS.setContact] as const)
+      cluster.answer<unknown, unknown, object, object>(method, (_, address) => {
+        if (address !== called[0]) throw refusal;
+        return { order: { state: 'held' } };
+      });
+    cluster.unary = async (address, method, request, attempt) => {
+      if (method.path !== PLACEMENT.getCluster.path && called.push(address) === 1)
+        await new Promise<void>((resolve) => clock.after(4_000, resolve));
+      return await unary(address, method, request, attempt);
+    };
+    return { ...client, called };
+  }
+
+  it.each(['place', 'refund'] as const)(
+    'completes a slow %s although the next process refuses it',
+    async (method) => {
+      const { railkv, run, called } = await withSlowProcess(new RailkvError('PRICE_CHANGED', 'a new price'));
+      const { orders } = railkv;
+      const changed = method === 'place' ? orders.place(PURCHASE) : orders.refund(REFERENCE, { back: 1 });
+      expect(await run(changed)).toHaveProperty('order');
+      expect(called).toHaveLength(2);
+    },
+  );
+
+  it('does not delay SOLD_OUT, which the next process has stored under the key', async () => {
+    const { railkv, run } = await withSlowProcess(new RailkvError('SOLD_OUT', 'no seat is left'));
+    await expect(run(railkv.orders.place(PURCHASE))).rejects.toMatchObject({ reason: 'SOLD_OUT' });
+  });
+
+  it('is not left with a contact that could overwrite a later one', async () => {
+    const { railkv, run, called } = await withSlowProcess(new RailkvError('INVALID_REQUEST', 'not expected'));
+    await run(railkv.orders.setContact({ email: 'ann@example.com' }));
+    expect(called).toHaveLength(1);
+  });
+
   it('is avoided for longer after each failure, and gets its share again when it has recovered', async () => {
     const { railkv, run, cluster, clock, asked } = await withServices('a.test:1', 'sick.test:1');
     let isSick = true;

@@ -2,7 +2,7 @@
  * Calls the order, payment and notification services. Every call is idempotent, and is retried at another process if one is slow,
  * unreachable or not ready. The frequent calls share a batching stream to each process.
  */
-import { RailkvError } from '../../proto/errors.js';
+import { RailkvError, type Reason } from '../../proto/errors.js';
 import { isNotReady } from '../../proto/not-ready.js';
 import { CALLS, type Method, NOTIFICATIONS, ORDERS, PAYMENTS, STREAMED_CALLS } from '../../proto/services.js';
 import type { CallOptions } from '../call-options.js';
@@ -18,10 +18,24 @@ import { ServiceDirectory } from './service-directory.js';
 const ATTEMPT_MS = 30_000;
 /** A call also tries another process after this time, or after half of its timeout if that is shorter. */
 const HEDGE_MS = 2_500;
-/** The methods that are never hedged, because they may take long, and a concurrent attempt could send a message twice or race. */
-const LONG_CALLS: ReadonlySet<string> = new Set(
-  [NOTIFICATIONS.resend, ORDERS.eraseBuyer, PAYMENTS.payBackAgain].map(({ path }) => path),
+/**
+ * The methods that are never hedged, because a concurrent or late attempt could send a message twice, overwrite a later change, or
+ * make the other attempt report that there was nothing to do.
+ */
+const UNHEDGED: ReadonlySet<string> = new Set(
+  [
+    ...[NOTIFICATIONS.resend, ORDERS.eraseBuyer, ORDERS.setContact],
+    ...[PAYMENTS.payBackAgain, PAYMENTS.closeDifference, PAYMENTS.closeRefunds, PAYMENTS.resumeSales],
+  ].map(({ path }) => path),
 );
+/**
+ * The methods that fail only after all their attempts have, because one process may refuse a request that another has already
+ * accepted, for example with PRICE_CHANGED. Each has the one refusal that the store has decided, and that no attempt can overturn.
+ */
+const FINAL_REFUSALS: ReadonlyMap<string, Reason> = new Map([
+  [ORDERS.place.path, 'SOLD_OUT'],
+  [ORDERS.refund.path, 'ALREADY_REFUNDED'],
+]);
 
 export class ServiceCalls {
   readonly #directory: ServiceDirectory;
@@ -60,7 +74,7 @@ export class ServiceCalls {
         return context.budget.take(); // The budget keeps hedging from doubling the load of processes that are all overloaded.
       },
     );
-    return callWithRetries<DR>(context, deadline, {
+    const result = callWithRetries<DR>(context, deadline, {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
         const address = await this.#directory.choose(path, tried, unsupported, deadline);
@@ -69,7 +83,7 @@ export class ServiceCalls {
         return {
           address,
           send: (attempt) =>
-            hedging.attempt(address, hasOther && !LONG_CALLS.has(path), () =>
+            hedging.attempt(address, hasOther && !UNHEDGED.has(path), () =>
               this.#send(address, method, message, attempt, unsupported),
             ),
           learn: (error) => {
@@ -79,6 +93,12 @@ export class ServiceCalls {
           },
         };
       },
+    });
+    const final = FINAL_REFUSALS.get(path);
+    if (final === undefined) return result;
+    return result.catch((error: unknown) => {
+      if (!(error instanceof RailkvError) || error.reason === final) throw error;
+      return hedging.earlierSuccess(error);
     });
   }
 
