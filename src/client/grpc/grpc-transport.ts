@@ -36,6 +36,7 @@ import { onAbort } from '../retry/on-abort.js';
 import { BidiCall } from './bidi-call.js';
 import { callFailure } from './call-failure.js';
 import { SecureChannels } from './channel-credentials.js';
+import { ClosingCredentials } from './closing-credentials.js';
 import { CONNECT_MS, Connection } from './connection.js';
 import { bypassesProxy } from './proxy.js';
 
@@ -282,9 +283,8 @@ export class GrpcTransport implements ClientTransport {
       ...secure?.options,
       'grpc.enable_http_proxy': bypassesProxy(address, process.env) ? 0 : 1,
     };
-    const connection = new Connection(
-      () => new Client(address, secure?.credentials ?? credentials.createInsecure(), options),
-    );
+    const closing = new ClosingCredentials(secure?.credentials ?? credentials.createInsecure());
+    const connection = new Connection(() => new Client(address, closing, options));
     this.#connections.set(address, connection);
     return connection;
   }
