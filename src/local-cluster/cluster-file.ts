@@ -7,6 +7,7 @@ import {
   parseClusterConfig,
 } from '../server/config/cluster-config.js';
 import { ConfigError } from '../server/config/config-error.js';
+import { namedFilesOf } from '../server/config/named-files.js';
 import { readTextFile, TextFileError } from '../text/text-file.js';
 import { UsageError } from '../text/usage-error.js';
 import { type ClusterPaths, clusterPathsOf, DEFAULT_CONFIG } from './data-directory.js';
@@ -48,4 +49,19 @@ export function nodeOf({ config }: ClusterFile, id: string): ConfiguredNode {
     );
   }
   return node;
+}
+
+/** Hides the path of each secret file, because the value may be the secret itself, entered by mistake. */
+export function withoutSecretSources(config: ClusterConfig): ClusterConfig {
+  const copy = structuredClone(config);
+  for (const { key, isSecret, variable } of [
+    ...namedFilesOf(config, 'services'),
+    ...namedFilesOf(config, 'web'),
+  ]) {
+    const section = key
+      .slice(0, -1)
+      .reduce<object>((value, part) => Reflect.get(value, part) as object, copy);
+    if (isSecret && variable === undefined) Reflect.set(section, key.at(-1) ?? '', '[file]');
+  }
+  return copy;
 }

@@ -41,6 +41,11 @@ cluster: { name: test, replicas: 1, ackQuorum: 1 }
 insecure: true
 dataDirectory: data
 nodes: [{ id: n1, peer: '127.0.0.1:1', client: '127.0.0.1:2', http: '${http}' }]
+services:
+  http: '${http}'
+  mail: { server: 'smtps://app:s3cret,s3cret@mail.example', from: 'tickets@rail.example' }
+  barcodeKeyFrom: env:BARCODE_KEY
+  passengerKeyFrom: s3cret-instead-of-its-file
 `,
   );
   const file = join(folder, 'support.json');
@@ -57,7 +62,7 @@ describe('railkv doctor --bundle', () => {
       versions: { railkv: '0.0.0-test' },
       status: { clusterId: 'test-1', problems: [{ kind: 'mail-failing' }] },
       findings: expect.arrayContaining([expect.objectContaining({ kind: 'mail-failing' })]) as unknown,
-      configuration: { cluster: { name: 'test' } },
+      configuration: { cluster: { name: 'test' }, services: { mail: { server: 'smtps://mail.example' } } },
       metrics: [{ address: http, lines: ['railkv_groups_led 2'] }],
     });
     expect(text).not.toMatch(/s3cret|\bann\b/);

@@ -7,7 +7,7 @@ import { diagnose } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
 import { withoutBuyers } from '../../health/outbox.js';
 import { askStatus, statusOf } from '../../health/status.js';
-import { readClusterFile } from '../../local-cluster/cluster-file.js';
+import { readClusterFile, withoutSecretSources } from '../../local-cluster/cluster-file.js';
 import { plural } from '../../text/format.js';
 import { UsageError } from '../../text/usage-error.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -66,7 +66,7 @@ export async function writeBundle(
     missing,
     status,
     findings,
-    configuration,
+    configuration: configuration && withoutSecretSources(configuration),
     metrics: pages.filter((page) => page !== undefined),
   };
   const text = JSON.stringify(bundle, (_, value) => (typeof value === 'string' ? redact(value) : value), 2);
@@ -83,13 +83,10 @@ export async function writeBundle(
   };
 }
 
-/**
- * Removes the credentials and queries of URLs, e-mail addresses, and the order references in a text. The cluster file names its other
- * secrets only by their files.
- */
+/** Removes the credentials and queries of URLs, e-mail addresses, and the order references in a text. */
 const redact = (text: string): string =>
   text
-    .replace(/\b([a-z][a-z0-9+]*:\/\/)[^\s/,]*@/gi, '$1')
+    .replace(/\b([a-z][a-z0-9+]*:\/\/)[^\s/]*@/gi, '$1')
     .replace(/(\b[a-z][a-z0-9+]*:\/\/[^\s?]*)\?\S*/gi, '$1')
     .replace(/[^\s<>"'(,]{1,64}@[^\s<>"'),]+\.[^\s<>"'),]+/g, '[address]')
     .replace(/[^\s/]{1,200}\/[^\s/]{1,200}\/\d{4}-\d\d-\d\d\/\S+/g, '[order]');
