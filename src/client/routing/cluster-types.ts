@@ -193,9 +193,9 @@ export interface GroupStatus {
 export interface PeerStatus {
   /** The id of the node. */
   readonly nodeId: string;
-  /** True if a heartbeat was ever received from the peer. */
+  /** True if the peer's heartbeats are arriving now. */
   readonly heard: boolean;
-  /** The time since the peer's last heartbeat, in milliseconds. */
+  /** The time since the peer's last heartbeat, in milliseconds. It is 0 if none has arrived since this node started. */
   readonly silentMs: number;
   /** The difference between the two nodes' wall clocks, in milliseconds. */
   readonly clockOffsetMs: number;
