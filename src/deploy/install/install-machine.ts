@@ -66,6 +66,7 @@ export interface InstallReport {
 /** What earlier installations have put on this machine. It is kept with the configuration, so that it survives the loss of a data disk. */
 const installedSchema = z.object({
   machine: z.string(),
+  clusterId: z.string().optional(),
   files: z.array(z.string()),
   units: z.array(z.string()),
   nodes: z.array(z.object({ id: z.string(), clusterId: z.string() })),
@@ -89,6 +90,15 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     isKnownToPeers: (node, token) => cluster.isKnownToPeers(node, manifest, token),
   };
   const steps = await Promise.all(manifest.nodes.map((node) => planData(node, sources)));
+  // A machine without a node has no data that names its cluster, but it may have the last copy of that cluster's keys.
+  if ((before.clusterId ?? clusterId) !== clusterId && !options.replacesData)
+    throw new CommandFailed(
+      'WRONG_CLUSTER',
+      `this machine belongs to cluster ${before.clusterId}, but this folder to ${clusterId}, and nothing was installed`,
+      {
+        next: `copy the present folder of this machine; or, to install a restored or new cluster, pass --replace-data, which also replaces the keys in ${PLACES.config}`,
+      },
+    );
   const starting = steps.filter(({ action }) => action !== 'kept').map(({ node }) => node);
   const removedUnits = before.units.filter((unit) => !units.includes(unit));
   for (const unit of removedUnits) target.systemctl('disable', '--now', unit);
@@ -100,9 +110,10 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     ),
   );
 
+  process.umask(0o022); // The user railkv must be able to enter the directories that root creates.
   const installed = installFiles(folder, manifest, target, before.files);
   const changed = [...installed.changed, ...linkProgram(manifest, target)];
-  const record: Installed = { machine, files: installed.files, units, nodes: before.nodes };
+  const record: Installed = { machine, clusterId, files: installed.files, units, nodes: before.nodes };
   const save = (): void => writeDurably(recordPath, `${JSON.stringify(record, undefined, 2)}\n`);
   save();
   for (const directory of manifest.directories) target.makePrivateDirectory(target.at(directory));

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { BARCODE_PUBLIC_FILE, publicPemOf } from '../../local-cluster/barcode-key.js';
 import { DAY_MS } from '../../proto/dates.js';
 import type { CallerRole } from '../../proto/principal.js';
-import { coversHost } from '../../server/main/certificate-hosts.js';
+import { coversHost, hostsOf } from '../../server/main/certificate-hosts.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { makeAuthorities, makeCaller, makeNode, makeToken, type Validity } from '../pki/authority.js';
 import { type NewFile, writeNewFiles } from '../pki/secret-files.js';
@@ -51,7 +51,7 @@ export class AuthorityFolder {
   /**
    * Creates the CAs if the folder has none.
    * @param expected The generated secrets of an existing cluster. Undefined for a new cluster.
-   * @throws CommandFailed NOT_FOUND if a file that cannot be created again is missing
+   * @throws CommandFailed NOT_FOUND if a file that cannot be created again is missing, or UNUSABLE if a CA has expired
    */
   open(cluster: string, expected: readonly string[] | undefined): void {
     const { directory, validity } = this.options;
@@ -72,6 +72,12 @@ export class AuthorityFolder {
         {
           next: "copy the cluster's own files there, for example from your backup, because new ones would not match the cluster",
         },
+      );
+    if (this.expiresMs() <= validity.nowMs)
+      throw new CommandFailed(
+        'UNUSABLE',
+        `a CA in ${directory} expired at ${new Date(this.expiresMs()).toISOString()}, and nothing was written`,
+        { next: "check this machine's clock; docs/security.md has the steps to replace a CA" },
       );
   }
 
@@ -98,14 +104,18 @@ export class AuthorityFolder {
     const names = [...pairOf(`${id}.peer`), ...pairOf(`${id}.client`)];
     const why = () =>
       this.#whyRenew(`${id}.client`, 'client-ca', [host]) ?? this.#whyRenew(`${id}.peer`, 'peer-ca', []);
-    return this.#certify(id, names, why, () => makeNode(directory, id, [host], validity));
+    return this.#certify(id, names, why, () =>
+      makeNode(directory, id, this.#hostsFor(`${id}.client`, [host]), validity),
+    );
   }
 
   /** Issues a caller's certificate if it is due. @returns the names of its key and its certificate */
   caller(name: string, role: CallerRole, hosts: readonly string[] = []): string[] {
     const { directory, validity } = this.options;
     const why = () => this.#whyRenew(name, 'client-ca', hosts);
-    return this.#certify(name, pairOf(name), why, () => makeCaller(directory, name, role, validity, hosts));
+    return this.#certify(name, pairOf(name), why, () =>
+      makeCaller(directory, name, role, validity, this.#hostsFor(name, hosts)),
+    );
   }
 
   /** Signs a token. Ed25519 is deterministic, so the same arguments give the same token. */
@@ -142,6 +152,13 @@ export class AuthorityFolder {
       ...(why === undefined ? { change: 'created' } : { change: 'renewed', why }),
     });
     return names;
+  }
+
+  /** A renewal keeps the further addresses that an operator has given a certificate, unless the process has a new address. */
+  #hostsFor(name: string, needed: readonly string[]): readonly string[] {
+    if (needed.length === 0 || !this.#has(`${name}.crt`)) return needed;
+    const text = this.read(`${name}.crt`);
+    return needed.every((host) => coversHost(text, host)) ? hostsOf(text) : needed;
   }
 
   #whyRenew(name: string, issuer: string, hosts: readonly string[]): string | undefined {

@@ -185,7 +185,8 @@ export class MachineContents {
       return `files/${name}`;
     }
     // A single file keeps its name, which selects its reader. OPTIONS cannot hold every character of a name.
-    const kept = /^[\w.-]+$/.test(basename(file.path)) ? basename(file.path) : `file${extname(file.path)}`;
+    const names = [basename(file.path), `file${extname(file.path)}`];
+    const kept = names.find((each) => /^[\w.-]+$/.test(each)) ?? 'file';
     const content = readFileSync(file.path);
     this.#add(`etc/files/${name}/${kept}`, content, content.includes('PRIVATE KEY-----'));
     return `files/${name}/${kept}`;

@@ -126,6 +126,36 @@ describe('railkv deploy', () => {
     expect(new X509Certificate(after['n1.client.crt'] ?? '').checkIP('192.0.2.1')).toBeDefined();
   });
 
+  it('keeps the further addresses of a certificate in a renewal, unless its process has moved', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    const hosts = ['--host', '192.0.2.1', '--host', 'tickets.internal'];
+    await site.railkv(['cert', 'node', 'n1', ...hosts, '--force', '--dir', site.path('site/authority')]);
+    const names = () =>
+      new X509Certificate(site.read('site/machines/m1/etc/certs/n1.client.crt')).subjectAltName;
+    await site.deploy('--renew');
+    expect(names()).toContain('tickets.internal');
+    site.edit("client: '192.0.2.1:", "client: '192.0.2.101:");
+    await site.deploy();
+    expect(names()).not.toContain('tickets.internal');
+  });
+
+  it('refuses to issue certificates with a CA that has expired', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    const before = site.contents('site');
+    site.nowMs += 3_651 * DAY_MS;
+    expect((await site.run()).stderr).toMatch(/CA in .* expired/);
+    expect(site.contents('site')).toEqual(before);
+  });
+
+  it('gives a copied file a name that is one word of a command line', async () => {
+    const site = new TrialSite(`${FILE}  timetable: { host: b1, feed: 'feed.v2 (final)', days: 3 }\n`);
+    writeFileSync(site.path('feed.v2 (final)'), '');
+    await site.deploy();
+    expect(site.read('site/machines/b1/etc/timetable.env')).toMatch(/^OPTIONS=\S+ --days 3 /);
+  });
+
   it('issues new certificates only once a new CA is the first in its file', async () => {
     const site = new TrialSite(FILE);
     await site.deploy();

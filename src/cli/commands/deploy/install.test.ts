@@ -134,6 +134,32 @@ describe('railkv install', () => {
     expect(site.contents(`root/var/lib/railkv/${aside}`)).toEqual(old);
   });
 
+  it("replaces another cluster's keys only on request, also on a machine without a node", async () => {
+    const { site } = await deployed();
+    site.edit('archive: { host: m1 }', 'archive: { host: m2 }');
+    for (const use of ['peer', 'client', 'peer', 'client'])
+      site.edit(`${use}: '127.0.0.1`, `${use}: '192.0.2.1`);
+    const install = (...options: string[]) =>
+      site.railkv(['install', site.path('site/machines/m2'), '--root', site.path('root'), ...options]);
+    await site.deploy();
+    await install();
+    const before = site.contents('root');
+    rmSync(site.path('site'), { recursive: true });
+    await site.deploy();
+    expect((await install()).stderr).toContain('WRONG_CLUSTER');
+    expect(site.contents('root')).toEqual(before);
+    expect(await install('--replace-data')).toMatchObject({ code: EXIT.ok });
+    expect(await install()).toMatchObject({ code: EXIT.ok });
+  });
+
+  it('lets the user railkv enter the configuration under a strict umask', async () => {
+    const { site, install } = await deployed();
+    const umask = process.umask(0o077);
+    await install().finally(() => process.umask(umask));
+    for (const folder of ['root/etc/railkv', 'root/etc/railkv/certs'])
+      expect(statSync(site.path(folder)).mode & 0o777).toBe(0o755);
+  });
+
   it('refuses an incomplete copy', async () => {
     const { site, install } = await deployed();
     writeFileSync(site.path('copy/etc/certs/n2.client.crt'), '');
