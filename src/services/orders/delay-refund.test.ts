@@ -27,11 +27,12 @@ describe('the refund of a delayed journey', () => {
     expect([feeAt(-1, 59, 59), feeAt(-1, 60, 0), feeAt(-1, 0, 60)]).toEqual([200, 0, 0]);
   });
 
-  it('is possible until the expected departure only if it is free', () => {
+  it('is possible until the expected departure, with the usual fee if the delay is short', () => {
     expect(feeAt(69, 70, 70)).toBe(0);
     expect(() => feeAt(70, 70, 70)).toThrow('has departed');
     expect(() => feeAt(0, 0, 90)).toThrow('has departed');
-    expect(() => feeAt(0, 59, 59)).toThrow('has departed');
+    expect(feeAt(58, 59, 59)).toBe(200);
+    expect(() => feeAt(59, 59, 59)).toThrow('has departed');
   });
 
   it('follows the rule freeRefundFromDelay', () => {
