@@ -76,6 +76,7 @@ export class Operator {
    * beside the holds that it has already.
    */
   async removeCoach(journey: Journey, coach: number): Promise<void> {
+    if (journey.run === undefined) await this.passengers.find(journey);
     journey.missingCoach = coach;
     this.#shortened.push(journey);
     const needsSeat = ({ isPaying, placedMs, coaches }: Purchase): boolean =>

@@ -282,9 +282,6 @@ class Railway implements Scene {
     await this.operator.restore(async () => {
       this.restartFollower();
       await this.#import();
-      for (const journey of this.#popular)
-        if (journey.missingCoach !== undefined && journey.plannedDepartureMs(0) > this.site.nowMs)
-          await this.passengers.find(journey);
     });
     await this.#audit();
   }

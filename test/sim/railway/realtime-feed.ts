@@ -46,6 +46,9 @@ export function encodeSnapshot(
     if (nowMs < journey.plannedDepartureMs(0) - LISTED_BEFORE_MS || nowMs > report.untilMs) return [];
     const { fromMs = Number.POSITIVE_INFINITY, toMs = 0, flapsTo } = report.cancelled ?? {};
     const isInPeriod = fromMs <= nowMs && nowMs <= toMs;
+    // A train that never left has no predictions once it is overdue. With them, no reader could tell it from one that ran part of the way.
+    const isOverdue = journey.lastStop < 0 && nowMs > journey.departureMs(0);
+    if (isOverdue && !isInPeriod) return [];
     if (isInPeriod && flaps && flapsTo === 'missing') return [];
     return feed.tripsOf(journey.train).map((part) => {
       const trip = { tripId: part.id, startDate: dateOf(journey.day).replaceAll('-', '') };
