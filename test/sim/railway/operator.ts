@@ -50,6 +50,10 @@ export class Operator {
     ];
     const { code, json } = await this.site.cli(args, [0, 1, 2]);
     if (code === 0) return;
+    // After a restore, a train that has run today may still have its former times, and no import can change them.
+    const { amend, ambiguous } = json as { amend?: { skipped: { why: string }[] }; ambiguous?: unknown[] };
+    const whys = new Set(amend?.skipped.map(({ why }) => why));
+    if (whys.size === 1 && whys.has('it has departed') && ambiguous?.length === 0) return;
     const runs = (json as { error?: { metadata?: { runs?: string } } }).error?.metadata?.runs;
     if (runs !== undefined) this.diary.count('confirmation by a person', `${runs} runs`);
     await this.site.cli(runs === undefined ? args : [...args, '--confirm-cancel', runs]);

@@ -150,9 +150,11 @@ export class ServiceDay {
 
   /** The operator enters the feed's true cancellations and skipped stops, but only those that the follower has left to a person. */
   async #decide(): Promise<void> {
-    const { operator, diary } = this.scene;
+    const { site, operator, diary } = this.scene;
     for (const [journey, { cancelled }] of this.#reports) {
       if (!journey.isDisrupted || !this.#undecided.has(journey.run?.train ?? '')) continue;
+      // The day may have fallen below the follower's limit again, because a false cancellation was taken back.
+      if ((await site.railkv.tickets.run(journey.run!, { read: 'linearizable' })).cancelled) continue;
       diary.count('confirmation by a person', journey.name);
       const change = cancelled === undefined ? ['amend', '--drop', `@${journey.skippedStop}`] : ['cancel'];
       await operator.change(journey, change, journey.plannedDepartureMs(0) - MINUTE_MS);
