@@ -124,8 +124,11 @@ export class Installation {
   async jumpTo(wallMs: number): Promise<void> {
     const jumpMs = Math.max(0, wallMs - this.nowMs);
     if (jumpMs >= LONG_JUMP_MS) {
+      // Money that short jumps have made overdue arrives first, because it would otherwise be days late.
+      await this.driver.drive(this.bank.bank.forward(0));
+      await this.driver.sleep(WAKING_MS);
       const { time } = this.cluster;
-      time.skipTo(time.nowMs + jumpMs);
+      time.skipTo(time.nowMs + wallMs - this.nowMs);
       return await this.driver.sleep(WAKING_MS);
     }
     for (const clock of [this.#clock, this.#node.clock, this.#services?.clock])
