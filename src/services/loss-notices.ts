@@ -3,8 +3,8 @@
  * row, so its notice waits in the key-value store. Reconciliation writes it, and the notification service delivers and deletes it.
  */
 import { z } from 'zod';
+import { type RecordStore, StoredRecords } from '../client/kv/stored-records.js';
 import { SERVICE_KEYS } from '../proto/keys.js';
-import { type RecordStore, StoredRecords } from './stored-records.js';
 
 const noticeSchema = z.object({
   reference: z.string(),

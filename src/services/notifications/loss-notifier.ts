@@ -1,4 +1,6 @@
 /** Delivers the notices for buyers whose paid order the store has lost (../loss-notices.ts). Delivery is at-least-once. */
+
+import type { StoredRecords } from '../../client/kv/stored-records.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import { inParallel } from '../../env/in-parallel.js';
@@ -7,7 +9,6 @@ import { NO_CONTACT } from '../../proto/order-reports.js';
 import type { Contacts } from '../contacts.js';
 import type { LossNotice } from '../loss-notices.js';
 import type { Worker } from '../services.js';
-import type { StoredRecords } from '../stored-records.js';
 import type { Delivery } from './delivery.js';
 import { type LossMessage, messageId } from './message.js';
 import { pauseMs } from './schedule.js';

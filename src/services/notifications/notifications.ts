@@ -3,6 +3,7 @@
  * orders, and resends a message at an operator's request.
  */
 import { type Order, type RailkvClient, RailkvError } from '../../client/index.js';
+import type { StoredRecords } from '../../client/kv/stored-records.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import type { Env } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
@@ -18,7 +19,6 @@ import type {
   NotificationsService,
   Worker,
 } from '../services.js';
-import type { StoredRecords } from '../stored-records.js';
 import type { Channel } from './channel.js';
 import { type AttemptResult, Delivery } from './delivery.js';
 import { LossNotifier } from './loss-notifier.js';

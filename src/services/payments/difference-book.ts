@@ -4,8 +4,8 @@
  * prevents reconciliation from reporting or repairing the same differences again.
  */
 import { z } from 'zod';
+import { type RecordStore, StoredRecords } from '../../client/kv/stored-records.js';
 import { SERVICE_KEYS } from '../../proto/keys.js';
-import { type RecordStore, StoredRecords } from '../stored-records.js';
 
 const openSchema = z.object({
   reference: z.string(),

@@ -3,11 +3,12 @@
  * payment is refunded only if its order is certainly lost. Every step can be repeated after a crash: the loss is stored first, then
  * the balance is refunded, and the stored loss is removed only after the buyer's notice has been stored.
  */
+
+import type { StoredRecords } from '../../client/kv/stored-records.js';
 import type { Clock } from '../../env/env.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import type { LossNotice } from '../loss-notices.js';
-import type { StoredRecords } from '../stored-records.js';
 import { AGREES, type Comparison, type Finding, type Pass } from './comparison.js';
 import type { DifferenceBook } from './difference-book.js';
 import { amountIn, CHARGEBACK } from './differences.js';

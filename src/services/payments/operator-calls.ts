@@ -1,4 +1,6 @@
 /** The calls with which operators reconcile payments, and list and close the differences that remain. */
+
+import type { StoredRecords } from '../../client/kv/stored-records.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -6,7 +8,6 @@ import type { pb } from '../../proto/index.js';
 import { NOTE_LENGTH_MAX } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import type { LossNotice } from '../loss-notices.js';
-import type { StoredRecords } from '../stored-records.js';
 import type { DifferenceBook } from './difference-book.js';
 import { CHARGEBACK } from './differences.js';
 import type { MoneyWatch } from './money-watch.js';

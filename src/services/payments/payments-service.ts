@@ -3,6 +3,7 @@
  * consumer that closes payments and issues refunds, and periodic reconciliation.
  */
 import type { Following, FollowOptions, LedgerApi, OwedOrder } from '../../client/index.js';
+import type { RecordStore } from '../../client/kv/stored-records.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
 import type { Env } from '../../env/env.js';
@@ -22,7 +23,6 @@ import type {
   Webhook,
   Worker,
 } from '../services.js';
-import type { RecordStore } from '../stored-records.js';
 import { DifferenceBook } from './difference-book.js';
 import { MoneyWatch } from './money-watch.js';
 import { checkNote, OperatorCalls } from './operator-calls.js';

@@ -11,12 +11,12 @@
  * A cluster without a restore record of its own, or without `services.formerly`, has no takeover.
  */
 import { z } from 'zod';
+import { type RecordStore, StoredRecords } from '../../client/kv/stored-records.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
 import { RESTORE_KEYS, restoreKey } from '../../proto/restore-record.js';
 import { SEAL_AFTER_MS } from '../../proto/run-limits.js';
-import { type RecordStore, StoredRecords } from '../stored-records.js';
 import type { PaymentClusters } from './payments.js';
 import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './provider.js';
 

@@ -1,9 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { LedgerApi, OwedOrder } from '../../client/index.js';
+import { readTaskErrors } from '../../client/orders/task-error-records.js';
+import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
 import { seededRandom } from '../../env/seeded-random.js';
+import { memoryKv } from '../orders/testing/memory-kv.js';
 import { ProviderPayments } from './payments-service.js';
-import { readTaskErrors } from './task-errors.js';
+import { TaskErrors } from './task-errors.js';
 import { alipayRig } from './testing/fakes/provider-rigs.js';
 import { SkippingClock } from './testing/fakes/skipping-clock.js';
 import { keysInMemory } from './testing/keys-in-memory.js';
@@ -35,4 +38,11 @@ it('stores why a refund stays pending', async () => {
   const order = await orders.tickets.order(reference);
   await expect(settle({ kind: 'money', buyer: 'alice', order, sinceMs: 0 })).rejects.toThrow('SYSTEM_ERROR');
   expect((await readTaskErrors(kv, clock.wallMs())).get(reference)).toContain('ACQ.SYSTEM_ERROR');
+});
+
+it('does not write the error of a task again straight away', async () => {
+  const [kv, clock] = [memoryKv(), new VirtualClock()];
+  const errors = new TaskErrors(kv, clock);
+  for (const message of ['first', 'too soon to be written']) errors.note('jinghu/G1/2026-12-01/o1', message);
+  expect([...(await readTaskErrors(kv, clock.wallMs())).values()]).toEqual(['first']);
 });

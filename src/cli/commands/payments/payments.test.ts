@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LedgerApi, Order, OwedList, PaymentsApi } from '../../../client/index.js';
-import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { memoryKv } from '../../../services/orders/testing/memory-kv.js';
-import { TaskErrors } from '../../../services/payments/task-errors.js';
-import { FakeTerminal, runWith } from '../../testing/fakes.js';
+import { each, FakeTerminal, runWith } from '../../testing/fakes.js';
 import { sampleOrder } from '../../testing/samples.js';
 
 const now = new FakeTerminal().time;
@@ -58,9 +55,9 @@ describe('railkv payments', () => {
     [60_000, 'the bank did not answer'],
     [3_600_000, undefined],
   ])('shows the last error of a pending task only while it is recent (%d ms)', async (ageMs, lastError) => {
-    const kv = memoryKv();
-    const errors = new TaskErrors(kv, Object.assign(new VirtualClock(), { wallMs: () => now - ageMs }));
-    for (const message of ['the bank did not answer', 'too soon to be written']) errors.note(REF, message);
+    const record = { reference: REF, message: 'the bank did not answer', atMs: now - ageMs };
+    const row = { key: 'railkv/payment-errors/1', value: Buffer.from(JSON.stringify(record)) };
+    const kv = { scan: () => each([row]) as never };
     const apis = { kv, ledger: { owed: async () => owed } };
     const { payments } = JSON.parse((await runWith(['payments', '-o', 'json'], apis)).stdout);
     expect(payments.map((row: { lastError?: string }) => row.lastError)).toEqual([undefined, lastError]);

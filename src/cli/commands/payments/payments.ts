@@ -2,8 +2,8 @@
 import type { Command } from 'commander';
 import { formatAmount } from '../../../client/currency.js';
 import type { OrderDebt, OwedList, OwedOrder } from '../../../client/index.js';
+import { readTaskErrors } from '../../../client/orders/task-error-records.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { readTaskErrors } from '../../../services/payments/task-errors.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';

@@ -2,7 +2,7 @@
 import { createPrivateKey } from 'node:crypto';
 import { BarcodeSigner } from '../../../proto/barcode.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { readSecret, type SecretSources } from './secrets.js';
+import { readSecret, type SecretSources } from '../../secret-source.js';
 
 /**
  * @param flag the value of --barcode-key-from

@@ -8,7 +8,7 @@ import {
 import type { NotificationsOptions } from '../../../services/main/make-notifications.js';
 import { readTemplates } from '../../../services/main/template-files.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { readSecret, type SecretSources } from './secrets.js';
+import { readSecret, type SecretSources } from '../../secret-source.js';
 
 export interface NotificationValues {
   readonly smtp?: string;

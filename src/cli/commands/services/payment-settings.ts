@@ -4,7 +4,7 @@ import type { ConfiguredPayments } from '../../../server/config/payments-section
 import type { WebhookListenerOptions } from '../../../services/http/webhook-listener.js';
 import type { ProviderSettings } from '../../../services/main/make-providers.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { readSecret, type SecretSources } from './secrets.js';
+import { readSecret, type SecretSources } from '../../secret-source.js';
 
 const SECTION = 'services.payments';
 

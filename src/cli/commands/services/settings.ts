@@ -14,10 +14,10 @@ import type { BankSettings } from '../../../services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../../services/main/run-services.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { readSecret, type SecretSources } from '../../secret-source.js';
 import { barcodeSignerOf } from './barcode-settings.js';
 import { type NotificationValues, notificationsOf } from './notification-settings.js';
 import { providersOf, webhookListenerOf } from './payment-settings.js';
-import { readSecret, type SecretSources } from './secrets.js';
 
 export interface ServicesValues extends NotificationValues, SoldFares {
   readonly only?: string;

@@ -13,7 +13,7 @@ import {
 } from '../../../server/config/web-section.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { GatewayOptions } from '../../../web/main/run-gateway.js';
-import { readSecret, type SecretSources } from '../services/secrets.js';
+import { readSecret, type SecretSources } from '../../secret-source.js';
 
 export interface WebValues {
   readonly only?: Site;

@@ -1,6 +1,6 @@
 /** An in-memory key-value store for tests. Payment service processes keep their shared records in it. */
 import type { KvInput } from '../../../client/kv/kv-types.js';
-import type { RecordStore } from '../../stored-records.js';
+import type { RecordStore } from '../../../client/kv/stored-records.js';
 
 const POSITION = { group: 1, index: 1 };
 const bytesOf = (value: KvInput): Buffer => Buffer.from(value);

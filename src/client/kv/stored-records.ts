@@ -1,7 +1,7 @@
 /** A table of JSON records in the services' part of the key-value store. Each record is one key below a common prefix. */
 import type { z } from 'zod';
-import type { KvApi } from '../client/api.js';
-import { RailkvError } from '../proto/errors.js';
+import { RailkvError } from '../../proto/errors.js';
+import type { KvApi } from '../api.js';
 
 export type RecordStore = Pick<KvApi, 'get' | 'put' | 'delete' | 'scan' | 'compareAndSet'>;
 

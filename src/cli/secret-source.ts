@@ -2,8 +2,8 @@
  * Reads the passwords and keys of the services. A setting never holds a secret itself, because every node reads the cluster file
  * and every user can list a command line. It holds the secret's source instead: the path of a file, or `env:NAME`.
  */
-import { readKeyFile } from '../../../text/text-file.js';
-import { UsageError } from '../../../text/usage-error.js';
+import { readKeyFile } from '../text/text-file.js';
+import { UsageError } from '../text/usage-error.js';
 
 const FROM_ENVIRONMENT = 'env:';
 
