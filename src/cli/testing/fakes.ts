@@ -88,7 +88,7 @@ export function fakeClient(apis: FakeApis): RailkvClient & { closed: boolean } {
       { lines: () => Promise.resolve([]), stations: () => Promise.resolve([]), ...apis.tickets },
       'tickets',
     ),
-    kv: strict<KvApi>({ scan: () => each([]), ...apis.kv }, 'kv'),
+    kv: strict<KvApi>(apis.kv?.scan ? apis.kv : { scan: () => each([]), ...apis.kv }, 'kv'),
     cluster: strict<ClusterApi>(apis.cluster ?? {}, 'cluster'),
     operations: strict<OperationsApi>(apis.operations ?? {}, 'operations'),
     orders: strict<OrdersApi>(
