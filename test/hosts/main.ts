@@ -39,10 +39,7 @@ const command = developmentCommand('npm run hosts --')
   .description(
     'Deploy railkv on test hosts by docs/deploy.md, then break their network and run the procedures during a sale. It needs root.',
   )
-  .argument(
-    '[cases...]',
-    'the cases to run after deploy, always in the order below (default: all, about 20 minutes)',
-  )
+  .argument('[cases...]', 'the cases to run after deploy, always in the order below (default: all)')
   .option('--older <checkout>', 'a built checkout of an older release, for the case older-clients')
   .option(
     '--no-program',
