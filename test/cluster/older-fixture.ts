@@ -7,6 +7,7 @@ import { expect, onTestFinished, vi } from 'vitest';
 import { runCli } from '../../src/cli/program.js';
 import { processTerminal, type Terminal } from '../../src/cli/terminal.js';
 import { connect } from '../../src/client/index.js';
+import { restoreKey } from '../../src/proto/restore-record.js';
 import { RAILKV } from './faults/command-line.js';
 import { NodeProcesses } from './node-processes.js';
 import type { Beside } from './orders/beside.js';
@@ -64,6 +65,12 @@ export async function start(...processes: Beside[]): Promise<void> {
   for (const each of processes) await each.untilReady();
 }
 
+/** Leaves the record that a restore adds out of a scan, so that the scan can be compared with the one that was saved. */
+const withoutRestoreRecord = (_: string, value: unknown): unknown =>
+  Array.isArray(value)
+    ? value.filter((row: { key?: string } | null) => row?.key?.startsWith(restoreKey('')) !== true)
+    : value;
+
 /** A cluster of one node in a temporary directory. Both are removed when the test finishes. */
 export class OlderFixture {
   private constructor(
@@ -119,7 +126,7 @@ export class OlderFixture {
     const host = { terminal, connect, defaultCaller: () => 'counter', version: 'test', main: RAILKV };
     const words = command.split(' ').map((word) => (FILES.test(word) ? join(this.directory, word) : word));
     const code = await runCli([...words, '-o', 'json'], host, () => {});
-    return { command, code, json: out === '' ? undefined : JSON.parse(out) };
+    return { command, code, json: out === '' ? undefined : JSON.parse(out, withoutRestoreRecord) };
   }
 
   async done(command: string): Promise<unknown> {
