@@ -193,7 +193,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   {
     seed: 95000116,
     found:
-      "a learner that joined after its operator had ended was treated as an administrator's, and blocked a decommission forever",
+      "a learner that joined after its operator had ended was treated as an administrator's, and blocked a decommission forever; and two changes from earlier terms passed the leadership back and forth at every tick",
   },
   {
     seed: 152000388,

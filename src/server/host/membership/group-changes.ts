@@ -10,7 +10,7 @@ import { describe } from '../../../env/describe.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { inRange, isPlainSpace } from '../../../proto/keys.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
-import { type GroupId, type ReplicaId, replicaId } from '../../../raft/ids.js';
+import { type GroupId, type ReplicaId, replicaId, type Term } from '../../../raft/ids.js';
 import { reservedChild } from '../../../shard/split-placement.js';
 import type { TicketReplica } from '../commands/proposals.js';
 import { isPlacement } from '../new-group.js';
@@ -58,6 +58,11 @@ interface ActiveChange {
   readonly sinceMs: number;
   /** The `asker` ids of the requests that wait for this change. */
   readonly askers: Set<string>;
+  /**
+   * The term in which the change was requested. The change ends with that term, even if this node leads again by its next tick.
+   * Otherwise two nodes whose changes transfer the leadership to each other would do so at every tick.
+   */
+  readonly term: Term;
   doing: string;
   /** True while a split entry has been proposed and its outcome is unknown. */
   ordered: boolean;
@@ -185,7 +190,16 @@ export class GroupChanges {
     if (open === undefined) {
       const sinceMs = this.node.env.clock.monotonicMs();
       const askers = new Set<string>();
-      this.#open.set(group, { by, change, key, sinceMs, askers, doing: step.doing, ordered: false });
+      this.#open.set(group, {
+        by,
+        change,
+        key,
+        sinceMs,
+        askers,
+        term: replica.term,
+        doing: step.doing,
+        ordered: false,
+      });
       this.node.env.log.info({ group, change }, 'group change started');
     }
     if (asker !== '') this.#open.get(group)?.askers.add(asker);
@@ -229,7 +243,8 @@ export class GroupChanges {
     if (open === undefined) return;
     const replica = this.node.host.get(group);
     const nowMs = this.node.env.clock.monotonicMs();
-    if (replica === undefined || replica.closed || !replica.isLeader || nowMs - open.sinceMs > GIVE_UP_MS) {
+    const isDeposed = replica?.isLeader !== true || replica.closed || replica.term !== open.term;
+    if (isDeposed || nowMs - open.sinceMs > GIVE_UP_MS) {
       this.#open.delete(group); // the requester retries with the current leader
       return;
     }
