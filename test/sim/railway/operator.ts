@@ -72,7 +72,13 @@ export class Operator {
     const since =
       sinceMs === undefined ? [] : ['--since', `${Math.ceil((this.site.nowMs - sinceMs) / MINUTE_MS)}m`];
     const run = ['--line', line, '--train', train, '--date', date];
-    await this.site.cli(['run', command, ...run, ...flags, ...since, '--reason', 'Fault', '--yes']);
+    const args = ['run', command, ...run, ...flags, ...since, '--reason', 'Fault', '--yes'];
+    const { code, json } = await this.site.cli(args, [0, 1]);
+    if (code === 0) return;
+    // An import may have amended the run a moment ago. The operator then follows the error's advice, once.
+    const { error } = json as { error?: { reason: string } };
+    if (error?.reason === 'RUN_CHANGING') await this.site.driver.sleep(5_000);
+    await this.site.cli(args);
   }
 
   /**
