@@ -61,7 +61,7 @@ export function progressAt(run: TimedRun, atMs: number): TrainProgress {
 /**
  * Whether a delay of the whole train, which names no stop, applies to an arrival or a departure. It never applies to a journey
  * that has ended. It does apply to the departure from the last stop that the train has reached, because a late train may still
- * stand there, unless passengers cannot board at that stop.
+ * be waiting there, unless passengers cannot board at that stop.
  */
 export function takesTrainDelay(
   { stopsReached, stopsLeft }: TrainProgress,
