@@ -67,6 +67,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () 
     node: async () => (await import('./commands/node/node.js')).addNode,
     group: async () => (await import('./commands/group/group.js')).addGroup,
     line: async () => (await import('./commands/line.js')).addLine,
+    leaders: async () => (await import('./commands/leaders.js')).addLeaders,
     operator: async () => (await import('./commands/operator/operator.js')).addOperator,
     maintenance: async () => (await import('./commands/maintenance.js')).addMaintenance,
   },

@@ -17,6 +17,7 @@ export const PROBLEM_KINDS = [
   'clock',
   'certificate',
   'versions-differ',
+  'leaders-outside-zone',
   'no-order-service',
   'no-payment-service',
   'service-silent',

@@ -13,6 +13,7 @@ import {
   type NodeView,
 } from './cluster-view.js';
 import { nextForDiverged } from './diverged.js';
+import { leaderZoneProblems } from './leader-zones.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
 import { outboxProblems } from './outbox.js';
@@ -30,6 +31,7 @@ const RELOAD_SHARE_MAX = 0.2;
 
 const NOTES: readonly string[] = [
   'versions-differ',
+  'leaders-outside-zone',
   'nothing-on-sale',
   'window-short',
   'run-suspended',
@@ -41,7 +43,9 @@ const NOTES: readonly string[] = [
  * Whether a problem makes `railkv status` exit with code 5.
  *
  * Mixed software versions do not, because they are normal during a rolling upgrade, which waits for exit code 0 after each node.
- * `railkv doctor` still reports an unfinished upgrade. A cluster also counts as healthy if it has nothing on sale, has fares for
+ * `railkv doctor` still reports an unfinished upgrade. Leaders outside their preferred zone are normal then too.
+ *
+ * A cluster also counts as healthy if it has nothing on sale, has fares for
  * only some journeys, or has trains on sale only for the next few days, or if a service's certificate expires soon.
  */
 export const needsAttention = ({ kind }: { readonly kind: string }): boolean => !NOTES.includes(kind);
@@ -83,6 +87,7 @@ export function nodeProblems(view: ClusterView): Problem[] {
     ...view.nodes.flatMap((node) => unreachableNode(node, lost, network)),
     ...networkProblems(view),
     ...view.nodes.flatMap(lowDisk),
+    ...leaderZoneProblems(view),
     ...view.nodes.flatMap(smallCache),
     ...view.nodes.flatMap(clocks),
     ...view.nodes.flatMap(certificates),

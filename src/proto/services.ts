@@ -286,6 +286,10 @@ export const PLACEMENT_OPERATIONS = {
     roles: OPERATORS,
     audited: true,
   }),
+  setLeaderZone: unary('Placement/SetLeaderZone', pb.SetLeaderZoneRequest, pb.SetLeaderZoneResponse, {
+    roles: OPERATORS,
+    audited: true,
+  }),
   getSettings: unary('Placement/GetSettings', pb.GetSettingsRequest, pb.GetSettingsResponse, {
     roles: WATCHERS,
   }),

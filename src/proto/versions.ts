@@ -68,8 +68,9 @@ export const ENTRY_FORMAT_MAX = 15;
  * - 6: the record of which lines have fares.
  * - 7: waiting rooms.
  * - 8: the cities, spellings and coordinates of stations.
+ * - 9: preferred zones for leaders.
  */
-export const PLACEMENT_FORMAT = 8;
+export const PLACEMENT_FORMAT = 9;
 
 // --- stored data ---
 
@@ -163,6 +164,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 13, placement: 7 },
   { entry: 14, placement: 8 },
   { entry: 15, placement: 8 },
+  { entry: 15, placement: 9 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -189,6 +191,7 @@ export const LEVEL_OF = {
   revisions: 19,
   cities: 19,
   links: 20,
+  leaderZones: 21,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -15,6 +15,7 @@ export function placementFormatOf(
   recoveryEpoch = 0,
 ): number {
   if (command === undefined) return 1;
+  if (command.setLeaderZone != null) return 9;
   if (command.changeRoom != null) return 7;
   if (command.recordFares != null) return 6;
   if ((command.bootstrap?.sales ?? command.setSettings?.settings?.sales ?? 0) !== 0) return 5;

@@ -29,6 +29,7 @@ import {
 } from './descriptor.js';
 import { changedFareRecord, faresOfLine } from './fare-record.js';
 import { afterReport } from './group-report.js';
+import { setLeaderZone } from './leader-zone-command.js';
 import {
   checkNodeState,
   joinNode,
@@ -120,6 +121,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.raiseLevel != null) return raiseLevel(state, command.raiseLevel);
     if (command.noteRecoveries != null) return noteRecoveries(state, command.noteRecoveries, entry);
     if (command.recordFares != null) return this.#recordFares(command.recordFares);
+    if (command.setLeaderZone != null) return setLeaderZone(state, command.setLeaderZone);
     if (command.changeRoom != null) return changeRoom(state, command.changeRoom, entry.timeMs);
     return refuse('INVALID_REQUEST', 'the entry contains no command that this version knows');
   }

@@ -19,6 +19,7 @@ export type PlacementRow =
   | { readonly kind: 'settings' }
   | { readonly kind: 'fares' }
   | { readonly kind: 'rooms' }
+  | { readonly kind: 'leaderZones' }
   | { readonly kind: 'counters' }
   | { readonly kind: 'operator'; readonly id: number };
 
@@ -28,6 +29,7 @@ export const SETTINGS_ROW: RowKey = 'c';
 export const FARES_ROW: RowKey = 'f';
 /** The row with the settings of the waiting rooms. */
 export const ROOMS_ROW: RowKey = 'w';
+export const LEADER_ZONES_ROW: RowKey = 'z';
 /** The row with the counters for operator ids and for finished operators. */
 export const COUNTERS_ROW: RowKey = 'q';
 
@@ -73,6 +75,8 @@ export function parseRow(key: RowKey): PlacementRow {
       return { kind: 'fares' };
     case 'w':
       return { kind: 'rooms' };
+    case 'z':
+      return { kind: 'leaderZones' };
     case 'q':
       return { kind: 'counters' };
     case 'o':

@@ -4,6 +4,7 @@ import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
 import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
+import { leaderZonesFromWire, leaderZonesToWire } from '../proto/leader-zones.js';
 import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
 import { stationFromWire, stationToWire } from '../proto/stations.js';
 import { FIRST_LEVEL } from '../proto/versions.js';
@@ -29,6 +30,7 @@ import {
   FARES_ROW,
   groupRow,
   HEAD_ROW,
+  LEADER_ZONES_ROW,
   lineRow,
   nodeRow,
   operatorRow,
@@ -127,6 +129,9 @@ export class PlacementState {
         case 'rooms':
           state.view.rooms = pb.RoomsRow.decode(value).rooms.map(roomSettingsFromWire);
           break;
+        case 'leaderZones':
+          state.view.leaderZones = leaderZonesFromWire(pb.LeaderZonesRow.decode(value).zones);
+          break;
         case 'counters': {
           const { nextOperator, ended } = pb.OperatorCounters.decode(value);
           counters = { nextOperator, ended };
@@ -214,6 +219,17 @@ export class PlacementState {
     this.touch();
   }
 
+  /** Advances the revision if the preference changes. The line '' stands for the cluster, and the zone '' for no preference. */
+  setLeaderZone(line: string, zone: string): void {
+    if ((this.view.leaderZones.get(line) ?? '') === zone) return;
+    const zones = new Map(this.view.leaderZones);
+    if (zone === '') zones.delete(line);
+    else zones.set(line, zone);
+    this.view.leaderZones = zones;
+    this.#dirty.add(LEADER_ZONES_ROW);
+    this.touch();
+  }
+
   putNode(node: PlacedNode): void {
     this.view.putNode(node);
     this.#dirty.add(nodeRow(node.node));
@@ -287,6 +303,10 @@ export class PlacementState {
         return encodeFareRecord(this.#fares);
       case 'rooms':
         return this.view.rooms.length === 0 ? undefined : encodeRooms(this.view.rooms);
+      case 'leaderZones': {
+        const zones = leaderZonesToWire(this.view.leaderZones);
+        return zones.length === 0 ? undefined : pb.LeaderZonesRow.encode({ zones }).finish();
+      }
       case 'counters':
         return pb.OperatorCounters.encode(this.operators.counters).finish();
       case 'operator': {

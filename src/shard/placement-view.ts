@@ -8,6 +8,7 @@ import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
 import { lineKey, prefixEnd } from '../proto/keys.js';
+import { type LeaderZones, leaderZonesFromWire, leaderZonesToWire } from '../proto/leader-zones.js';
 import { type SalesMode, salesFromWire, salesToWire } from '../proto/placement-names.js';
 import { RangeMap } from '../proto/range-map.js';
 import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
@@ -57,6 +58,8 @@ export class PlacementView {
    * room.
    */
   rooms: readonly RoomSettings[] = [];
+  /** The preferred zones for leaders. A change replaces the map. */
+  leaderZones: LeaderZones = new Map();
   #changes: ViewChanges | undefined;
 
   /** 0 while the view is empty. */
@@ -160,6 +163,7 @@ export class PlacementView {
       recoveries: recoveriesToWire(this.#recoveries),
       sales: salesToWire(this.sales),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
+      ...(this.leaderZones.size > 0 && { leaderZones: leaderZonesToWire(this.leaderZones) }),
       ...(whole && { whole }),
       nodes: this.nodes()
         .filter((node) => node.revision > since)
@@ -186,6 +190,7 @@ export class PlacementView {
     this.setLevel(levelFromWire(delta.level));
     this.setRecoveries(recoveriesFromWire(delta.recoveries));
     this.sales = salesFromWire(delta.sales);
+    this.leaderZones = leaderZonesFromWire(delta.leaderZones);
     this.rooms = (delta.rooms ?? []).map(roomSettingsFromWire);
     return changed;
   }

@@ -20,6 +20,7 @@ import { Figures } from './figures.js';
 import { weakened } from './full-strength.js';
 import { Keeper } from './keeper.js';
 import { isLate } from './late-command.js';
+import { preferZones } from './leader-zones.js';
 import { machineIsMissing } from './machine-missing.js';
 import { Machines } from './machines.js';
 import { unsettled } from './machines-settled.js';
@@ -339,6 +340,10 @@ class Simulation implements World {
     this.#checkNotVacuous(this.#workload.sales - salesBefore);
     if (this.plan.faults.some(({ kind }) => kind === 'lostQuorum')) await this.#loseQuorum();
     for (const client of this.#clients) await client.close();
+    if (this.#disaster === undefined && !this.#failed())
+      await preferZones(this.cluster, this.random(), (withinMs, missing) =>
+        this.#eventually('LeadersInPreferredZone', withinMs, missing),
+      );
   }
 
   /** Waits until no checker awaits anything: first with the services left alone, and then again after restarting them. */

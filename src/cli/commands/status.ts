@@ -8,6 +8,7 @@ import {
   type NodeView,
   replicaJson,
 } from '../../health/cluster-view.js';
+import { describeLeaderZone, type LeaderZoneStatus, leaderZoneStatuses } from '../../health/leader-zones.js';
 import { describeOutbox, outboxStatsOf } from '../../health/outbox.js';
 import { ifAvailable, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
 import type { Problem } from '../../health/problem.js';
@@ -83,6 +84,7 @@ function present(
       `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(view)}\n`,
       renderNodes(nodes, said, colours, terminal.columns),
       `\n${summary(groups)}\n`,
+      pasteable(renderLeaderZones(leaderZoneStatuses(view))),
       hanging(pasteable(describeOutbox(outboxStatsOf(view))), 0, terminal.columns),
       renderWeaker(weakerGroups(view), colours, pasteable, terminal.columns),
       renderAhead(aheadGroups(view), colours, terminal.columns),
@@ -122,6 +124,7 @@ export function statusJson(
     nodes: nodes.map((node) => nodeJson(node, said)),
     groupCount: groups.length,
     groupsLed: groups.filter((group) => group.leader !== undefined).length,
+    leaderZones: leaderZoneStatuses(view).map((status) => ({ ...status })),
     weakerGroups: weakerGroups(view).map((group) => ({ ...group })),
     aheadGroups: aheadGroups(view).map((group) => ({ ...group })),
     migratingGroups: migratingGroups(groups),
@@ -213,6 +216,12 @@ function summary(groups: readonly GroupView[]): string {
   const led = groups.filter((group) => group.leader !== undefined).length;
   const asleep = groups.filter((group) => group.leader?.status.asleep === true).length;
   return `${plural(groups.length, 'group')}, ${led} with a leader, ${asleep} quiesced (idle)`;
+}
+
+function renderLeaderZones(statuses: readonly LeaderZoneStatus[]): string {
+  const shown = statuses.slice(0, SHOWN_PER_KIND).map((status) => `${describeLeaderZone(status)}\n`);
+  const more = statuses.length - shown.length;
+  return `${shown.join('')}${more > 0 ? `and ${more} more with a preferred zone: railkv leaders show\n` : ''}`;
 }
 
 function renderWeaker(

@@ -138,6 +138,18 @@ export interface OperationsApi {
     options?: CallOptions,
   ): Promise<pb.SetMaintenanceResponse>;
 
+  /**
+   * Prefers a zone for the leaders of the cluster, or of one line. It returns once the preference is stored, and the leaders move
+   * afterwards. `cluster.describe` lists the preferences.
+   * @param preference.zone A value of the nodes' label `zone`, or null to clear the preference.
+   * @param preference.line The id of a line, whose preference then overrides the cluster's.
+   * @throws RailkvError INVALID_REQUEST if no node is in the zone; LINE_NOT_FOUND; VERSION_TOO_OLD.
+   */
+  setLeaderZone(
+    preference: { readonly zone: string | null; readonly line?: string },
+    options?: CallOptions,
+  ): Promise<void>;
+
   /** Returns the placement settings. */
   settings(options?: CallOptions): Promise<pb.PlacementSettings.$Properties>;
 

@@ -2,6 +2,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { type Method, PLACEMENT } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Placement } from '../routing/placement.js';
@@ -83,6 +84,26 @@ export class Operations implements OperationsApi {
     options: CallOptions = {},
   ): Promise<pb.SetMaintenanceResponse> {
     return this.#call(PLACEMENT.setMaintenance, { ...maintenance }, options);
+  }
+
+  async setLeaderZone(
+    { zone, line }: Parameters<OperationsApi['setLeaderZone']>[0],
+    options: CallOptions = {},
+  ): Promise<void> {
+    if (zone !== null && (typeof zone !== 'string' || zone === ''))
+      throw new RailkvError('INVALID_REQUEST', 'the zone is missing or empty: name the zone of a node');
+    if (line === '')
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        'the line is empty: name a line, or omit it to mean the cluster',
+      );
+    const deadline = this.context.readDeadline(options);
+    await this.placement.requireLevel(
+      LEVEL_OF.leaderZones,
+      'this sets a preferred zone for leaders',
+      deadline,
+    );
+    await this.placement.write(PLACEMENT.setLeaderZone, { zone: zone ?? '', line: line ?? '' }, deadline);
   }
 
   async settings(options: CallOptions = {}): Promise<pb.PlacementSettings.$Properties> {

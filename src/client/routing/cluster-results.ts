@@ -39,6 +39,9 @@ export function clusterFrom(response: pb.GetClusterResponse): Cluster {
     defaultAckQuorum: response.defaultAckQuorum,
     answeredBy: response.answeredBy,
     sales: salesFromWire(response.sales),
+    ...(response.leaderZones.length > 0 && {
+      leaderZones: response.leaderZones.map(({ line, zone }) => ({ line, zone })),
+    }),
     services: [...response.services],
   };
 }

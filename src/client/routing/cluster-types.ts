@@ -2,10 +2,11 @@
 
 import type { Epoch } from '../../proto/epoch.js';
 import type { RailkvError } from '../../proto/errors.js';
+import type { LeaderZone } from '../../proto/leader-zones.js';
 import type { SalesMode } from '../../proto/placement-names.js';
 import type { KeyRange } from '../../proto/range-map.js';
 
-export type { Epoch, KeyRange, SalesMode };
+export type { Epoch, KeyRange, LeaderZone, SalesMode };
 
 /** A node of the cluster. */
 export interface ClusterNode {
@@ -40,6 +41,8 @@ export interface Cluster {
    * `paid`: as `told`, and buyers must buy through the order service.
    */
   readonly sales: SalesMode;
+  /** The preferred zones for leaders, sorted by line. It is absent if there are none. */
+  readonly leaderZones?: readonly LeaderZone[];
   /** The addresses (`host:port`) of the service processes that are currently connected. Orders are placed and paid there. */
   readonly services: readonly string[];
 }

@@ -4673,6 +4673,9 @@ export namespace railkv {
             /** PlacementDelta rooms. */
             rooms: railkv.v1.RoomSettings[];
 
+            /** PlacementDelta leaderZones. */
+            leaderZones: railkv.v1.LeaderZone[];
+
             /**
              * Creates a new PlacementDelta instance using the specified properties.
              * @param [properties] Properties to set
@@ -4728,6 +4731,9 @@ export namespace railkv {
 
                 /** PlacementDelta rooms */
                 rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
+
+                /** PlacementDelta leaderZones */
+                leaderZones?: (railkv.v1.LeaderZone.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6965,6 +6971,9 @@ export namespace railkv {
             /** GetClusterResponse rooms. */
             rooms: railkv.v1.RoomSettings[];
 
+            /** GetClusterResponse leaderZones. */
+            leaderZones: railkv.v1.LeaderZone[];
+
             /**
              * Creates a new GetClusterResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -7026,6 +7035,9 @@ export namespace railkv {
 
                 /** GetClusterResponse rooms */
                 rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
+
+                /** GetClusterResponse leaderZones */
+                leaderZones?: (railkv.v1.LeaderZone.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7795,8 +7807,11 @@ export namespace railkv {
             /** PlacementCommand changeRoom. */
             changeRoom?: (railkv.v1.ChangeRoomRequest|null);
 
+            /** PlacementCommand setLeaderZone. */
+            setLeaderZone?: (railkv.v1.SetLeaderZoneRequest|null);
+
             /** PlacementCommand body. */
-            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom");
+            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone");
 
             /**
              * Creates a new PlacementCommand instance using the specified properties.
@@ -7878,8 +7893,11 @@ export namespace railkv {
                 /** PlacementCommand changeRoom */
                 changeRoom?: (railkv.v1.ChangeRoomRequest.$Properties|null);
 
+                /** PlacementCommand setLeaderZone */
+                setLeaderZone?: (railkv.v1.SetLeaderZoneRequest.$Properties|null);
+
                 /** PlacementCommand body */
-                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom");
+                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7903,9 +7921,10 @@ export namespace railkv {
               noteRecoveries?: railkv.v1.NoteRecoveries.$Shape|null;
               recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
               changeRoom?: railkv.v1.ChangeRoomRequest.$Shape|null;
+              setLeaderZone?: railkv.v1.SetLeaderZoneRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape })
+              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null; setLeaderZone?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape; setLeaderZone?: null }|{ body?: "setLeaderZone"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone: railkv.v1.SetLeaderZoneRequest.$Shape })
             );
         }
 
@@ -12364,6 +12383,278 @@ export namespace railkv {
 
             /** Shape of a SetMaintenanceResponse. */
             type $Shape = railkv.v1.SetMaintenanceResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LeaderZone.
+         * @deprecated Use railkv.v1.LeaderZone.$Properties instead.
+         */
+        interface ILeaderZone extends railkv.v1.LeaderZone.$Properties {
+        }
+
+        /** Represents a LeaderZone. */
+        class LeaderZone {
+
+            /**
+             * Constructs a new LeaderZone.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LeaderZone.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeaderZone line. */
+            line: string;
+
+            /** LeaderZone zone. */
+            zone: string;
+
+            /**
+             * Creates a new LeaderZone instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeaderZone instance
+             */
+            static create(properties: railkv.v1.LeaderZone.$Shape): railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape;
+            static create(properties?: railkv.v1.LeaderZone.$Properties): railkv.v1.LeaderZone;
+
+            /**
+             * Encodes the specified LeaderZone message. Does not implicitly {@link railkv.v1.LeaderZone.verify|verify} messages.
+             * @param message LeaderZone message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LeaderZone.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeaderZone message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape} LeaderZone
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LeaderZone & railkv.v1.LeaderZone.$Shape;
+        }
+
+        namespace LeaderZone {
+
+            /** Properties of a LeaderZone. */
+            interface $Properties {
+
+                /** LeaderZone line */
+                line?: (string|null);
+
+                /** LeaderZone zone */
+                zone?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeaderZone. */
+            type $Shape = railkv.v1.LeaderZone.$Properties;
+        }
+
+        /**
+         * Properties of a LeaderZonesRow.
+         * @deprecated Use railkv.v1.LeaderZonesRow.$Properties instead.
+         */
+        interface ILeaderZonesRow extends railkv.v1.LeaderZonesRow.$Properties {
+        }
+
+        /** Represents a LeaderZonesRow. */
+        class LeaderZonesRow {
+
+            /**
+             * Constructs a new LeaderZonesRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LeaderZonesRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeaderZonesRow zones. */
+            zones: railkv.v1.LeaderZone[];
+
+            /**
+             * Creates a new LeaderZonesRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeaderZonesRow instance
+             */
+            static create(properties: railkv.v1.LeaderZonesRow.$Shape): railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape;
+            static create(properties?: railkv.v1.LeaderZonesRow.$Properties): railkv.v1.LeaderZonesRow;
+
+            /**
+             * Encodes the specified LeaderZonesRow message. Does not implicitly {@link railkv.v1.LeaderZonesRow.verify|verify} messages.
+             * @param message LeaderZonesRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LeaderZonesRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeaderZonesRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape} LeaderZonesRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LeaderZonesRow & railkv.v1.LeaderZonesRow.$Shape;
+        }
+
+        namespace LeaderZonesRow {
+
+            /** Properties of a LeaderZonesRow. */
+            interface $Properties {
+
+                /** LeaderZonesRow zones */
+                zones?: (railkv.v1.LeaderZone.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeaderZonesRow. */
+            type $Shape = railkv.v1.LeaderZonesRow.$Properties;
+        }
+
+        /**
+         * Properties of a SetLeaderZoneRequest.
+         * @deprecated Use railkv.v1.SetLeaderZoneRequest.$Properties instead.
+         */
+        interface ISetLeaderZoneRequest extends railkv.v1.SetLeaderZoneRequest.$Properties {
+        }
+
+        /** Represents a SetLeaderZoneRequest. */
+        class SetLeaderZoneRequest {
+
+            /**
+             * Constructs a new SetLeaderZoneRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetLeaderZoneRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetLeaderZoneRequest line. */
+            line: string;
+
+            /** SetLeaderZoneRequest zone. */
+            zone: string;
+
+            /**
+             * Creates a new SetLeaderZoneRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetLeaderZoneRequest instance
+             */
+            static create(properties: railkv.v1.SetLeaderZoneRequest.$Shape): railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape;
+            static create(properties?: railkv.v1.SetLeaderZoneRequest.$Properties): railkv.v1.SetLeaderZoneRequest;
+
+            /**
+             * Encodes the specified SetLeaderZoneRequest message. Does not implicitly {@link railkv.v1.SetLeaderZoneRequest.verify|verify} messages.
+             * @param message SetLeaderZoneRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetLeaderZoneRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetLeaderZoneRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape} SetLeaderZoneRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetLeaderZoneRequest & railkv.v1.SetLeaderZoneRequest.$Shape;
+        }
+
+        namespace SetLeaderZoneRequest {
+
+            /** Properties of a SetLeaderZoneRequest. */
+            interface $Properties {
+
+                /** SetLeaderZoneRequest line */
+                line?: (string|null);
+
+                /** SetLeaderZoneRequest zone */
+                zone?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetLeaderZoneRequest. */
+            type $Shape = railkv.v1.SetLeaderZoneRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SetLeaderZoneResponse.
+         * @deprecated Use railkv.v1.SetLeaderZoneResponse.$Properties instead.
+         */
+        interface ISetLeaderZoneResponse extends railkv.v1.SetLeaderZoneResponse.$Properties {
+        }
+
+        /** Represents a SetLeaderZoneResponse. */
+        class SetLeaderZoneResponse {
+
+            /**
+             * Constructs a new SetLeaderZoneResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetLeaderZoneResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetLeaderZoneResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new SetLeaderZoneResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetLeaderZoneResponse instance
+             */
+            static create(properties: railkv.v1.SetLeaderZoneResponse.$Shape): railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape;
+            static create(properties?: railkv.v1.SetLeaderZoneResponse.$Properties): railkv.v1.SetLeaderZoneResponse;
+
+            /**
+             * Encodes the specified SetLeaderZoneResponse message. Does not implicitly {@link railkv.v1.SetLeaderZoneResponse.verify|verify} messages.
+             * @param message SetLeaderZoneResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetLeaderZoneResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetLeaderZoneResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape} SetLeaderZoneResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetLeaderZoneResponse & railkv.v1.SetLeaderZoneResponse.$Shape;
+        }
+
+        namespace SetLeaderZoneResponse {
+
+            /** Properties of a SetLeaderZoneResponse. */
+            interface $Properties {
+
+                /** SetLeaderZoneResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetLeaderZoneResponse. */
+            type $Shape = railkv.v1.SetLeaderZoneResponse.$Properties;
         }
 
         /**

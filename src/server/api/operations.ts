@@ -303,6 +303,21 @@ export class NodeOperationsService implements OperationsService {
     return { settings: settingsToWire(settings), running: this.#machine.operators.size };
   }
 
+  async setLeaderZone(
+    caller: Caller,
+    setLeaderZone: pb.SetLeaderZoneRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.SetLeaderZoneResponse.$Properties> {
+    const { revision } = await changePlacement(
+      this.node.core,
+      'noted',
+      caller,
+      { setLeaderZone },
+      deadlineMs,
+    );
+    return { revision };
+  }
+
   async getSettings(): Promise<pb.GetSettingsResponse.$Properties> {
     return { settings: settingsToWire(this.#machine.settings) };
   }

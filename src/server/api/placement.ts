@@ -5,6 +5,7 @@
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { leaderZonesToWire } from '../../proto/leader-zones.js';
 import { salesToWire } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
 import { roomSettingsToWire } from '../../proto/rooms.js';
@@ -32,6 +33,7 @@ export class NodePlacementService implements PlacementService {
       return {
         ...machine.cluster(config.nodeId),
         services,
+        leaderZones: leaderZonesToWire(machine.view.leaderZones),
         rooms: machine.view.rooms.map(roomSettingsToWire),
       };
     }
@@ -47,6 +49,7 @@ export class NodePlacementService implements PlacementService {
       defaultReplicas: config.defaultReplicas,
       defaultAckQuorum: config.defaultAckQuorum,
       answeredBy: config.nodeId,
+      leaderZones: leaderZonesToWire(view.leaderZones),
       level: view.level,
       sales: salesToWire(view.sales),
       services,

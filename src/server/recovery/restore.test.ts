@@ -36,3 +36,12 @@ it('keeps the record of lines with fares, so that their seats are not sold for f
   );
   expect(fares).toMatchObject({ withFares: new Set(['coast']), othersAssumed: true });
 });
+
+it('keeps the preferred zones for leaders', () => {
+  const { view } = restoredAfter(
+    { registerLines: { lines: [line('coast')] } },
+    { setLeaderZone: { zone: 'a' } },
+    { setLeaderZone: { line: 'coast', zone: 'b' } },
+  );
+  expect(Object.fromEntries(view.leaderZones)).toEqual({ '': 'a', coast: 'b' });
+});

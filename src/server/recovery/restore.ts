@@ -64,6 +64,7 @@ const IS_COPIED: Readonly<Record<PlacementRow['kind'], boolean>> = {
   settings: true,
   fares: true,
   rooms: true,
+  leaderZones: true,
   head: false,
   node: false,
   group: false,

@@ -5,6 +5,7 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
+import { takesFromLeaderZone } from './check-leader-zone.js';
 import { tolerated, whyCannotStart } from './could-move.js';
 import { crowding } from './isolation.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
@@ -54,6 +55,7 @@ function pick(
       const group = picture.group(id);
       if (group === undefined || to.carried.has(id) || to.copies.has(id) || !movable(group)) continue;
       if (!keepsApart(picture, group, from, to)) continue;
+      if (takesFromLeaderZone(picture, group, from.node.node, to.node.node)) continue;
       if (!leads(group, from.node.node)) return move(picture, group, from, to);
       led ??= move(picture, group, from, to);
     }

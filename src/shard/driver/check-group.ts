@@ -7,6 +7,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import { checkAckQuorum } from './check-ack-quorum.js';
 import { checkDrain } from './check-drain.js';
 import { checkIsolation } from './check-isolation.js';
+import { checkLeaderZone } from './check-leader-zone.js';
 import { checkRepair } from './check-repair.js';
 import { whyCannotStart } from './could-move.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
@@ -14,7 +15,7 @@ import { couldElect } from './steps.js';
 import { fine, type PlacementVerdict, waits } from './verdict.js';
 
 export interface CheckResult {
-  readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'isolation';
+  readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'isolation' | 'leader-zone';
   readonly word: PlacementVerdict;
 }
 
@@ -24,6 +25,7 @@ const CHECKERS = [
   { checker: 'repair', check: checkRepair },
   { checker: 'drain', check: checkDrain },
   { checker: 'isolation', check: checkIsolation },
+  { checker: 'leader-zone', check: checkLeaderZone },
 ] as const;
 
 function checkJoint(_picture: SchedulerView, group: ViewGroup): PlacementVerdict {
@@ -43,26 +45,33 @@ export function firstVerdict(
   for (const { checker, check } of CHECKERS) {
     const word = withinLimits(picture, check(picture, group, settings), settings);
     if (word.verdict === 'fine') continue;
-    const sooner =
-      checker === 'repair' && word.verdict !== 'wants' && leaderGoesFirst(picture, group, settings);
-    return sooner ? { checker: 'drain', word: sooner } : { checker, word };
+    const isStuck = word.verdict !== 'wants' && (checker === 'repair' || checker === 'isolation');
+    if (checker === 'isolation' && word.verdict === 'blocked') {
+      // A cluster with fewer zones than replicas stays blocked, which must not disable the preferred zone.
+      const next = withinLimits(picture, checkLeaderZone(picture, group, settings), settings);
+      if (next.verdict === 'wants' || next.verdict === 'waits') return { checker: 'leader-zone', word: next };
+    }
+    return (isStuck ? leaderGoesFirst(picture, group, settings) : undefined) ?? { checker, word };
   }
   return undefined;
 }
 
 /**
- * Moves the leader off a node that is about to be stopped, provided that the reachable voters can elect a leader. This may happen
- * even while a repair of the group is waiting, because a leadership transfer neither adds nor removes a replica.
+ * Moves the leader off a node that is about to be stopped, or into its preferred zone, provided that the reachable voters can elect
+ * a leader. This may happen even while a move of a replica is waiting, because a leadership transfer neither adds nor removes one.
  */
 function leaderGoesFirst(
   picture: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
-): PlacementVerdict | undefined {
-  const word = withinLimits(picture, checkDrain(picture, group, settings), settings);
-  if (word.verdict !== 'wants' || word.proposal.steps.some(({ kind }) => kind !== 'transferLeader'))
-    return undefined;
-  return couldElect(picture, group) ? word : undefined;
+): CheckResult | undefined {
+  for (const { checker, check } of CHECKERS) {
+    if (checker !== 'drain' && checker !== 'leader-zone') continue;
+    const word = withinLimits(picture, check(picture, group, settings), settings);
+    if (word.verdict === 'wants' && word.proposal.steps.every(({ kind }) => kind === 'transferLeader'))
+      return couldElect(picture, group) ? { checker, word } : undefined;
+  }
+  return undefined;
 }
 
 /** Returns the verdict of every checker, to explain a group to an administrator. */

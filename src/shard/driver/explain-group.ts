@@ -9,6 +9,7 @@ import type { GroupId } from '../../raft/ids.js';
 import { groupToWire } from '../descriptor.js';
 import { operatorToWire, planToWire } from '../operator.js';
 import { allVerdicts } from './check-group.js';
+import { takesFromLeaderZone } from './check-leader-zone.js';
 import { tolerated } from './could-move.js';
 import { checkSplit } from './hot-split.js';
 import { crowding, sharesZone } from './isolation.js';
@@ -115,7 +116,10 @@ function balanceVerdict(
     return fine(`no node has fewer ${several} than ${many.node.node}, which has ${many[sum].size}`);
   const text = `${many.node.node} has ${counted(many[sum].size)} and ${few.node.node}, which has fewest, ${few[sum].size}`;
   if (difference <= most) return fine(`${text}: a difference of up to ${most} is tolerated`);
-  if (!own.some((from) => able.some((to) => couldGoTo(picture, group, from, to, sum, most))))
+  const couldMove = own.some((from) => able.some((to) => couldGoTo(picture, group, from, to, sum, most)));
+  if (!couldMove && picture.inLeaderZone(group, many.node.node))
+    return fine(`${text}: the preference for zone ${group.leaderZone} takes priority over balance`);
+  if (!couldMove)
     return fine(
       sum === 'copies'
         ? `${text}: moving one of its replicas to a node with fewer would worsen their isolation`
@@ -137,6 +141,7 @@ function couldGoTo(
   most: number,
 ): boolean {
   if (from[sum].size - to[sum].size <= most) return false;
+  if (takesFromLeaderZone(picture, group, from.node.node, to.node.node)) return false;
   const member = group.members.find(({ node }) => node === to.node.node);
   if (sum === 'leads') return member?.learner === false;
   const staying = group.members.filter(({ learner, node }) => !learner && node !== from.node.node);

@@ -120,6 +120,7 @@ describe('explaining a group', () => {
       'repair',
       'drain',
       'isolation',
+      'leader-zone',
       'balance-replica',
       'balance-leader',
       'split',

@@ -4,6 +4,7 @@
  */
 
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import type { LeaderZones } from '../../proto/leader-zones.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { OperatorRegistry } from '../operator-registry.js';
 import { stayingNodes } from '../placement-replicas.js';
@@ -36,6 +37,7 @@ export class LiveView {
   readonly #damaged = new Map<string, ReadonlySet<GroupId>>();
   readonly #decided = new Map<GroupId, { readonly operator: ViewOperator; readonly untilMs: number }>();
   #settings: PlacementSettings | undefined;
+  #leaderZones: LeaderZones | undefined;
 
   constructor(
     private readonly facts: PlacementFacts,
@@ -80,6 +82,9 @@ export class LiveView {
       groups.add(id);
     }
     if (this.#settings !== settings) this.#newSettings(settings);
+    if (this.#leaderZones !== view.leaderZones)
+      for (const { group } of this.picture.groups()) groups.add(group);
+    this.#leaderZones = view.leaderZones;
     for (const id of groups) this.#putGroup(id);
     this.#noteHeat(groups, nowMs);
     return changed;
@@ -127,6 +132,7 @@ export class LiveView {
       nodeOf: (node) => view.node(node),
       isDamaged: (node, group) => this.#damaged.get(node)?.has(group) === true,
       defaultReplicas,
+      leaderZones: view.leaderZones,
       staying: stayingNodes(view.nodes()),
     });
     if (held !== undefined && onlyLoadDiffers(held, group)) {
@@ -158,6 +164,7 @@ function onlyLoadDiffers(a: ViewGroup, b: ViewGroup): boolean {
   return (
     a.leader === b.leader &&
     a.preferred === b.preferred &&
+    a.leaderZone === b.leaderZone &&
     a.wanted === b.wanted &&
     a.ackQuorum === b.ackQuorum &&
     a.keptAckQuorum === b.keptAckQuorum &&

@@ -35,7 +35,10 @@ export class Agenda {
   readonly dirty = new Set<GroupId>();
   /** Groups that need a change which cannot start yet, each with the reason. */
   readonly waiting = new Map<GroupId, string>();
-  /** Groups whose replicas share a zone or host because no better node exists. They are checked again when the nodes change. */
+  /**
+   * Groups whose replicas share a zone or host, or whose leader is outside its preferred zone, because no better node exists. They
+   * are checked again when the nodes change.
+   */
   readonly crowded = new Set<GroupId>();
   /** Groups above the threshold for a split, and since when. */
   readonly hot = new Map<GroupId, number>();
@@ -150,7 +153,8 @@ function check(
     if (said === undefined) return;
     const { checker, word } = said;
     if (word.verdict === 'wants') take(word.proposal);
-    else if (checker === 'isolation' && word.verdict === 'blocked') agenda.crowded.add(id);
+    else if ((checker === 'isolation' || checker === 'leader-zone') && word.verdict === 'blocked')
+      agenda.crowded.add(id);
     // A group with a running operator is not put on the waiting list, because it is checked again anyway when the operator ends.
     else if (group.operator === undefined) agenda.waiting.set(id, word.text);
   };

@@ -50,6 +50,8 @@ export interface ViewGroup {
   readonly leader: string;
   /** The node of the preferred leader. */
   readonly preferred: string;
+  /** The zone in which an administrator prefers the leader to be, or '' if there is none. */
+  readonly leaderZone: string;
   readonly wanted: number;
   readonly ackQuorum: number;
   /** The ack quorum to restore after a recovery from a lost quorum, or 0 if there is none. */
@@ -108,6 +110,8 @@ interface Share {
   readonly copies: readonly string[];
   readonly zones: readonly string[];
   readonly lead: string;
+  /** The nodes to which the balancer may transfer the leadership. */
+  readonly candidates: readonly string[];
 }
 
 export class SchedulerView {
@@ -149,6 +153,15 @@ export class SchedulerView {
 
   groups(): IterableIterator<ViewGroup> {
     return this.#groups.values();
+  }
+
+  /** Whether the group has a preferred zone for its leader, and the node is in that zone. */
+  inLeaderZone({ leaderZone }: ViewGroup, node: string): boolean {
+    return leaderZone !== '' && this.#nodes.get(node)?.node.zone === leaderZone;
+  }
+
+  leavesLeaderZone(group: ViewGroup, from: string, to: string): boolean {
+    return this.inLeaderZone(group, from) && !this.inLeaderZone(group, to);
   }
 
   putNode(node: ViewNode): void {
@@ -203,8 +216,9 @@ export class SchedulerView {
     for (const [at, node] of share.copies.entries()) {
       this.#mark(node, 'copies', group.group, by);
       this.#markWithin(node, 'byZones', share.zones[at] ?? '', group.group, by);
-      if (node !== share.lead) this.#markWithin(share.lead, 'leaderCandidates', node, group.group, by);
     }
+    for (const node of share.candidates)
+      this.#markWithin(share.lead, 'leaderCandidates', node, group.group, by);
     if (share.lead !== '') this.#mark(share.lead, 'leads', group.group, by);
   }
 
@@ -235,7 +249,9 @@ export class SchedulerView {
           .sort(compareText),
       ),
     );
-    return { copies, zones, lead: plannedLead(group, copies) };
+    const lead = plannedLead(group, copies);
+    const candidates = copies.filter((node) => node !== lead && !this.leavesLeaderZone(group, lead, node));
+    return { copies, zones, lead, candidates };
   }
 
   #mark(node: string, sum: 'copies' | 'leads' | 'carried' | 'led', group: GroupId, by: 1 | -1): void {

@@ -70,13 +70,17 @@ export const leads = (group: ViewGroup, node: string): boolean =>
 export const ledElsewhere = (group: ViewGroup, node: string): boolean =>
   group.leader !== '' && group.leader !== node;
 
-/** Chooses the node to take over leadership from `leaving`: the eligible voter that leads the fewest groups. */
+/**
+ * Chooses the node to take over leadership from `leaving`: the eligible voter that leads the fewest groups, in the preferred zone
+ * if possible.
+ */
 export function successor(picture: SchedulerView, group: ViewGroup, leaving: string): string | undefined {
   const weight = (node: string): number => picture.node(node)?.leads.size ?? 0;
+  const outside = (node: string): number => Number(!picture.inLeaderZone(group, node));
   const [best] = group.members
     .filter(({ node }) => node !== leaving && couldLead(picture, group, node))
     .map(({ node }) => node)
-    .sort((a, b) => weight(a) - weight(b) || compareText(a, b));
+    .sort((a, b) => outside(a) - outside(b) || weight(a) - weight(b) || compareText(a, b));
   return best;
 }
 

@@ -1,5 +1,6 @@
 /** Builds one node or one group of the `SchedulerView` from its replicated descriptor and its latest report. */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { type LeaderZones, leaderZoneOf } from '../../proto/leader-zones.js';
 import type { PlacedGroup, PlacedNode } from '../descriptor.js';
 import type { PlacedOperator } from '../operator.js';
 import { placementReplicaCount } from '../placement-replicas.js';
@@ -28,6 +29,7 @@ export interface GroupParts {
   readonly nodeOf: (id: string) => PlacedNode | undefined;
   readonly isDamaged: (node: string, group: number) => boolean;
   readonly defaultReplicas: number;
+  readonly leaderZones: LeaderZones;
   /** The number of nodes that are neither removed nor being decommissioned. */
   readonly staying: number;
 }
@@ -35,7 +37,7 @@ export interface GroupParts {
 export function viewGroup(
   placed: PlacedGroup,
   operator: ViewGroup['operator'],
-  { hearing, nodeOf, isDamaged, defaultReplicas, staying }: GroupParts,
+  { hearing, nodeOf, isDamaged, defaultReplicas, leaderZones, staying }: GroupParts,
 ): ViewGroup {
   const heard = hearing.group(placed.group);
   const asked = placed.wantedReplicas === 0 ? defaultReplicas : placed.wantedReplicas;
@@ -58,6 +60,7 @@ export function viewGroup(
     members,
     leader: nodeOf(leader)?.health === 'up' ? leader : '',
     preferred: placed.replicas[0]?.node ?? '',
+    leaderZone: leaderZoneOf(leaderZones, placed.range)?.zone ?? '',
     wanted: placed.group === PLACEMENT_GROUP ? placementReplicaCount(asked, staying) : asked,
     ackQuorum: placed.ackQuorum,
     keptAckQuorum: placed.keptAckQuorum ?? 0,

@@ -34,6 +34,7 @@ export function simGroup(group: GroupId, nodes: readonly string[], rest: Partial
     members,
     leader,
     preferred: leader,
+    leaderZone: '',
     wanted: nodes.length,
     ackQuorum: Math.floor(nodes.length / 2) + 1,
     keptAckQuorum: 0,

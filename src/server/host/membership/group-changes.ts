@@ -9,6 +9,7 @@
 import { describe } from '../../../env/describe.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { inRange, isPlainSpace } from '../../../proto/keys.js';
+import { leaderZoneOf } from '../../../proto/leader-zones.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../../../raft/ids.js';
 import { reservedChild } from '../../../shard/split-placement.js';
@@ -163,6 +164,7 @@ export class GroupChanges {
       if (this.#open.get(group)?.key === key) this.#open.delete(group);
       throw new RailkvError(step.reason, step.message);
     }
+    if (by === 'person' && change.kind === 'transferLeader') this.#checkLeaderZone(replica, change.node);
     if (by === 'person' && !dryRun) {
       this.node.orders.overrule(group, change);
       this.drop(group);
@@ -205,6 +207,19 @@ export class GroupChanges {
     if (asker !== '') this.#open.get(group)?.askers.add(asker);
     this.advance(group);
     return { ...progress, doing: this.#open.get(group)?.doing ?? progress.doing };
+  }
+
+  /** @throws RailkvError INVALID_REQUEST if the transfer leaves the preferred zone, because the placement driver would undo it. */
+  #checkLeaderZone({ group, meta }: HostedReplica, target: string): void {
+    const { view, config } = this.node;
+    const preference = leaderZoneOf(view.leaderZones, meta.range);
+    if (preference === undefined || view.node(config.nodeId)?.state !== 'active') return;
+    const isInside = (node: string): boolean => view.node(node)?.labels.get('zone') === preference.zone;
+    if (!isInside(config.nodeId) || isInside(target)) return;
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      `node ${target} is outside zone ${preference.zone}, which is preferred for the leader of group ${group}: change the preference with railkv leaders, or drain ${config.nodeId}`,
+    );
   }
 
   /** Cancels the group's change if the placement driver ordered it. A joint configuration in progress still completes by itself. */

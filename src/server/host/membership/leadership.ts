@@ -85,8 +85,9 @@ export class Leadership {
    * Transfers a few groups back to their preferred leaders. This includes group 0, because the placement driver assumes that
    * every group is led by its preferred leader when it balances the nodes. Group 0 is transferred only while the driver is idle,
    * because the driver on the new leader first collects reports for a while, and makes no decisions meanwhile.
+   * @returns true if some groups have yet to reach their preferred leaders
    */
-  spread(): void {
+  spread(): boolean {
     const { env, config, liveness, driving } = this.node;
     const nowMs = env.clock.monotonicMs();
     const misplaced = new Map<GroupId, number>();
@@ -114,6 +115,7 @@ export class Leadership {
       asked += 1;
     }
     this.#misplaced = misplaced;
+    return misplaced.size > 0;
   }
 
   /** Returns the node of the first replica in the group's descriptor, or undefined if that node is not active. */

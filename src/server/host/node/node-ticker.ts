@@ -11,6 +11,8 @@ import type { NodeComponents } from './node-components.js';
 
 const SWEEP_MS = 1_000;
 const SPREAD_MS = 15_000;
+/** The interval while leaders return in a cluster with preferred zones, where one node may have to take all of them back. */
+const SPREAD_TO_ZONE_MS = 1_000;
 /** If one write of the log takes longer than this, the disk counts as stalled and the node transfers its leaderships away. */
 const STALL_MS = 3_000;
 
@@ -111,8 +113,8 @@ export class NodeTicker {
     const unfit = disk.low || store.log.stalledMs > STALL_MS || liveness.isSlowAlone();
     if (unfit || liveness.clockSuspect()) leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {
-      this.#nextSpreadMs = nowMs + SPREAD_MS;
-      leadership.spread();
+      const isUrgent = leadership.spread() && this.core.view.leaderZones.size > 0;
+      this.#nextSpreadMs = nowMs + (isUrgent ? SPREAD_TO_ZONE_MS : SPREAD_MS);
     }
     this.core.cachePressure.sample(nowMs);
     disk.sweep(nowMs);

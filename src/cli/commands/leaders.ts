@@ -1,0 +1,76 @@
+/** `railkv leaders show|prefer|clear`: manages the zones in which the leaders of the cluster or of a line should be. */
+import type { Command } from 'commander';
+import { viewCluster } from '../../health/cluster-view.js';
+import { describeLeaderZone, leaderZoneStatuses, scopeOf } from '../../health/leader-zones.js';
+import { type Cli, examples } from '../cli.js';
+import type { Invocation, Result } from '../invocation.js';
+import { clusterOptions } from '../options.js';
+
+interface Scope {
+  readonly line?: string;
+}
+
+const LINE = ['--line <line>', 'the id of one line (default: the cluster)'] as const;
+
+const NOTES = `Safe to repeat. Prefer the zone of your services and gateways, because every sale goes through a leader.
+The cluster's preference covers plain keys, the placement driver and every line without its own.
+Other zones lead while this one cannot, and the leaders return automatically.`;
+
+export function addLeaders(parent: Command, cli: Cli): void {
+  const leaders = parent
+    .command('leaders')
+    .description('Keep leaders in the zone that is nearest to the buyers.');
+  const show = leaders
+    .command('show')
+    .description('Show the preferred zones, and how many groups each one leads.');
+  clusterOptions(show)
+    .addHelpText('after', examples(['railkv leaders show']))
+    .action(() => cli.run(show, 'reads', showZones));
+  const prefer = leaders
+    .command('prefer')
+    .description('Prefer a zone for the leaders of the cluster or of a line.')
+    .argument('<zone>', "a value of the nodes' label zone")
+    .option(...LINE);
+  clusterOptions(prefer)
+    .addHelpText(
+      'after',
+      examples(['railkv leaders prefer north', 'railkv leaders prefer east --line jinghu'], NOTES),
+    )
+    .action((zone: string, scope: Scope) =>
+      cli.run(prefer, 'changes', (invocation) => setZone(invocation, zone, scope)),
+    );
+  const clear = leaders
+    .command('clear')
+    .description('Remove the preference of the cluster or of a line.')
+    .option(...LINE);
+  clusterOptions(clear)
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv leaders clear', 'railkv leaders clear --line jinghu'],
+        "Safe to repeat. Clearing the cluster's preference keeps those of lines.",
+      ),
+    )
+    .action((scope: Scope) => cli.run(clear, 'changes', (invocation) => setZone(invocation, null, scope)));
+}
+
+async function showZones(invocation: Invocation): Promise<Result> {
+  const statuses = leaderZoneStatuses(await viewCluster(await invocation.client(), invocation.call));
+  const [outside] = statuses.flatMap((status) => status.outside);
+  return {
+    human: `${statuses.map(describeLeaderZone).join('\n') || 'no zone is preferred: leaders are balanced over all nodes'}\n`,
+    ...(outside !== undefined && { next: `to see what a leader waits for: railkv group why ${outside}` }),
+    json: { leaderZones: statuses.map((status) => ({ ...status })) },
+  };
+}
+
+async function setZone(invocation: Invocation, zone: string | null, { line }: Scope): Promise<Result> {
+  const client = await invocation.client();
+  await client.operations.setLeaderZone({ zone, ...(line !== undefined && { line }) }, invocation.call);
+  const state = zone === null ? 'has no preferred zone of its own' : `prefers zone ${zone} for its leaders`;
+  return {
+    human: `${invocation.colours.green('done')} ${scopeOf(line ?? '')} ${state}\n`,
+    next: 'see where the leaders are: railkv leaders show',
+    json: { line: line ?? '', zone },
+  };
+}

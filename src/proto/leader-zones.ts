@@ -1,0 +1,36 @@
+/** The zones in which an administrator prefers the leaders of the cluster, or of single lines, to be. */
+import { compareText } from '../env/sorted.js';
+import type { pb } from './index.js';
+import { SPACE_LINES } from './keys.js';
+import type { KeyRange } from './range-map.js';
+
+/** A preferred zone for leaders. */
+export interface LeaderZone {
+  /** The id of a line. It is empty for the cluster: group 0, plain keys, and every line without a preference of its own. */
+  readonly line: string;
+  /** A value of the nodes' label `zone`. */
+  readonly zone: string;
+}
+
+/** The preferred zones by line. The cluster's has the key ''. */
+export type LeaderZones = ReadonlyMap<string, string>;
+
+export const leaderZonesFromWire = (
+  wire: readonly pb.LeaderZone.$Properties[] | null | undefined,
+): LeaderZones => new Map((wire ?? []).map(({ line, zone }) => [line ?? '', zone ?? '']));
+
+export const leaderZonesToWire = (zones: LeaderZones): LeaderZone[] =>
+  [...zones].map(([line, zone]) => ({ line, zone })).sort((a, b) => compareText(a.line, b.line));
+
+/** Returns the preference that applies to a group. It follows from the key range, so both halves of a split keep it. */
+export function leaderZoneOf(zones: LeaderZones, range: KeyRange | undefined): LeaderZone | undefined {
+  if (zones.size === 0) return undefined;
+  const own = range === undefined ? '' : lineOf(range.start);
+  const line = zones.has(own) ? own : '';
+  const zone = zones.get(line);
+  return zone === undefined ? undefined : { line, zone };
+}
+
+/** A line's id is printable, so it ends at the first zero byte. The rest of a split key need not be decodable. */
+const lineOf = (key: Uint8Array): string =>
+  key[0] === SPACE_LINES ? Buffer.from(key.subarray(1, key.indexOf(0))).toString() : '';
