@@ -30,6 +30,24 @@ describe('the cache of a node', () => {
     expect([evicted, cache.bytes, cache.evictions]).toEqual([['idle', 'busy 2'], 80, 2]);
   });
 
+  it('keeps few demoted items however large it is, unless they are used again', () => {
+    const { cache, evicted, add, owner } = setUp(2 ** 30);
+    const entries = ['a', 'b', 'c', 'd'].map((name) => add(owner, name, 2 ** 21).entry);
+    cache.trim();
+    for (const entry of entries) entry.demote();
+    entries[0]!.use();
+    cache.trim();
+    expect([evicted, cache.bytes, cache.evictions]).toEqual([['b'], 3 * 2 ** 21, 0]);
+  });
+
+  it('evicts no used item for a demoted one', () => {
+    const { cache, evicted, add, owner } = setUp(100);
+    add(owner, 'selling', 100);
+    add(owner, 'published', 40).entry.demote();
+    cache.trim();
+    expect(evicted).toEqual(['published']);
+  });
+
   it('weighs an item again after it was used', () => {
     const { cache, add, owner } = setUp(100);
     const { item, entry } = add(owner, 'a', 10);

@@ -25,6 +25,12 @@ export type CachePool = 'rows' | 'outbox';
 /** The part of the limit that outbox queues may take. */
 const OUTBOX_FRACTION = 0.25;
 
+/**
+ * The limit for items that are unlikely to be used soon, such as runs that were just published. Without it, the import of a large
+ * timetable would fill the cache and evict the runs that are selling.
+ */
+const UNUSED_BYTES_MAX = 4 * 2 ** 20;
+
 /** An item's position in the recency order. */
 export class CacheEntry {
   older: CacheEntry | undefined;
@@ -33,23 +39,42 @@ export class CacheEntry {
   /** True if the item was used after `bytes` was last measured. */
   isStale = true;
   isRemoved = false;
+  #list: RecencyList;
 
   constructor(
     readonly item: CacheItem,
     readonly owner: CacheOwner,
-    private readonly list: RecencyList,
-  ) {}
+    private readonly pool: RecencyList,
+    private readonly unused: RecencyList,
+  ) {
+    this.#list = pool;
+  }
 
   /** Makes the item the most recently used one. */
   use(): void {
-    if (!this.isRemoved) this.list.use(this);
+    this.#moveTo(this.pool);
+  }
+
+  /** Makes the item one of the first to be evicted, even from a cache that is not full, unless it is used again. */
+  demote(): void {
+    this.#moveTo(this.unused);
+  }
+
+  #moveTo(list: RecencyList): void {
+    if (this.isRemoved) return;
+    if (list !== this.#list) {
+      this.#list.remove(this);
+      this.#list = list;
+      list.bytes += this.bytes;
+    }
+    list.use(this);
   }
 
   /** Takes the item out of the cache without calling `evict`. */
   remove(): void {
     if (this.isRemoved) return;
     this.isRemoved = true;
-    this.list.remove(this);
+    this.#list.remove(this);
   }
 }
 
@@ -127,7 +152,7 @@ export class CacheOwner {
   ) {}
 
   add(item: CacheItem, pool: CachePool = 'rows'): CacheEntry {
-    const entry = new CacheEntry(item, this, this.cache.pools[pool]);
+    const entry = new CacheEntry(item, this, this.cache.pools[pool], this.cache.pools.unused);
     if (this.#isClosed) entry.isRemoved = true;
     entry.use();
     return entry;
@@ -164,9 +189,10 @@ export class CacheOwner {
 }
 
 export class RowCache {
-  readonly pools: Readonly<Record<CachePool, RecencyList>> = {
+  readonly pools: Readonly<Record<CachePool | 'unused', RecencyList>> = {
     rows: new RecencyList(),
     outbox: new RecencyList(),
+    unused: new RecencyList(),
   };
   hits = 0;
   misses = 0;
@@ -181,7 +207,7 @@ export class RowCache {
 
   /** The estimated size in memory of all items as of the last `trim`. */
   get bytes(): number {
-    return this.pools.rows.bytes + this.pools.outbox.bytes;
+    return this.pools.rows.bytes + this.pools.outbox.bytes + this.pools.unused.bytes;
   }
 
   owner(onFault: (error: unknown) => void): CacheOwner {
@@ -195,8 +221,10 @@ export class RowCache {
 
   /** Evicts the least recently used items until the rest fit. Never call it while a log entry is being applied. */
   trim(bytesMax = this.bytesMax): void {
-    const { rows, outbox } = this.pools;
+    const { rows, outbox, unused } = this.pools;
     this.evictions += outbox.trim(bytesMax * OUTBOX_FRACTION);
     this.evictions += rows.trim(Math.max(bytesMax - outbox.bytes, bytesMax * (1 - OUTBOX_FRACTION)));
+    // These evictions are not counted, because they are no sign that the cache is too small.
+    unused.trim(Math.max(0, Math.min(UNUSED_BYTES_MAX, bytesMax - rows.bytes - outbox.bytes)));
   }
 }
