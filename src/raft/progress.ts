@@ -37,6 +37,8 @@ export class Progress {
   learner: boolean;
   /** The highest ReadIndex sequence number ("read position") that the replica has echoed in a heartbeat response. */
   readAck = 0;
+  /** True if the replica has forwarded a read since the last quorum check. It then gets every commit index immediately. */
+  servesReads = false;
 
   constructor(
     id: ReplicaId,
@@ -61,6 +63,7 @@ export class Progress {
     this.recentActive = false;
     this.wasActive = false;
     this.readAck = 0;
+    this.servesReads = false;
   }
 
   get paused(): boolean {

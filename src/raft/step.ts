@@ -93,10 +93,10 @@ function fromLeader({ type, reject }: Message): boolean {
 }
 
 function stepRead(raft: Raft, message: Message): void {
+  const progress = raft.tracker.byId.get(message.from);
   if (raft.role !== 'leader') ignore(raft, message, 'this replica is not the leader');
-  else if (raft.tracker.byId.get(message.from) === undefined)
-    ignore(raft, message, 'its sender is not a member');
-  else handleReadRequest(raft, message);
+  else if (progress === undefined) ignore(raft, message, 'its sender is not a member');
+  else handleReadRequest(raft, progress, message);
 }
 
 function stepLeader(raft: Raft, message: Message): void {

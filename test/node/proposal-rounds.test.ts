@@ -4,12 +4,13 @@
  */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
+import { OutgoingFrames } from '../../src/server/host/replica/outgoing-frames.js';
 import { ProposalRounds } from '../../src/server/host/replica/proposal-rounds.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
 
 const LINES = 24;
-const PURCHASES_A_BUYER = 10;
+const PURCHASES_A_BUYER = 20;
 
 /** Runs a sale in which each buyer cycles through the railway lines, and buys again as soon as it gets a response. */
 async function sale(roundMsMax: number, buyers: number) {
@@ -19,13 +20,15 @@ async function sale(roundMsMax: number, buyers: number) {
   const runs = Array.from({ length: LINES }, (_, at) => ({ ...RUN, line: `line-${at}` }));
   const groups = await cluster.registerLines(runs.map(({ line }) => lineEntry(line)));
   for (const [at, group] of groups.entries())
-    await cluster.execute(group, publish(cluster.time.nowMs, runs[at], 10));
+    await cluster.execute(group, publish(cluster.time.nowMs, runs[at], 20));
   const leaders = groups.map((group) => cluster.leaderOf(group)!);
   const entries = (): number =>
     groups.reduce((sum, group, at) => sum + leaders[at]!.replica(group)!.applied.index, 0);
   const entriesBefore = entries();
   const seats = new Set<string>();
   const joins = vi.spyOn(ProposalRounds.prototype, 'join').mockClear();
+  const sent = vi.spyOn(OutgoingFrames.prototype, 'add').mockClear();
+  onTestFinished(() => sent.mockRestore());
   let asked = 0;
   let answered = 0;
   const buy = (): void => {
@@ -50,7 +53,7 @@ async function sale(roundMsMax: number, buyers: number) {
     (group) => new Set(cluster.live().map((node) => node.replica(group)!.raft.commit)).size > 1,
   );
   const waits = joins.mock.results.filter(({ value }) => value === false).length;
-  return { seats, entries: entries() - entriesBefore, behind, waits };
+  return { seats, entries: entries() - entriesBefore, behind, waits, messages: sent.mock.calls.length };
 }
 
 it('sells the same seats in fewer entries, and followers learn of the last commit', async () => {
@@ -60,6 +63,33 @@ it('sells the same seats in fewer entries, and followers learn of the last commi
   expect(withRounds.seats).toEqual(without.seats);
   expect(withRounds.entries).toBeLessThan(0.8 * without.entries);
   expect(withRounds.behind).toEqual([]);
+});
+
+it('needs little more than an append and an acknowledgement for each entry and follower', async () => {
+  const { messages, entries } = await sale(100, 96);
+  expect(messages / entries).toBeLessThan(5);
+});
+
+it('lets a follower of a busy node serve a session read without waiting for a heartbeat', async () => {
+  const cluster = await Cluster.start({ seed: 1, limits: { electionTicks: 40, heartbeatTicks: 10 } });
+  onTestFinished(() => cluster.shutDown());
+  const [group = 0] = await cluster.registerLines([lineEntry()]);
+  await cluster.execute(group, publish(cluster.time.nowMs));
+  await cluster.run(100);
+  const busy = vi.spyOn(ProposalRounds.prototype, 'busyForMs', 'get').mockReturnValue(20);
+  onTestFinished(() => busy.mockRestore());
+  await cluster.execute(group, purchase(cluster.time.nowMs, 'order'));
+  await cluster.run(100);
+  const { commit } = cluster.leaderOf(group)!.replica(group)!.raft;
+  const follower = cluster
+    .live()
+    .map((node) => node.replica(group)!)
+    .find(({ isLeader }) => !isLeader)!;
+  expect(follower.raft.commit).toBeLessThan(commit);
+  const applied = vi.fn();
+  follower.whenApplied(commit, applied);
+  await cluster.run(100);
+  expect(applied).toHaveBeenCalledOnce();
 });
 
 it('never makes a lone buyer wait for a round', async () => {

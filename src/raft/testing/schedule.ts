@@ -120,7 +120,7 @@ class Run {
         this.#proposals++;
         return new TextEncoder().encode(`${this.#proposals}`.padEnd(this.#random.below(60), '.'));
       });
-      replica.node.propose(data);
+      replica.node.propose(data, this.#proposals % 2 === 0);
     });
   }
 

@@ -39,7 +39,8 @@ export class HoldDeadlines {
     const wallMs = Math.floor(clock.wallMs());
     // Skip a group with unapplied proposals, because its state does not yet show which holds they expire.
     for (const { group, isLeader, machine, inFlight } of awake)
-      if (inFlight.unapplied === 0) this.#due.set(group, isLeader ? machine.nextDeadlineMs() : undefined);
+      if (!isLeader || inFlight.unapplied === 0)
+        this.#due.set(group, isLeader ? machine.nextDeadlineMs() : undefined);
     for (const [group, atMs] of [...this.#ordered]) {
       if (atMs > nowMs) continue;
       this.#ordered.delete(group);

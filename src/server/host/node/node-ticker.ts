@@ -86,7 +86,8 @@ export class NodeTicker {
   #heartbeat(nowMs: number): void {
     const { config, env, store, view, damaged, neighbours, versions, liveness } = this.core;
     this.#nextHeartbeatMs = nowMs + config.limits.peerHeartbeatMs;
-    this.core.host.frames.sendAll();
+    // Followers assume that a message that arrives after this heartbeat was also created after it: see freshness.ts.
+    this.core.host.frames.send();
     this.#sequence += 1;
     const heartbeat: pb.NodeHeartbeat.$Properties = {
       incarnation: store.incarnation,

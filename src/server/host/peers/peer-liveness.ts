@@ -211,6 +211,11 @@ export class PeerLiveness {
     return [...this.#peers.keys()].some((nodeId) => this.patienceWith(nodeId) === 1);
   }
 
+  /** True if the timeouts of no reachable peer are stretched. */
+  areAllQuick(): boolean {
+    return [...this.#peers.keys()].every((nodeId) => (this.patienceWith(nodeId) ?? 1) === 1);
+  }
+
   /**
    * True if this node, and not its peers, is the cause of slow round trips, so that the peers would be better leaders. Two things
    * must hold for every reachable peer: our round trips to it have exceeded an election timeout for a while, and it reports quick

@@ -41,7 +41,10 @@ export class Appender {
     const done = (): void => {
       if (replica.closed) return;
       for (const response of responses) this.#durable(response);
-      host.wake(replica);
+      // A follower usually has nothing else to do, so its acknowledgement is sent without another pump.
+      if (replica.raft.role === 'follower') this.step();
+      if (this.#responses.length > 0 || replica.raft.hasReady()) host.wake(replica);
+      else host.planTurn();
     };
     if (isNew) host.log.submit({ group: replica.group, replica: replica.id, hardState, entries, done });
     else host.log.afterWrites(done);

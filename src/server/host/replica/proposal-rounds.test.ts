@@ -32,7 +32,8 @@ class Host {
   offer(...offering: Group[]): void {
     const joined = offering.filter((group) => this.rounds.join(group));
     for (const group of joined) group.inFlight.unapplied = 1;
-    if (this.rounds.endTurn()) this.proposed.push([this.nowMs, joined.length]);
+    this.rounds.endTurn();
+    if (joined.length > 0) this.proposed.push([this.nowMs, joined.length]);
     if (this.#woken.length > 0) this.offer(...this.#woken.splice(0));
   }
 
@@ -92,7 +93,7 @@ describe('rounds of proposals', () => {
     host.offer(...all);
     host.runTo(tookMs);
     host.apply(...all);
-    expect(host.rounds.isPausing).toBe(true);
+    expect(host.rounds.busyForMs > 0).toBe(size > 2);
     host.offer(...all);
     host.runTo(100);
     expect(host.proposed.flat()).toEqual([0, size, nextMs, size]);

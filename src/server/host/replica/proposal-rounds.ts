@@ -25,6 +25,10 @@ export const PAUSE_MS_MAX = 20;
 /** A shorter pause is skipped, because a timer cannot wait for less than a millisecond. */
 const PAUSE_MS_MIN = 1;
 
+/** A node is busy while its rounds have this many groups, and for `BUSY_MS` after such a round. */
+const BUSY_GROUPS_MIN = 3;
+const BUSY_MS = PAUSE_MS_MAX + 10;
+
 /**
  * The phase of the current round.
  * - `idle`: no round is in progress.
@@ -42,6 +46,7 @@ export class ProposalRounds<Replica extends Proposer> {
   #startedMs = 0;
   /** The earliest start of the next round, monotonic. */
   #nextMs = Number.NEGATIVE_INFINITY;
+  #busyUntilMs = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
   /** @param intervalMsMax The longest time from the start of one round to the start of the next. 0 turns rounds off.
@@ -52,9 +57,10 @@ export class ProposalRounds<Replica extends Proposer> {
     private readonly wake: (replica: Replica) => void,
   ) {}
 
-  /** True between two rounds of a busy node. */
-  get isPausing(): boolean {
-    return this.#phase === 'idle' && this.clock.monotonicMs() < this.#nextMs;
+  /** For at least how much longer the node counts as busy with many groups, or 0 if it does not. */
+  get busyForMs(): number {
+    if (this.#members.size + this.#waiting.size >= BUSY_GROUPS_MIN) return PAUSE_MS_MAX;
+    return Math.max(0, this.#busyUntilMs - this.clock.monotonicMs());
   }
 
   /** Called during a turn by a group that has commands waiting and no entry in flight.
@@ -71,10 +77,9 @@ export class ProposalRounds<Replica extends Proposer> {
     return true;
   }
 
-  /** Called at the end of each turn of the host. @returns Whether a round was proposed in this turn. */
-  endTurn(): boolean {
-    const isProposed = this.#phase === 'open';
-    if (isProposed) {
+  /** Called at the end of each turn of the host. */
+  endTurn(): void {
+    if (this.#phase === 'open') {
       this.#phase = 'replicating';
       this.#startedMs = this.clock.monotonicMs();
       this.#nextMs = this.#startedMs + this.intervalMsMax;
@@ -85,7 +90,6 @@ export class ProposalRounds<Replica extends Proposer> {
       if (waitMs < PAUSE_MS_MIN) this.#open();
       else this.#timer = this.clock.after(waitMs, () => this.#open());
     }
-    return isProposed;
   }
 
   stop(): void {
@@ -112,6 +116,7 @@ export class ProposalRounds<Replica extends Proposer> {
 
   #pause(): void {
     const nowMs = this.clock.monotonicMs();
+    if (this.#members.size >= BUSY_GROUPS_MIN) this.#busyUntilMs = nowMs + BUSY_MS;
     const share = Math.min(1, (this.#members.size - 1) / (GROUPS_FOR_FULL_PAUSE - 1));
     const pauseMs = share * Math.min(PAUSE_MS_MAX, nowMs - this.#startedMs);
     this.#nextMs = Math.min(this.#nextMs, pauseMs < PAUSE_MS_MIN ? nowMs : nowMs + pauseMs);

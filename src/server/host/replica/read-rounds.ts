@@ -22,6 +22,7 @@ export class ReadRounds {
   /** Reads that have their read index and are waiting for the replica to apply it. */
   readonly #confirmed = new Set<ReadRequest>();
   #nextId = 1;
+  #hasRequestedCommit = false;
 
   constructor(
     private readonly raft: Pick<RawNode, 'readIndex'>,
@@ -47,6 +48,14 @@ export class ReadRounds {
     this.#waiting = [];
   }
 
+  /**
+   * Asks the leader for its commit index, at most once in a tick, because a busy leader does not send it immediately. A ReadIndex
+   * request has that effect. No round has the id 0, so the response is ignored.
+   */
+  requestCommit(): void {
+    this.#hasRequestedCommit ||= this.raft.readIndex(0) === 'ok';
+  }
+
   confirmed({ requestId, index }: ReadState): void {
     if (this.#round?.requestId !== requestId) return;
     const { requests } = this.#round;
@@ -68,6 +77,7 @@ export class ReadRounds {
    * @returns whether any read is waiting
    */
   tick(part = 1): boolean {
+    this.#hasRequestedCommit = false;
     if (this.#round !== undefined) {
       this.#round.ticks += part;
       if (this.#round.ticks > this.limits.electionTicks) this.#requeue(this.#round);
@@ -81,6 +91,7 @@ export class ReadRounds {
   }
 
   expire(nowMs: number): void {
+    if (this.size === 0) return;
     const alive = (request: ReadRequest): boolean => {
       if (request.deadlineMs > nowMs) return true;
       request.failed('no leader confirmed the read before its deadline');
