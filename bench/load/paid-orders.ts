@@ -149,8 +149,12 @@ export const open: Open<PaidOrderOptions> = async (options, caller) => {
   const place = (n: number, buyer: string) => client.orders.place({ ...purchase(runs, n, buyer), buyer });
   if (work === 'sold-out') return { send: (n) => expectSoldOut(place(n, `${caller}-${n}`)), close };
   await buyers.prepare(client, expected);
-  const sdkCheckout = async (n: number, buyer: string) =>
-    client.orders.pay((await place(n, buyer)).order.reference, { buyer });
+  // The SDK of release 0.3, with which this benchmark compares, has no `checkout`.
+  const call = 'checkout' in client.orders ? 'checkout' : 'place';
+  const sdkCheckout = async (n: number, buyer: string) => {
+    const { order, payment } = await client.orders[call]({ ...purchase(runs, n, buyer), buyer });
+    return payment ?? (await client.orders.pay(order.reference, { buyer }));
+  };
   const checkout = http === undefined ? sdkCheckout : await httpCheckout(http, client, runs);
   const send = async (n: number): Promise<void> => {
     const buyer = await buyers.take(client);

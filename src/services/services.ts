@@ -2,9 +2,11 @@
  * The interfaces of the order, payment and notification services. They are independent of transport, certificates and status
  * codes: grpc/ and http/ adapt them, and tests call them directly. Calls fail with a `RailkvError`.
  */
+import type { Order } from '../client/index.js';
 import type { pb } from '../proto/index.js';
 import type { Caller } from '../proto/principal.js';
 import type { ITINERARIES, NOTIFICATIONS, ORDERS, PAYMENTS, ROOMS, ServedAll } from '../proto/services.js';
+import type { NewOrders } from './new-orders.js';
 
 /**
  * In every service, the owner of an order is derived from the caller and the buyer named in the request
@@ -45,6 +47,13 @@ export interface ChecksPrices {
   priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined;
   /** @throws RailkvError SALE_CLOSED while the payments of a restored cluster have yet to be reconciled */
   checkSalesOpen(): Promise<void>;
+}
+
+/** Lets the order service pass its orders to the payment service of the same process, which then does not read them again. */
+export interface TakesOrders {
+  readonly newOrders: NewOrders;
+  /** Checks the open payment of an order without links that was just read linearizably, and returns the order as it is then. */
+  checkPayment(order: Order, buyer: string): Promise<Order>;
 }
 
 /** The background work of a service, such as consuming the outbox. */

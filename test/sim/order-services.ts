@@ -126,6 +126,7 @@ export class OrderServices {
         buyer,
         price,
         purchase,
+        pay: over.pay ?? null,
         pass: over.pass ?? '',
         knowsRooms: over.knowsRooms ?? true,
       },

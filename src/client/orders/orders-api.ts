@@ -55,6 +55,14 @@ export interface OrdersApi {
   place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder>;
 
   /**
+   * Does the work of `place` and `pay` in one call to the service. The order is returned as it was before its payment began. `payment`
+   * is absent if there is nothing to pay, because the order is free, or a repeated key names an order that is paid or has ended.
+   * @throws RailkvError A reason of `place` or `pay`. If only the payment failed, `metadata.placed` is the reference of the order,
+   *   which you can still `pay` or `cancel`.
+   */
+  checkout(request: BuyRequest & PlaceOptions & PayOptions): Promise<PlacedOrder>;
+
+  /**
    * Holds the seats of a journey with changes or of a return trip, on all legs or on none. It returns the first leg, with the total
    * price. `pay` and `cancel` act on all legs together.
    * @throws RailkvError BAD_CONNECTION, VERSION_TOO_OLD, or a reason of `place`. `metadata.leg` is the position of the refused leg.
@@ -274,7 +282,7 @@ export interface PlaceOptions extends CallOptions, BuyerOption {
   readonly replaces?: string;
 }
 
-/** Options of `orders.pay`. */
+/** Options of `orders.pay` and `orders.checkout`. */
 export interface PayOptions extends CallOptions, BuyerOption {
   /**
    * The http or https URL (at most 1,000 characters, or 256 with Alipay) to which the provider sends the buyer afterwards. It defaults
@@ -291,6 +299,8 @@ export interface PayOptions extends CallOptions, BuyerOption {
 
 /** An order with its price and payment deadline. */
 export interface PlacedOrder {
+  /** The payment link. Only `checkout` returns it. */
+  readonly payment?: PaymentLink;
   /** The order and its tickets. */
   readonly order: Order;
   /** The total price of all tickets when the order was placed. While the first leg of an itinerary is held, it includes all legs. */

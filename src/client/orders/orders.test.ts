@@ -38,6 +38,43 @@ const placed = (): pb.PlaceRequest[] =>
     .filter(({ path }) => path === ORDERS.place.path)
     .map(({ request }) => request as pb.PlaceRequest);
 
+describe('a checkout', () => {
+  const LINK = { payment: 'p1', url: 'http://bank/pay/p1', amount: 55_300, currency: 'CNY', state: 'open' };
+  const PAGE = { returnUrl: 'https://shop.example/', onPhone: true };
+  const checkout = () => client.run(orders().checkout({ ...PURCHASE, ...PAGE, buyer: 'bob' }));
+  const begun = () => client.cluster.calls.filter(({ path }) => path === PAYMENTS.begin.path);
+
+  it('is one call', async () => {
+    client.cluster.answer(ORDERS.place, () => ({ ...HELD, payment: LINK }));
+    expect((await checkout()).payment).toEqual(LINK);
+    expect([placed(), begun()]).toMatchObject([[{ pay: PAGE }], []]);
+  });
+
+  it('begins the payment itself if an older service has not', async () => {
+    client.cluster.answer(ORDERS.place, () => HELD);
+    client.cluster.answer(PAYMENTS.begin, () => LINK);
+    expect((await checkout()).payment).toEqual(LINK);
+    expect(begun()).toMatchObject([{ request: { reference: REFERENCE, buyer: 'bob', ...PAGE } }]);
+  });
+
+  it('begins no payment for a free order', async () => {
+    client.cluster.answer(ORDERS.place, () => ({ order: { reference: REFERENCE, state: 'sold' } }));
+    expect([(await checkout()).payment, begun()]).toEqual([undefined, []]);
+  });
+
+  it('names the order if only the payment fails', async () => {
+    client.cluster.answer(ORDERS.place, () => HELD);
+    client.cluster.answer(
+      PAYMENTS.begin,
+      script<pb.PaymentWay.$Properties>(new RailkvError('SALE_CLOSED', 'the run is suspended')),
+    );
+    await expect(checkout()).rejects.toMatchObject({
+      reason: 'SALE_CLOSED',
+      metadata: { placed: REFERENCE },
+    });
+  });
+});
+
 describe('an order through the service', () => {
   it('is placed with the same key when the first answer is lost', async () => {
     client.cluster.answer(ORDERS.place, script<pb.PlacedOrder.$Properties>(lost, HELD));

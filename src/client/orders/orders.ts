@@ -19,6 +19,14 @@ import type {
   ItineraryRequest,
   WaitingRequest,
 } from './booking-types.js';
+import {
+  featureOf,
+  foundNoPurchase,
+  isCertain,
+  mayBeDone,
+  paymentNotBegun,
+  serviceTooOld,
+} from './order-errors.js';
 import { OrderKeys } from './order-keys.js';
 import type {
   BuyerErasure,
@@ -39,7 +47,7 @@ import type {
   TripFares,
   UnsettledOrder,
 } from './orders-api.js';
-import { changeQuoteFrom, placedFrom } from './placed-results.js';
+import { changeQuoteFrom, linkFrom, placedFrom } from './placed-results.js';
 import { Purchases } from './purchases.js';
 import type { ServiceCalls } from './service-calls.js';
 
@@ -136,11 +144,31 @@ export class Orders implements OrdersApi {
   }
 
   async place(request: BuyRequest & PlaceOptions): Promise<PlacedOrder> {
+    return await this.#placeSingle(request, this.context.commandDeadline(request));
+  }
+
+  async checkout(request: BuyRequest & PlaceOptions & PayOptions): Promise<PlacedOrder> {
     const deadline = this.context.commandDeadline(request);
+    const placed = await this.#placeSingle(request, deadline, pageOf(request));
+    if (placed.payment !== undefined || placed.payByMs === undefined) return placed;
+    const { reference } = placed.order;
+    try {
+      const timeoutMs = Math.max(1, deadline.remainingMs);
+      return { ...placed, payment: await this.pay(reference, { ...request, timeoutMs }) };
+    } catch (error) {
+      throw error instanceof RailkvError ? paymentNotBegun(reference, error) : error;
+    }
+  }
+
+  async #placeSingle(
+    request: BuyRequest & PlaceOptions,
+    deadline: Deadline,
+    pay?: pb.PaymentPage.$Properties,
+  ): Promise<PlacedOrder> {
     const purchase = await this.#purchases.single(request, deadline);
     const { pass = '', replaces } = request;
     const seats = hasChoices(purchase) ? { purchaseWithChoices: purchase } : { purchase };
-    const body = { ...seats, pass, ...(replaces && { replaces }) };
+    const body = { ...seats, pass, ...(replaces && { replaces }), ...(pay && { pay }) };
     return await this.#place(request, body, purchase, deadline);
   }
 
@@ -233,15 +261,8 @@ export class Orders implements OrdersApi {
   }
 
   async pay(reference: string, options: PayOptions = {}): Promise<PaymentLink> {
-    const { returnUrl, onPhone } = options;
-    const request = {
-      ...orderRequest(reference, options),
-      ...(returnUrl && { returnUrl }),
-      ...(onPhone && { onPhone }),
-    };
-    const link = await this.services.ask(PAYMENTS.begin, request, options);
-    const { payment, url, amount, currency, state } = link;
-    return { payment, url, amount, currency, state };
+    const request = { ...orderRequest(reference, options), ...pageOf(options) };
+    return linkFrom(await this.services.ask(PAYMENTS.begin, request, options));
   }
 
   async get(
@@ -410,42 +431,10 @@ export class Orders implements OrdersApi {
   }
 }
 
-/**
- * Returns true if the service rejected the request for containing no purchase. An old service does so when the purchase is in a
- * field that it does not know.
- */
-const foundNoPurchase = (error: unknown): boolean =>
-  error instanceof RailkvError &&
-  error.reason === 'INVALID_REQUEST' &&
-  error.metadata['field'] === 'purchase';
-
-function featureOf({ itinerary, waitlist, change }: pb.PlaceRequest.$Properties): string {
-  if (itinerary) return 'itineraries';
-  if (waitlist) return 'waitlist requests';
-  return change ? 'ticket changes' : 'chosen seats and reduced fares';
-}
-
-const serviceTooOld = (feature: string, cause: RailkvError): RailkvError =>
-  new RailkvError(
-    'VERSION_TOO_OLD',
-    `the order service is too old for ${feature}: upgrade every order service, or order without them`,
-    { cause },
-  );
-
-/** Returns true if the service may have carried out the request although this attempt failed. */
-const mayBeDone = ({ reason }: RailkvError): boolean =>
-  reason === 'UNREACHABLE' || reason === 'DEADLINE_EXCEEDED' || reason === 'UNKNOWN' || reason === 'INTERNAL';
-
-/**
- * Returns true if the last error of a call proves that the call had no effect. An authentication error proves nothing about an
- * earlier attempt, because the token may still have been valid then.
- * @param maybeDone True if an earlier attempt may have taken effect.
- */
-function isCertain(error: RailkvError, maybeDone: boolean): boolean {
-  if (mayBeDone(error)) return false;
-  const isAboutCaller = error.reason === 'TOKEN_EXPIRED' || error.reason === 'UNAUTHENTICATED';
-  return !maybeDone || (error.retry === 'never' && !isAboutCaller);
-}
+const pageOf = ({ returnUrl, onPhone }: PayOptions): pb.PaymentPage.$Properties => ({
+  ...(returnUrl && { returnUrl }),
+  ...(onPhone && { onPhone }),
+});
 
 const orderRequest = (
   reference: string,

@@ -2,14 +2,30 @@
 import type { pb } from '../../proto/index.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { Booking, ChangeQuote } from './booking-types.js';
-import type { PlacedOrder } from './orders-api.js';
+import type { PaymentLink, PlacedOrder } from './orders-api.js';
 
-export const placedFrom = ({ order, price, payByMs, booking, confirming }: pb.PlacedOrder): PlacedOrder => ({
+export const placedFrom = ({
+  order,
+  price,
+  payByMs,
+  booking,
+  confirming,
+  payment,
+}: pb.PlacedOrder): PlacedOrder => ({
   order: orderFrom(order),
   price,
   ...(payByMs && { payByMs }),
   ...(booking && { booking: bookingFrom(booking) }),
   ...(confirming && { confirming }),
+  ...(payment && { payment: linkFrom(payment) }),
+});
+
+export const linkFrom = ({ payment, url, amount, currency, state }: pb.PaymentWay): PaymentLink => ({
+  payment,
+  url,
+  amount,
+  currency,
+  state,
 });
 
 const bookingFrom = ({

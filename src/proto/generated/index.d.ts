@@ -25977,6 +25977,9 @@ export namespace railkv {
             /** PlaceRequest passes. */
             passes: railkv.v1.RoomAdmission[];
 
+            /** PlaceRequest pay. */
+            pay?: (railkv.v1.PaymentPage|null);
+
             /**
              * Creates a new PlaceRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -26051,12 +26054,86 @@ export namespace railkv {
                 /** PlaceRequest passes */
                 passes?: (railkv.v1.RoomAdmission.$Properties[]|null);
 
+                /** PlaceRequest pay */
+                pay?: (railkv.v1.PaymentPage.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a PlaceRequest. */
             type $Shape = railkv.v1.PlaceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a PaymentPage.
+         * @deprecated Use railkv.v1.PaymentPage.$Properties instead.
+         */
+        interface IPaymentPage extends railkv.v1.PaymentPage.$Properties {
+        }
+
+        /** Represents a PaymentPage. */
+        class PaymentPage {
+
+            /**
+             * Constructs a new PaymentPage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PaymentPage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PaymentPage returnUrl. */
+            returnUrl: string;
+
+            /** PaymentPage onPhone. */
+            onPhone: boolean;
+
+            /**
+             * Creates a new PaymentPage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PaymentPage instance
+             */
+            static create(properties: railkv.v1.PaymentPage.$Shape): railkv.v1.PaymentPage & railkv.v1.PaymentPage.$Shape;
+            static create(properties?: railkv.v1.PaymentPage.$Properties): railkv.v1.PaymentPage;
+
+            /**
+             * Encodes the specified PaymentPage message. Does not implicitly {@link railkv.v1.PaymentPage.verify|verify} messages.
+             * @param message PaymentPage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PaymentPage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PaymentPage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PaymentPage & railkv.v1.PaymentPage.$Shape} PaymentPage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PaymentPage & railkv.v1.PaymentPage.$Shape;
+        }
+
+        namespace PaymentPage {
+
+            /** Properties of a PaymentPage. */
+            interface $Properties {
+
+                /** PaymentPage returnUrl */
+                returnUrl?: (string|null);
+
+                /** PaymentPage onPhone */
+                onPhone?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PaymentPage. */
+            type $Shape = railkv.v1.PaymentPage.$Properties;
         }
 
         /**

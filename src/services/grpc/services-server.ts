@@ -80,7 +80,7 @@ export class ServicesServer {
     ];
     const listener = new CallListener(parts, names, () => this.#streams.sweep());
     this.#listener = listener;
-    if (orders) listener.add(ORDERS, this.#ordersHandlers(orders));
+    if (orders) listener.add(ORDERS, this.#ordersHandlers(orders, payments !== undefined));
     // `Join` has the admission class 'sale', not 'query'. A gateway sends the joins of all its buyers, and would exceed its rate
     // limit for queries.
     if (orders && rooms)
@@ -134,10 +134,14 @@ export class ServicesServer {
     return this.#listener.figures();
   }
 
-  #ordersHandlers(orders: OrdersService): Handlers<typeof ORDERS> {
+  #ordersHandlers(orders: OrdersService, servesPayments: boolean): Handlers<typeof ORDERS> {
     return {
       fares: this.#serve(ORDERS.fares, 'query', (...call) => orders.fares(...call)),
-      place: this.#serve(ORDERS.place, 'sale', (...call) => orders.place(...call)),
+      place: this.#serve(ORDERS.place, 'sale', (caller, request, deadlineMs) => {
+        // Without a payment in the response, the caller begins it at a process that can.
+        if (request.pay && (!servesPayments || this.parts.refusal?.('provider'))) request.pay = null;
+        return orders.place(caller, request, deadlineMs);
+      }),
       identifyPassengers: this.#serve(ORDERS.identifyPassengers, 'query', (...call) =>
         orders.identifyPassengers(...call),
       ),

@@ -27,6 +27,7 @@ import type {
   NotificationsService,
   OrdersService,
   PaymentsService,
+  TakesOrders,
   TakesWebhooks,
   Worker,
 } from '../services.js';
@@ -48,6 +49,7 @@ export interface ServiceDependencies {
 type Monitor = Worker & { readonly isUnreachable: boolean };
 
 export type Payments = PaymentsService &
+  TakesOrders &
   TakesWebhooks &
   Partial<HasMetrics & HasFaults> &
   Worker &

@@ -19,14 +19,24 @@ import { awaitsProvider } from '../../sales/order-view.js';
 import { fareOfKind } from '../../sales/rules/reduced-fares.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';
 import type { Contact, Contacts } from '../contacts.js';
+import { orderName } from '../new-orders.js';
 import { placedOrder } from '../order-message.js';
 import type { Rooms } from '../rooms/rooms.js';
-import type { ChecksPrices, Fault, HasFaults, OrdersService, PaymentsService, Worker } from '../services.js';
+import type {
+  ChecksPrices,
+  Fault,
+  HasFaults,
+  OrdersService,
+  PaymentsService,
+  TakesOrders,
+  Worker,
+} from '../services.js';
 import { barcodesOf } from './barcodes.js';
 import { BookingReader } from './booking-reader.js';
 import { Bookings, type SettleLinks } from './bookings.js';
 import { BoundedWaits } from './bounded-waits.js';
 import { BuyerOrders } from './buyer-orders.js';
+import { Checkout } from './checkout.js';
 import { eraseBuyer } from './erasure.js';
 import { FareWatch } from './fare-watch.js';
 import { invalid } from './order-intent.js';
@@ -49,7 +59,7 @@ const SETTLE_MS_MAX = 2_000;
 export interface OrdersOptions {
   /** A client that is authenticated with the role `service`. */
   readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
-  readonly payments: Pick<PaymentsService, 'look'> & ChecksPrices;
+  readonly payments: Pick<PaymentsService, 'begin' | 'look'> & ChecksPrices & TakesOrders;
   readonly rooms: Rooms;
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
   readonly passengerIds: Pick<PassengerIds, 'of' | 'faults'>;
@@ -70,6 +80,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
   readonly #fareWatch: FareWatch;
   readonly #steps: PlacingSteps;
   readonly #placing: Placing;
+  readonly #checkout: Checkout;
   readonly #bookings: Bookings;
   readonly #changes: TicketChanges;
   readonly #settling: BoundedWaits;
@@ -98,7 +109,8 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const settle: SettleLinks = (caller, buyer, order, { timeoutMs = Infinity }) =>
       this.#look(caller, { buyer }, order, clock.wallMs() + timeoutMs);
     this.#settling = new BoundedWaits(clock, SETTLE_MS_MAX);
-    this.#placing = new Placing(this.#steps);
+    this.#placing = new Placing(this.#steps, options.payments.newOrders);
+    this.#checkout = new Checkout(options);
     this.#bookings = new Bookings(this.#steps, settle);
     this.#changes = new TicketChanges(this.#steps, settle);
     this.#saved = new SavedPassengers(railkv.kv, options.passengerIds);
@@ -167,8 +179,11 @@ export class Orders implements OrdersService, HasFaults, Worker {
       );
     const placing = change ? this.#changes : itinerary || waitlist ? this.#bookings : this.#placing;
     const call = this.#change(caller, request, deadlineMs);
-    const order = await placing.place(caller, buyer, request, this.options.tariff(), call);
-    return await this.#reader(buyer, deadlineMs).placed(order);
+    const place = async (): Promise<pb.PlacedOrder.$Properties> => {
+      const order = await placing.place(caller, buyer, request, this.options.tariff(), call);
+      return await this.#reader(buyer, deadlineMs).placed(order);
+    };
+    return await (request.pay ? this.#checkout.run(caller, request, deadlineMs, place) : place());
   }
 
   async quoteChange(
@@ -219,9 +234,8 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const look = (): Promise<pb.PlacedOrder.$Properties> =>
       this.options.payments.look(caller, { ...request, reference }, deadlineMs);
     try {
-      const placed = await (order.links
-        ? this.#settling.run(`${buyerOf(caller, request)} ${reference}`, look)
-        : look());
+      if (!order.links) return await this.options.payments.checkPayment(order, buyerOf(caller, request));
+      const placed = await this.#settling.run(orderName(reference, buyerOf(caller, request)), look);
       if (placed === undefined) return await this.#order(caller, { ...request, reference }, deadlineMs);
       // A payment service in this process passes its response without encoding it, so the response may lack its defaults.
       return orderFrom(pb.PlacedOrder.decode(pb.PlacedOrder.encode(placed).finish()).order);
@@ -265,6 +279,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
   ): Promise<pb.PlacedOrder.$Properties> {
     const call = { ...this.#change(caller, request, deadlineMs), buyer: buyerOf(caller, request) };
     const { tickets } = this.options.railkv;
+    this.options.payments.newOrders.take(request.reference ?? '', call.buyer);
     const cancelled = await tickets.cancel(request.reference ?? '', call).catch(async (error: unknown) => {
       if (!(error instanceof RailkvError) || error.reason !== 'LINKED_ORDER') throw error;
       const link = payerLink(await this.#order(caller, request, deadlineMs));

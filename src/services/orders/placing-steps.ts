@@ -268,6 +268,7 @@ export class PlacingSteps {
    * Adds the order to the buyer's list. If that fails, the start of its payment repeats it, or the caller's retry if it is free.
    * The order is cancelled only if a concurrent order turns out to have used up the buyer's limits, or to have the same key.
    * @param page The list as it was read before the hold, or undefined to read it now.
+   * @returns whether the order is certain to be listed
    * @throws RailkvError ORDER_LIMIT, REQUEST_ID_REUSED, UNKNOWN
    */
   async list(
@@ -276,16 +277,17 @@ export class PlacingSteps {
     page: Page | undefined,
     again: () => Promise<Page>,
     call: CallOptions,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const { listed, railkv, log } = this.parts;
     const { reference } = order;
     try {
       await listed.add(buyer, page ?? (await again()), entryOf(order), again, call);
+      return true;
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
       if (error.reason !== 'ORDER_LIMIT' && error.reason !== 'REQUEST_ID_REUSED') {
         log.warn({ reference, err: error }, "order could not be added to its buyer's list");
-        if (order.money !== undefined) return;
+        if (order.money !== undefined) return false;
         throw unknown({ key: parseOrderReference(reference)?.orderId ?? '', reference }, error);
       }
       const [undo, done] =

@@ -3,6 +3,7 @@ import { VirtualClock } from '../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { DEFAULT_RULES } from '../../sales/rules/rules.js';
+import { NewOrders } from '../new-orders.js';
 import type { BuyerOrders } from './buyer-orders.js';
 import { Placing } from './placing.js';
 import { type PlacingParts, PlacingSteps } from './placing-steps.js';
@@ -49,7 +50,7 @@ function placing(order: () => Promise<unknown>, priceProblem?: string): Promise<
   };
   const purchase = { run: RUN, toStop: 1, class: 'second', passengers: [{ passengerId: 'alice' }] };
   const tariff = { rules: DEFAULT_RULES };
-  return new Placing(new PlacingSteps(parts)).place(
+  return new Placing(new PlacingSteps(parts), new NewOrders(parts.clock)).place(
     { id: 'alice', role: 'buyer' },
     'alice',
     { key: 'k1', purchase },

@@ -13,6 +13,7 @@ import { passengerIdRefusal } from '../../proto/passenger-id.js';
 import type { Caller } from '../../proto/principal.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';
+import type { NewOrders } from '../new-orders.js';
 import type { Turn } from '../rooms/turn.js';
 import { placedLinks } from './booking-reader.js';
 import type { Page } from './buyer-orders.js';
@@ -31,7 +32,10 @@ import { isUnchanged, needsNoMoreSeats, release, replaceable } from './replaceme
 import type { Tariff } from './tariff.js';
 
 export class Placing {
-  constructor(private readonly steps: PlacingSteps) {}
+  constructor(
+    private readonly steps: PlacingSteps,
+    private readonly newOrders: NewOrders,
+  ) {}
 
   /**
    * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, REQUEST_ID_REUSED if the key belongs to a different order, or any
@@ -124,7 +128,8 @@ export class Placing {
       return await this.#repeated(error, intent, buyer, call);
     }
     if (order === undefined) throw await this.steps.noSeats(intent, turn);
-    await this.steps.list(buyer, order, page, checked, call);
+    const wasListed = await this.steps.list(buyer, order, page, checked, call);
+    if (wasListed && order.money !== undefined) this.newOrders.add(order, buyer);
     return order;
   }
 

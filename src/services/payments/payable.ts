@@ -1,5 +1,8 @@
-/** Decides whether an order's own state allows a payment to be opened. */
+/** Decides whether an order's own state allows a payment to be opened, and for which amount. */
 import { type Order, RailkvError } from '../../client/index.js';
+import { legShares } from '../../proto/order-links.js';
+import type { Booking } from './booking.js';
+import type { PaymentTerms } from './provider.js';
 
 /** @throws RailkvError NO_PRICE, DEPARTED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED */
 export function checkPayable({ reference, state, money, departureMs }: Order, nowMs: number): void {
@@ -22,4 +25,15 @@ export function checkPayable({ reference, state, money, departureMs }: Order, no
     refunded: 'ALREADY_REFUNDED',
   } as const;
   throw new RailkvError(reason[state], `${reference} is ${state}: there is nothing to pay`);
+}
+
+export function termsOf({ order, root, buyer }: Booking, cluster: string): Omit<PaymentTerms, 'payByMs'> {
+  const { run, from, to, money, links = [] } = order;
+  const legs = links.filter(({ kind }) => kind === 'leg').length;
+  return {
+    order: { cluster, reference: root, buyer },
+    amount: (money?.fares ?? []).reduce((sum, fare) => sum + fare, legShares(order)),
+    currency: money?.currency ?? '',
+    title: `${run.train} ${from.name} - ${to.name} ${run.date}${legs > 0 ? ` (+${legs})` : ''}`,
+  };
 }

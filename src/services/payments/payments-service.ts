@@ -2,7 +2,7 @@
  * The payment service. It serves payment RPCs, processes the provider's webhooks, and runs two background jobs: the outbox
  * consumer that closes payments and issues refunds, and periodic reconciliation.
  */
-import type { LedgerApi, OutboxTask, SubscribeOptions, Subscription } from '../../client/index.js';
+import type { LedgerApi, Order, OutboxTask, SubscribeOptions, Subscription } from '../../client/index.js';
 import type { RecordStore } from '../../client/kv/stored-records.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
@@ -11,6 +11,7 @@ import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { lossNotices } from '../loss-notices.js';
+import { NewOrders, orderName } from '../new-orders.js';
 import { placedOrder } from '../order-message.js';
 import type {
   ChecksPrices,
@@ -19,6 +20,7 @@ import type {
   HasMetrics,
   MetricSample,
   PaymentsService,
+  TakesOrders,
   TakesWebhooks,
   Webhook,
   Worker,
@@ -78,15 +80,18 @@ const FIGURES: Readonly<Record<Counted, readonly [name: string, help: string]>> 
 };
 
 export class ProviderPayments
-  implements PaymentsService, TakesWebhooks, ChecksPrices, Worker, HasMetrics, HasFaults
+  implements PaymentsService, TakesOrders, TakesWebhooks, ChecksPrices, Worker, HasMetrics, HasFaults
 {
   readonly payments: Payments;
+  readonly newOrders: NewOrders;
   /**
    * Probes the providers. It is started apart from this service, because a process that serves only orders calls the providers
    * too.
    */
   readonly monitor: ProviderMonitor;
   readonly #polls: PollLimiter;
+  /** The updates that webhooks have in progress, by `orderName`. */
+  readonly #updates = new Map<string, Promise<Order | undefined>>();
   readonly #taskErrors: TaskErrors;
   readonly #retries: WebhookRetries;
   /** Each provider is reconciled on its own, so that an outage of one does not hold back the others. */
@@ -108,6 +113,7 @@ export class ProviderPayments
     const { payments } = this;
     const { providers } = payments;
     this.monitor = new ProviderMonitor(providers, env);
+    this.newOrders = new NewOrders(clock);
     this.#polls = new PollLimiter(clock);
     this.#taskErrors = new TaskErrors(store.kv, clock);
     this.#retries = new WebhookRetries(({ reference, buyer }) => payments.look(reference, buyer), clock);
@@ -135,7 +141,11 @@ export class ProviderPayments
   ): Promise<pb.PaymentWay.$Properties> {
     const owner = actingFor(caller, buyer).caller;
     const page = { returnUrl: checkReturnUrl(caller, returnUrl), onPhone: onPhone === true };
-    const begun = this.payments.begin(reference ?? '', owner, this.parts.env.clock.wallMs(), page);
+    const nowMs = this.parts.env.clock.wallMs();
+    const order = this.newOrders.take(reference ?? '', owner);
+    const begun = order
+      ? this.payments.beginNew(order, owner, nowMs, page)
+      : this.payments.begin(reference ?? '', owner, nowMs, page);
     return wayOf(await this.monitor.watch(begun));
   }
 
@@ -143,10 +153,21 @@ export class ProviderPayments
     caller: Caller,
     { reference, buyer }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PlacedOrder.$Properties> {
-    const mayFetch = (payment: string): boolean =>
-      this.#polls.admits(this.payments.providerOf(payment), payment);
-    return placedOrder(await this.payments.look(reference ?? '', actingFor(caller, buyer).caller, mayFetch));
+    return placedOrder(
+      await this.payments.look(reference ?? '', actingFor(caller, buyer).caller, this.#mayFetch),
+    );
   }
+
+  /** A buyer returns from the provider's page at about the same time as the webhook arrives, so they share one `Paid` command. */
+  async checkPayment(order: Order, buyer: string): Promise<Order> {
+    const updated = await this.#updates.get(orderName(order.reference, buyer))?.catch(() => undefined);
+    // The payment state `paid` is final, so such a result is newer than `order`.
+    if (updated?.money?.state === 'paid') return updated;
+    return await this.payments.fetch(order, buyer, this.#mayFetch);
+  }
+
+  readonly #mayFetch = (payment: string): boolean =>
+    this.#polls.admits(this.payments.providerOf(payment), payment);
 
   async payBackAgain(
     caller: Caller,
@@ -198,10 +219,17 @@ export class ProviderPayments
 
   /** Brings the order up to date. A chargeback, or a refund that railkv did not issue, is also compared, so that it is reported now. */
   async #changed(payment: ProviderPayment): Promise<void> {
-    await this.payments.changed(payment).catch((error: unknown) => {
+    const name = orderName(payment.order.reference, payment.order.buyer);
+    const update = this.payments.changed(payment);
+    this.#updates.set(name, update);
+    try {
+      await update;
+    } catch (error) {
       this.#retries.failed(payment.order, error);
       throw error;
-    });
+    } finally {
+      this.#updates.delete(name);
+    }
     const isForeign = (refund: ProviderRefund): boolean =>
       !isOfRecord(payment, refund) && !isOfLoss(payment, refund);
     if (payment.isDisputed || payment.refunds.some(isForeign))

@@ -4,11 +4,11 @@
  * point (testing/crash-table.ts).
  */
 import { type Order, type OutboxTask, RailkvError, type RefundRecord } from '../../client/index.js';
-import { legShares, payerLink } from '../../proto/order-links.js';
+import { payerLink } from '../../proto/order-links.js';
 import { type Booking, possibleRefundKeys, readBooking, refundKeys, withOrder } from './booking.js';
 import { keyOfOrder, type OrderUpdate, paidMoney, resultOf, updatesFor } from './differences.js';
 import { awaitsMoney, awaitsPrimary, isPaidWaiter, LinkSettlement } from './link-settlement.js';
-import { checkPayable } from './payable.js';
+import { checkPayable, termsOf } from './payable.js';
 import { findOrder, isOrderGone, isRetired, type PaymentStore } from './payment-store.js';
 import {
   type PageChoices,
@@ -97,7 +97,7 @@ export class Payments {
     checkPayable(order, nowMs);
     await this.links.checkLegsHeld(order, buyer);
     if (known) return known;
-    const terms = { ...this.#termsOf(booking), payByMs: order.holdUntilMs ?? 0, ...page };
+    const terms = { ...termsOf(booking, this.clusters.own), payByMs: order.holdUntilMs ?? 0, ...page };
     const problem = this.provider.priceProblem(terms.currency, terms.amount);
     if (problem !== undefined) throw new RailkvError('NO_FARE', `${reference} cannot be paid: ${problem}`);
     const [made] = await Promise.all([this.#create(terms), this.lists?.ensure(buyer, order)]);
@@ -109,6 +109,20 @@ export class Payments {
     return money?.payment === undefined || money.payment === made.id
       ? made
       : await this.#get(money.payment, booking, page);
+  }
+
+  /** Like `begin`, but without a read, for an order from `NewOrders`. If that order has changed, `begin` decides the result. */
+  async beginNew(order: Order, buyer: string, nowMs: number, page: PageChoices): Promise<ProviderPayment> {
+    const terms = termsOf(await readBooking(this.store, order, buyer), this.clusters.own);
+    const made = await this.#create({ ...terms, payByMs: order.holdUntilMs ?? 0, ...page });
+    this.#checkOurs(made);
+    try {
+      const { state, money } = await this.store.ledger.openPayment(order.reference, made.id, { buyer });
+      if (state === 'held' && money?.state === 'open' && money.payment === made.id) return made;
+    } catch (error) {
+      if (!(error instanceof RailkvError && STATE_CHANGED.has(error.reason))) throw error;
+    }
+    return await this.begin(order.reference, buyer, nowMs, page);
   }
 
   async #payable(reference: string, buyer: string): Promise<Booking> {
@@ -145,10 +159,10 @@ export class Payments {
     const payer = payerLink(known);
     if (payer !== undefined && payer.kind !== 'change' && awaitsPrimary(known)) {
       const primary = await findOrder(this.store, payer.reference, buyer);
-      if (typeof primary === 'object' && awaitsMoney(primary)) await this.#fetch(primary, buyer, mayFetch);
+      if (typeof primary === 'object' && awaitsMoney(primary)) await this.fetch(primary, buyer, mayFetch);
     }
     const isConfirming = !awaitsMoney(known) && known.links?.some(({ pending }) => pending);
-    const order = isConfirming ? known : await this.#fetch(known, buyer, mayFetch);
+    const order = isConfirming ? known : await this.fetch(known, buyer, mayFetch);
     return await this.links.settleLinks(order, buyer).catch((error: unknown) => {
       // The caller must see that the order is paid, even if the group of a linked order is down. The outbox settles that link later.
       if (!(error instanceof RailkvError)) throw error;
@@ -156,7 +170,8 @@ export class Payments {
     });
   }
 
-  async #fetch(order: Order, buyer: string, mayFetch?: (payment: string) => boolean): Promise<Order> {
+  /** Like `look`, for an order that the caller has read. It settles no links. */
+  async fetch(order: Order, buyer: string, mayFetch?: (payment: string) => boolean): Promise<Order> {
     const payment = order.money?.payment;
     if (payment === undefined || mayFetch?.(payment) === false) return order;
     const booking = await readBooking(this.store, order, buyer);
@@ -256,8 +271,9 @@ export class Payments {
    * Brings an order up to date with a payment that a webhook named. In the usual case, a successful payment, the order is not read
    * first, because `ledger.paid` is idempotent and the store itself decides whether to sell the tickets or refund the money. Money
    * without an order is left to reconciliation.
+   * @returns the order, in that usual case
    */
-  async changed(payment: ProviderPayment): Promise<void> {
+  async changed(payment: ProviderPayment): Promise<Order | undefined> {
     const { reference, buyer } = payment.order;
     const paid = paidMoney(payment);
     try {
@@ -271,10 +287,11 @@ export class Payments {
       )
         await this.update(await this.booking(reference, buyer), payment);
       else if (paid !== undefined)
-        await this.links.settleLinks(await this.store.ledger.paid(reference, paid, { buyer }), buyer);
+        return await this.links.settleLinks(await this.store.ledger.paid(reference, paid, { buyer }), buyer);
     } catch (error) {
       if (!isOrderGone(error) && !isRetired(error)) throw error;
     }
+    return undefined;
   }
 
   /** Sends the store every update that the orders lack for this payment, and returns the updated booking. */
@@ -380,20 +397,9 @@ export class Payments {
     );
   }
 
-  #termsOf({ order, root, buyer }: Booking): Omit<PaymentTerms, 'payByMs'> {
-    const { run, from, to, money, links = [] } = order;
-    const legs = links.filter(({ kind }) => kind === 'leg').length;
-    return {
-      order: { cluster: this.clusters.own, reference: root, buyer },
-      amount: (money?.fares ?? []).reduce((sum, fare) => sum + fare, legShares(order)),
-      currency: money?.currency ?? '',
-      title: `${run.train} ${from.name} - ${to.name} ${run.date}${legs > 0 ? ` (+${legs})` : ''}`,
-    };
-  }
-
   #recorded(payment: string, booking: Booking): RecordedPayment {
     return {
-      ...this.#termsOf(booking),
+      ...termsOf(booking, this.clusters.own),
       formerly: this.clusters.formerly,
       refundKeys: refundKeys(booking, payment),
     };

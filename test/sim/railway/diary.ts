@@ -25,6 +25,7 @@ export const EVENTS = [
   'confirmation by a person',
   'sale',
   'sale while keys fail',
+  'checkout in one call',
   'connection',
   'return trip',
   'sold-out leg',

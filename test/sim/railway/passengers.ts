@@ -197,15 +197,17 @@ export class Passengers {
     const { site } = this;
     site.keysFail = this.random.chance(0.08);
     const refusals = this.#isInDoubt(journey) ? ['SALE_CLOSED', 'RUN_CANCELLED', 'INVALID_REQUEST'] : [];
+    const call = this.#orders % 3 === 0 && !site.keysFail ? 'checkout' : 'place';
     const placed = await unless(
       ['NO_FARE', 'SOLD_OUT', ...refusals],
-      site.railkv.orders.place({ ...request, timeoutMs: 2_000 }),
+      site.railkv.orders[call]({ ...request, timeoutMs: 2_000 }),
     );
     const hadFault = site.keysFail;
     site.keysFail = false;
     ensure(placed !== 'NO_FARE', 'TrainsAreOnSale', `${reference} on ${journey.name} has no fare`);
     if (typeof placed === 'string') return undefined;
     if (hadFault) this.diary.count('sale while keys fail', reference);
+    if (placed.payment) this.diary.count('checkout in one call', reference);
     return placed.order;
   }
 
