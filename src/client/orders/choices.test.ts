@@ -7,9 +7,11 @@ import { PURCHASE, testClient } from '../testing/test-client.js';
 
 describe('an order with a chosen seat, at an older order service', () => {
   it.each([
-    [0, 'VERSION_TOO_OLD'],
-    [1, 'UNKNOWN'],
-  ])('fails after %i lost responses with %s', async (lost, reason) => {
+    [0, '', 'VERSION_TOO_OLD'],
+    [0, 'a.test:1', 'VERSION_TOO_OLD'],
+    [0, 'b.test:1', 'VERSION_TOO_OLD'],
+    [1, '', 'UNKNOWN'],
+  ])('fails after %i lost responses and with "%s" down with %s', async (lost, down, reason) => {
     const { cluster, railkv, ...client } = await testClient();
     cluster.answer(PLACEMENT.getCluster, () => ({
       clusterId: 'test',
@@ -17,6 +19,7 @@ describe('an order with a chosen seat, at an older order service', () => {
       nodes: NODES.map((nodeId) => ({ nodeId, clientAddress: addressOf(nodeId), placement: true })),
       services: ['a.test:1', 'b.test:1'],
     }));
+    cluster.down.add(down);
     let attempts = 0;
     cluster.answer(ORDERS.place, ({ purchase }) => {
       attempts += 1;
@@ -25,6 +28,9 @@ describe('an order with a chosen seat, at an older order service', () => {
       throw new RailkvError('INVALID_REQUEST', 'the order names no run', { metadata: { field: 'purchase' } });
     });
     const placing = railkv.orders.place({ ...PURCHASE, passengers: [{ id: 'alice', seat: '3-12A' }] });
-    await expect(client.run(placing)).rejects.toMatchObject({ reason });
+    await expect(client.run(placing)).rejects.toMatchObject({
+      reason,
+      message: expect.stringContaining('too old'),
+    });
   });
 });

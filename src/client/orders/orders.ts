@@ -7,6 +7,7 @@ import { ORDERS, PAYMENTS } from '../../proto/services.js';
 import type { BuyerOption, CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { makeOrderId } from '../delivery/request-id.js';
+import { UnsentError } from '../delivery/shared-stream.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { OrderCommands } from '../tickets/order-commands.js';
 import { selectedPassengers } from '../tickets/refund-selection.js';
@@ -232,8 +233,10 @@ export class Orders implements OrdersApi {
     };
     const call = { ...request, timeoutMs: deadline.remainingMs };
     let maybeDone = false;
+    let maybeReceived = false;
     const failed = (error: RailkvError): void => {
       maybeDone ||= mayBeDone(error);
+      maybeReceived ||= mayBeDone(error) && !(error instanceof UnsentError);
       if (maybeDone) message.keyUse = pb.KeyUse.KEY_USE_OPEN;
       else if (message.keyUse === pb.KeyUse.KEY_USE_NEW) message.keyUse = pb.KeyUse.KEY_USE_SETTLED;
     };
@@ -245,16 +248,19 @@ export class Orders implements OrdersApi {
       // An old service process rejects every request that lacks the field `purchase`. An earlier attempt at a newer process may
       // still have placed the order.
       const isTooOld = !body.purchase && foundNoPurchase(error);
-      if (error instanceof RailkvError && (isTooOld ? !maybeDone : isCertain(error, maybeDone))) {
+      if (error instanceof RailkvError && (isTooOld ? !maybeReceived : isCertain(error, maybeDone))) {
         if (isTooOld) throw serviceTooOld(featureOf(body), error);
         if (isGiven) this.#keys.settle(key);
         throw error;
       }
       const { line, train, date } = new pb.RunKey(first?.run ?? {});
       const reference = formatOrderReference({ line, train, date, orderId: key });
+      const why = isTooOld
+        ? `, because one order service did not respond and another is too old for ${featureOf(body)}`
+        : '';
       throw new RailkvError(
         'UNKNOWN',
-        `order ${reference} may or may not have been placed: read the order, or place it again with the same key`,
+        `order ${reference} may or may not have been placed${why}: read the order, or place it again with the same key`,
         { metadata: { requestId: key, reference }, cause: error },
       );
     }

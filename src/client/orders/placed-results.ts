@@ -45,20 +45,8 @@ const bookingFrom = ({
   ...(brokenAt && { broken: { reference: brokenAt, free: [...free] } }),
 });
 
-export const changeQuoteFrom = ({
-  paid,
-  price,
-  fee,
-  toPay,
-  back,
-  currency,
-  waiver,
-}: pb.ChangeQuote): ChangeQuote => ({
-  paid,
-  price,
-  fee,
-  toPay,
-  back,
-  currency,
-  ...(waiver && { waiver: waiver as NonNullable<ChangeQuote['waiver']> }),
-});
+export function changeQuoteFrom(quote: pb.ChangeQuote): ChangeQuote {
+  const { paid, price, fee, toPay, back, currency } = quote;
+  const waiver = quote.waiver as ChangeQuote['waiver'] | '';
+  return { paid, price, fee, toPay, back, currency, ...(waiver && { waiver }) };
+}
