@@ -1,5 +1,5 @@
 /** Tests bookings whose trains or tickets change between two of the buyer's steps. */
-import { describe, expect } from 'vitest';
+import { describe, expect, vi } from 'vitest';
 import { change, FARE, refusalOf, ride, runOf, scene } from './booking-office.js';
 
 const passengers = ['ann'];
@@ -89,7 +89,61 @@ describe('an unpaid change', () => {
   );
 });
 
+describe('of two simultaneous changes at different service processes', () => {
+  const earlier = ride('D1', 2, 3);
+  for (const [title, first, leg, second] of [
+    ['that both cost more', ride('G5', 0, 2), 0, ride('G3', 0, 2)],
+    ['of which one costs more', ride('G5', 0, 2), 0, ride('G3', 1, 2)],
+    ['to legs that do not connect', ride('G5', 1, 2), 1, earlier],
+  ] as const)
+    scene(
+      `${title}, one is refused`,
+      async (office) => {
+        const other = await office.beside();
+        const { order, booking } = await office.paid(
+          office.orders.placeItinerary({ legs: [ride('G1', 1, 2), ride('D3', 2, 3)], passengers }),
+        );
+        const results = await Promise.allSettled([
+          change(office, order.reference, first),
+          change(other, booking!.orders[leg]!.reference, second),
+        ]);
+        expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+        expect((await office.free('G3', 'G5', 'D1')).sort()).toEqual([4, 5, 5]);
+      },
+      'unpaidOrders: 2',
+    );
+
+  scene('the one that stalls before its hold can no longer take seats', async (office) => {
+    const other = await office.beside();
+    const { reference } = (await office.paid(office.orders.place({ ...ride('G1', 0, 1), passengers }))).order;
+    const { ledger } = office.services.railkv;
+    vi.spyOn(ledger, 'hold').mockImplementationOnce(async (request) => {
+      await change(other, reference, ride('G3', 0, 1));
+      return await ledger.hold(request);
+    });
+    expect(await refusalOf(change(office, reference, ride('D1', 0, 2)))).toMatchObject({
+      reason: 'ABANDONED',
+    });
+    expect(await office.free('G1', 'G3', 'D1')).toEqual([5, 4, 5]);
+  });
+});
+
 describe('an itinerary', () => {
+  for (const isBroken of [false, true])
+    scene(
+      `whose late leg was refunded free ${isBroken ? 'after the delay stays' : 'before the delay is not'} broken`,
+      async (office) => {
+        const { orders } = office;
+        const { order, booking } = await office.paid(orders.placeItinerary({ legs, passengers }));
+        if (isBroken) await office.delay('G1', 25);
+        await orders.refund(order.reference, { back: FARE });
+        await office.pass(1_000);
+        await office.delay('G1', 30);
+        const { waiver } = await orders.quoteRefund(booking!.orders[1]!.reference);
+        expect(waiver).toBe(isBroken ? 'connection' : undefined);
+      },
+    );
+
   for (const party of [['ann'], ['ann', 'bob']])
     scene(
       `of ${party.join(' and ')} is not broken for a passenger who gave up the late leg`,

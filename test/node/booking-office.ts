@@ -49,12 +49,20 @@ export const refusalOf = (call: Promise<unknown>): Promise<Record<string, string
 export const statesOf = ({ booking }: PlacedOrder): string[] =>
   booking?.orders.map(({ run, state }) => `${run.train} ${state}`) ?? [];
 
+function buyerOf(services: OrderServices): Promise<RailkvClient> {
+  const { cluster, clock } = services;
+  const env = { clock, random: cluster.random.fork(), log: silentLogger };
+  const options = { seeds: cluster.nodes.map(({ address }) => address), caller: ALICE.id };
+  return connectOver(new ServicesTransport(cluster, ALICE, () => services), env, options);
+}
+
 export class BookingOffice {
   private constructor(
     readonly services: OrderServices,
     /** The client of the buyer. */
     readonly railkv: RailkvClient,
     readonly operator: RailkvClient,
+    private readonly second: OrderServices,
   ) {}
 
   /** Runs a test in virtual time. Each train has five seats. */
@@ -81,15 +89,19 @@ export class BookingOffice {
       services.fares = { ...services.fares, pairs };
       services.rules = readRules(rules, 'rules.yaml');
       services.payments.start();
-      const env = { clock: services.clock, random: cluster.random.fork(), log: silentLogger };
-      const options = { seeds: cluster.nodes.map(({ address }) => address), caller: ALICE.id };
-      const railkv = await cluster.finish(
-        connectOver(new ServicesTransport(cluster, ALICE, () => services), env, options),
-      );
-      await cluster.finish(test(new BookingOffice(services, railkv, operator)), 3_600_000);
+      const railkv = await cluster.finish(buyerOf(services));
+      const second = await OrderServices.start(cluster, services);
+      await cluster.finish(test(new BookingOffice(services, railkv, operator, second)), 3_600_000);
     } finally {
       cluster.shutDown();
     }
+  }
+
+  /** The same buyer at a second service process. */
+  async beside(): Promise<BookingOffice> {
+    const { second, services } = this;
+    Object.assign(second, { fares: services.fares, rules: services.rules });
+    return new BookingOffice(second, await buyerOf(second), this.operator, services);
   }
 
   get orders(): RailkvClient['orders'] {

@@ -9,10 +9,11 @@ import { messageOf } from '../../client/tickets/ticket-results.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { CHANGES_MAX } from '../../sales/rules/booking-limits.js';
-import { faresOf, soldTickets, sum } from '../../sales/rules/refund-quote.js';
+import { soldTickets } from '../../sales/rules/refund-quote.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import { placedOrder } from '../order-message.js';
 import { type Breakage, Connections, type Leg, type Ride } from './connections.js';
+import { wantedBy } from './wanted-legs.js';
 
 /** The timeout for reading a linked order. It is short because the order's line may be unavailable. */
 const LINKED_READ_MS = 2_000;
@@ -20,7 +21,11 @@ const GONE: ReadonlySet<string> = new Set(['ORDER_NOT_FOUND', 'RUN_RETIRED']);
 /** A restore can lose the whole run of a linked order. */
 const LOST: ReadonlySet<string> = new Set(['RUN_NOT_FOUND', 'LINE_NOT_FOUND']);
 
-type BuyerCall = CallOptions & { readonly buyer: string };
+/** Whether the error shows that the store does not have the order. */
+export const isMissing = (error: unknown): boolean =>
+  error instanceof RailkvError && (GONE.has(error.reason) || LOST.has(error.reason));
+
+export type BuyerCall = CallOptions & { readonly buyer: string };
 
 /** The facts about an itinerary that affect the refund of one leg. */
 export interface Standing {
@@ -152,15 +157,6 @@ export class BookingReader {
     return Number.isFinite(arriveByMs) ? arriveByMs : 0;
   }
 
-  /** Returns those of the orders that are ticket changes which may still end their old tickets. It skips orders that cannot be read. */
-  async openChanges(references: readonly string[]): Promise<readonly Order[]> {
-    const orders = await Promise.all(references.map((reference) => this.#read(reference)));
-    return orders.flatMap((order) => {
-      const link = order && changedFrom(order);
-      return order && link && (order.state === 'held' || link.pending) ? [order] : [];
-    });
-  }
-
   /** Returns the order that was bought first, if it still exists, and the number of changes since then. */
   async origin(order: Order): Promise<{ readonly first: Order | undefined; readonly changes: number }> {
     this.#orders.set(order.reference, Promise.resolve(order));
@@ -175,8 +171,14 @@ export class BookingReader {
   async #itinerary(order: Order, passenger: string): Promise<ReadBooking | undefined> {
     if (order.waitUntilMs !== undefined) return undefined;
     const booking = await this.#booking(order, passenger);
+    this.checkAllRead();
+    return booking;
+  }
+
+  /** @throws RailkvError SERVER_BUSY if the read of a linked order has failed. */
+  checkAllRead(): void {
     const [missing] = this.#unanswered;
-    if (missing === undefined) return booking;
+    if (missing === undefined) return;
     throw new RailkvError(
       'SERVER_BUSY',
       `the linked order ${missing} cannot be read at the moment: try again`,
@@ -218,31 +220,6 @@ export class BookingReader {
     this.#orders.set(reference, read);
     return read;
   }
-}
-
-/** Omits the order of each leg that all of these passengers have given up, because its train no longer affects them. */
-const wantedBy = (party: readonly string[], legs: readonly Leg[]): readonly Leg[] =>
-  legs.map(({ order, returning }) => ({
-    order: order && party.every((passenger) => paidRefundFee(order, passenger)) ? undefined : order,
-    returning,
-  }));
-
-/**
- * Whether the passenger's ticket was certainly refunded with a fee, which shows that the itinerary was not broken then. A refund record
- * names no passengers, so it counts as free if it equals this fare plus the fares of any other refunded tickets.
- */
-function paidRefundFee(order: Order, passenger: string): boolean {
-  const refunded = order.tickets
-    .filter(({ state }) => state === 'refunded')
-    .map(({ passengerId }) => passengerId);
-  const amounts = order.money?.debts.map(({ amount }) => amount) ?? [];
-  const fare = sum(faresOf(order, [passenger]));
-  if (!refunded.includes(passenger) || fare === 0 || sum(amounts) >= sum(faresOf(order, refunded)))
-    return false;
-  const others = refunded.filter((id) => id !== passenger);
-  const inFull = new Set([fare]);
-  for (const other of faresOf(order, others)) for (const total of [...inFull]) inFull.add(total + other);
-  return !amounts.some((amount) => inFull.has(amount));
 }
 
 const leadPassenger = ({ tickets }: Order): string =>

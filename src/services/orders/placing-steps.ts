@@ -26,7 +26,7 @@ const OTHER_ORDERS_READ_MS = 2_000;
 const { KEY_USE_NEW, KEY_USE_OPEN, KEY_USE_SETTLED } = pb.KeyUse;
 
 export interface PlacingParts {
-  readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
+  readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
   readonly plans: RunPlans;
   readonly pricing: Pricing;
   readonly payments: ChecksPrices;

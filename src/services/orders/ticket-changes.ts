@@ -17,7 +17,8 @@ import { checkPayingPassengerStays } from '../../sales/rules/passenger-rules.js'
 import { quoteRefund, soldTickets, sum } from '../../sales/rules/refund-quote.js';
 import { BookingReader, changedFrom, changedTo } from './booking-reader.js';
 import type { SettleLinks } from './bookings.js';
-import { ordersOf, type Page } from './buyer-orders.js';
+import type { Page } from './buyer-orders.js';
+import { readChangeClaims } from './change-claims.js';
 import { rideOf } from './connections.js';
 import { holdMs, invalid, type OrderIntent } from './order-intent.js';
 import {
@@ -100,16 +101,12 @@ export class TicketChanges {
     const { payments, listed, clock, railkv } = steps.parts;
     const change = request.change ?? {};
     await payments.checkSalesOpen();
-    // The open changes are read before the old order, so that a change which completes meanwhile shows in one of the two reads.
-    const reader = new BookingReader(railkv.tickets, tariff.rules, clock.wallMs(), { ...call, buyer });
-    const open = await reader.openChanges(
-      ordersOf(await listed.newest(buyer, call))
-        .filter(({ end, reference }) => end === undefined && reference !== train.reference)
-        .map(({ reference }) => reference),
-    );
+    const booking = await this.#bookingOf(buyer, change, tariff, call);
+    // The open changes are read before the old order is priced, so that a change which completes meanwhile shows in one of the two reads.
+    const claims = await readChangeClaims(railkv, booking, train.reference, { ...call, buyer });
     const { old, intent, quote, terms } = await this.#price(buyer, change, train, tariff, call);
     if (old.orderId === intent.key) throw reused(old.reference);
-    for (const other of open) await checkIndependent(reader, other, old, intent);
+    for (const other of claims.open) checkIndependent(other, intent);
     checkQuoted(quote, change);
     const turn = await steps.admit(caller, buyer, intent, request);
     if (quote.toPay > 0) {
@@ -127,8 +124,19 @@ export class TicketChanges {
         call,
       );
     }
+    await claims.claim();
     await turn?.claim([intent.reference], call, old.reference);
     await steps.holdLinked(intent, buyer, terms, turn, call);
+  }
+
+  /** Returns the id of the order that was bought first. All legs of an itinerary have the same id. */
+  async #bookingOf(buyer: string, change: Change, { rules }: Tariff, call: CallOptions): Promise<string> {
+    const { railkv, clock } = this.steps.parts;
+    const old = await railkv.tickets.order(change.reference ?? '', { ...call, buyer, read: 'linearizable' });
+    const reader = new BookingReader(railkv.tickets, rules, clock.wallMs(), { ...call, buyer });
+    const { first = old } = await reader.origin(old);
+    reader.checkAllRead();
+    return first.orderId;
   }
 
   async #checkLimits(buyer: string, intent: OrderIntent, tariff: Tariff, call: CallOptions): Promise<Page> {
@@ -205,20 +213,11 @@ function changeable(old: Order, asked: readonly string[]): readonly string[] {
  * could leave two tickets for one leg, or legs that do not connect.
  * @throws RailkvError ORDER_LIMIT, or SERVER_BUSY if the open change is already paid.
  */
-async function checkIndependent(
-  reader: BookingReader,
-  open: Order,
-  old: Order,
-  { passengers }: OrderIntent,
-): Promise<void> {
+function checkIndependent(open: Order, { passengers }: OrderIntent): void {
   const { reference, tickets, state } = open;
   if (!tickets.some((ticket) => passengers.some(({ passengerId }) => passengerId === ticket.passengerId)))
     return;
-  // All legs of an itinerary have the same order id.
-  const bookingOf = async (order: Order): Promise<string | undefined> =>
-    (await reader.origin(order)).first?.orderId;
-  if ((await bookingOf(open)) !== (await bookingOf(old))) return;
-  if (state !== 'held')
+  if (state !== 'held' || payerLink(open) !== undefined)
     throw new RailkvError('SERVER_BUSY', `the earlier change ${reference} is being confirmed: try again`);
   throw new RailkvError(
     'ORDER_LIMIT',
