@@ -50,7 +50,12 @@ export class Bookings {
     const ways = returns(...rides) ? { legs: legs.slice(0, 1), returnLegs: legs.slice(1) } : { legs };
     const place = () =>
       unless(['SOLD_OUT'], site.railkv.orders.placeItinerary({ ...party, ...ways, timeoutMs: TIMEOUT_MS }));
-    const placed = (await this.#mayCrash(2, place)) ?? (random.chance(0.5) ? await place() : undefined);
+    const first = await this.#mayCrash(2, place);
+    // After a crash, the buyer reads the last leg. If that releases the leg, the command arrives once the payment is open.
+    const last = formatOrderReference({ ...legs.at(-1)!.offer.run, orderId: party.key });
+    const read = () => unless(['ORDER_NOT_FOUND'], site.railkv.orders.get(last, { buyer: party.buyer }));
+    const deliver = first === undefined ? await site.delayUnpaid(read) : undefined;
+    const placed = first ?? (random.chance(0.5) ? await place() : undefined);
     const booking = this.#add('leg', rides, legs, party);
     if (typeof placed === 'string') return diary.count('sold-out leg', party.key);
     if (placed === undefined) {
@@ -62,7 +67,7 @@ export class Bookings {
       if (typeof link === 'string') return;
     }
     const pay = async (): Promise<void> => {
-      await this.#pay(booking, passengers.card());
+      await this.#pay(booking, passengers.card(), deliver);
       const sold = booking.filter(({ soldMs }) => soldMs !== undefined);
       const isDisturbed = booking.some(({ journey }) => journey.missingCoach !== undefined);
       ensure(
@@ -217,7 +222,7 @@ export class Bookings {
   }
 
   /** Pays for a booking, and lets the webhook and the outbox do the rest. */
-  async #pay(booking: readonly Purchase[], card: string): Promise<void> {
+  async #pay(booking: readonly Purchase[], card: string, onOpen?: () => Promise<void>): Promise<void> {
     const { site, diary } = this.scene;
     const { reference, buyer } = booking[0]!;
     const link = await unless(
@@ -225,6 +230,7 @@ export class Bookings {
       site.railkv.orders.pay(reference, { buyer }),
     );
     if (typeof link === 'string') return;
+    await onOpen?.();
     for (const purchase of booking) purchase.isPaying = true;
     diary.note(`${reference} is paid with the card ${card}`);
     await this.#mayCrash(3, async () => {

@@ -253,6 +253,25 @@ export class Installation {
     return result;
   }
 
+  /**
+   * Makes a call, during which every `Unpaid` of the services times out.
+   * @returns a function that lets those commands arrive late
+   */
+  async delayUnpaid(call: () => Promise<unknown>): Promise<() => Promise<void>> {
+    const { ledger } = this.#running.railkv;
+    const send = ledger.unpaid.bind(ledger);
+    const delayed: Parameters<typeof send>[] = [];
+    ledger.unpaid = (...command) => {
+      delayed.push(command);
+      return Promise.reject(new RailkvError('DEADLINE_EXCEEDED', 'the command is delayed'));
+    };
+    await call();
+    ledger.unpaid = send;
+    return async () => {
+      for (const command of delayed) await this.railkv.ledger.unpaid(...command);
+    };
+  }
+
   #countCommands(railkv: RailkvClient): void {
     const { ledger } = railkv;
     for (const name of ['hold', 'paid', 'unpaid', 'transfer', 'linked'] as const) {
