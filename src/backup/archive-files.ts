@@ -11,8 +11,11 @@ import { mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import type { ListedOrder, RunDetail, RunKey } from '../client/index.js';
+import type { ArchivedShare, ListedOrder, RunDetail, RunKey } from '../client/index.js';
 import { describe } from '../env/describe.js';
+import { DAY_MS } from '../proto/dates.js';
+import { isSecondarySoldSince } from '../proto/order-links.js';
+import { STOP_TIME_S_MAX } from '../proto/run-limits.js';
 import { ARCHIVE_FORMAT } from '../proto/versions.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { formatBytes } from '../text/format.js';
@@ -32,6 +35,8 @@ export interface ArchiveWriter {
 
 /** Archiving stops before the next batch if less disk space than this is free. An archived order takes about 100 bytes. */
 const FREE_BYTES_MIN = 64 * 2 ** 20;
+/** How long after its date a run may still be on sale at its later stops, with a margin for delays and time zones. */
+const ON_SALE_MS_MAX = 1000 * STOP_TIME_S_MAX + 2 * DAY_MS;
 const FILE_NAME = /^(.*)\.([0-9a-f]{64})\.jsonl\.gz$/;
 
 /** Makes a name safe for any file system. Two names may give the same result, which is harmless because records name their run. */
@@ -180,33 +185,61 @@ export async function findArchived(
   { line, train, date, orderId }: RunKey & { readonly orderId: string },
 ): Promise<ArchivedOrder[]> {
   const found: ArchivedOrder[] = [];
-  for (const cluster of await namesIn(directory)) {
-    // Skip names that cannot be a cluster's folder, such as `lost+found` at the root of a file system, which only root can read.
-    if (cluster !== slugOf(cluster)) continue;
-    const folder = join(directory, cluster, slugOf(date));
-    for (const name of await namesIn(folder)) {
-      const [, slug, hash = ''] = FILE_NAME.exec(name) ?? [];
-      if (slug !== slugOf(line)) continue;
-      const file = join(folder, name);
-      await verify(file, hash, (record) => {
-        if (!('order' in record)) return;
-        const { order } = record;
+  for await (const { cluster, file, slug, hash } of filesIn(directory, (each) => each === slugOf(date)))
+    if (slug === slugOf(line))
+      await readOrders(file, hash, (order) => {
         if (order.orderId === orderId && order.run.train === train && order.run.line === line)
           found.push({ cluster, file, order });
-      }).catch((error: unknown) => {
-        throw error instanceof CommandFailed ? error : unreadable(file, error);
       });
-    }
-  }
   return found;
+}
+
+/**
+ * Finds the orders that were paid through a link since a time, and have kept some of the money. If a run was archived more than once,
+ * the smallest amount counts, because a refund is never undone.
+ * @throws the errors of `findArchived`
+ */
+export async function findArchivedShares(directory: string, sinceMs: number): Promise<ArchivedShare[]> {
+  const shares = new Map<string, ArchivedShare>();
+  for await (const { file, hash } of filesIn(
+    directory,
+    (date) => Date.parse(date) + ON_SALE_MS_MAX >= sinceMs,
+  ))
+    await readOrders(file, hash, (order) => {
+      const { reference, money } = order;
+      if (money?.payment === undefined || !isSecondarySoldSince(order, sinceMs)) return;
+      const { payment, paid, debts } = money;
+      const amount = debts.reduce((left, debt) => left - debt.amount, paid);
+      const name = `${payment} ${reference}`;
+      if (amount < (shares.get(name)?.amount ?? Infinity)) shares.set(name, { payment, reference, amount });
+    });
+  return [...shares.values()].filter(({ amount }) => amount > 0);
 }
 
 /** Whether the folder is the root of an archive that has at least one file. */
 export async function hasArchiveFiles(directory: string): Promise<boolean> {
-  for (const cluster of await namesIn(directory))
-    for (const date of cluster === slugOf(cluster) ? await namesIn(join(directory, cluster)) : [])
-      if ((await namesIn(join(directory, cluster, date))).some((name) => FILE_NAME.test(name))) return true;
-  return false;
+  return (await filesIn(directory, () => true).next()).done !== true;
+}
+
+async function* filesIn(
+  directory: string,
+  isWanted: (date: string) => boolean,
+): AsyncGenerator<{ cluster: string; file: string; slug: string; hash: string }> {
+  // Skip names that cannot be a cluster's folder, such as `lost+found` at the root of a file system, which only root can read.
+  for (const cluster of (await namesIn(directory)).filter((name) => name === slugOf(name)))
+    for (const date of (await namesIn(join(directory, cluster))).filter(isWanted))
+      for (const name of await namesIn(join(directory, cluster, date))) {
+        const [, slug, hash = ''] = FILE_NAME.exec(name) ?? [];
+        if (slug !== undefined) yield { cluster, file: join(directory, cluster, date, name), slug, hash };
+      }
+}
+
+async function readOrders(file: string, hash: string, take: (order: ListedOrder) => void): Promise<void> {
+  await verify(file, hash, (record) => {
+    if ('order' in record) take(record.order);
+  }).catch((error: unknown) => {
+    throw error instanceof CommandFailed ? error : unreadable(file, error);
+  });
 }
 
 /** Lists a folder, which need not exist. */

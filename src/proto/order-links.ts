@@ -27,6 +27,17 @@ interface HasLinks<Link> {
 export const payerLink = <Link extends LinkAmounts>({ links }: HasLinks<Link>): Link | undefined =>
   links?.find(({ role, share }) => role === 'secondary' && share > 0);
 
+interface Sale extends HasLinks<LinkAmounts> {
+  readonly money?: { readonly state: string };
+  readonly changes?: readonly { readonly kind: string; readonly atMs: number }[];
+}
+
+/** Whether an order of the SDK was paid through a link at or after a time. */
+export const isSecondarySoldSince = (order: Sale, sinceMs: number): boolean =>
+  payerLink(order) !== undefined &&
+  order.money?.state === 'paid' &&
+  (order.changes?.find(({ kind }) => kind === 'sold')?.atMs ?? sinceMs) >= sinceMs;
+
 /** The price of the other legs, which the payment of a primary includes besides its own fares. */
 export const legShares = ({ links }: HasLinks<LinkAmounts>): number =>
   links?.reduce((sum, { role, share }) => (role === 'primary' ? sum + share : sum), 0) ?? 0;

@@ -87,6 +87,8 @@ export class Sale {
   readonly crashes = new CrashInjector();
   /** The service cannot reach the group of this line. */
   down: Line | undefined;
+  /** While this is true, the outbox tasks stay pending. */
+  isStopped = false;
   /** The buyer's name in the store. The payment service and the provider always know the first one. */
   buyer: string;
   #clusters = { own: 'main', formerly: [] as string[] };
@@ -209,6 +211,7 @@ export class Sale {
   }
 
   async work({ order }: OutboxTask): Promise<void> {
+    if (this.isStopped) throw new RailkvError('SERVER_BUSY', 'the service is stopped');
     await this.#service().settle({ order, buyer: this.name });
   }
 

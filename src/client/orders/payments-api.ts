@@ -60,6 +60,18 @@ export interface ReconcileOptions extends CallOptions {
    * without its last slash and the order id. If the option is absent, the payments of those differences are not refunded.
    */
   readonly archivedRuns?: readonly string[];
+  /** The orders in the former cluster's archive that were paid through a link since `lostSinceMs`. */
+  readonly archivedShares?: readonly ArchivedShare[];
+}
+
+/** The part of a payment that an archived leg, replacement or waitlist choice has kept. It is not refunded. */
+export interface ArchivedShare {
+  /** The provider's id of the payment. */
+  readonly payment: string;
+  /** The reference of the archived order. */
+  readonly reference: string;
+  /** The amount that the order received, less its refunds, in the currency's smallest unit. */
+  readonly amount: number;
 }
 
 /** One progress report of `payments.reconcile`. */
@@ -70,6 +82,8 @@ export interface ReconcileProgress {
   readonly differences: readonly PaymentDifference[];
   /** Present in the last report if a restore was waiting for reconciliation. `reconciled` is true if this call has completed it. */
   readonly restore?: { readonly from: string; readonly reconciled: boolean };
+  /** In the last report of a restored cluster, the time from which the restore may have lost sales, in milliseconds since the epoch. */
+  readonly lostSinceMs?: number;
 }
 
 /** A mismatch between a payment at the provider and its order. */

@@ -75,18 +75,27 @@ export class Payments implements PaymentsApi {
   }
 
   async *reconcile(options: ReconcileOptions = {}): AsyncGenerator<ReconcileProgress, void, undefined> {
-    const { sinceMs = 0, dryRun = false, onlyLook = false, formerGone = '', archivedRuns, ...call } = options;
+    const {
+      sinceMs = 0,
+      dryRun = false,
+      onlyLook = false,
+      formerGone = '',
+      archivedRuns,
+      archivedShares = [],
+      ...call
+    } = options;
     const archive = archivedRuns && { archiveChecked: true, archivedRuns: [...archivedRuns] };
     const responses = this.services.stream(
       PAYMENTS.reconcile,
-      { sinceMs, onlyLook: dryRun || onlyLook, formerGone, ...archive },
+      { sinceMs, onlyLook: dryRun || onlyLook, formerGone, ...archive, archivedShares: [...archivedShares] },
       { timeoutMs: RECONCILE_TIMEOUT_MS, ...call },
     );
-    for await (const { compared, differences, restoredFrom, restoreReconciled } of responses)
+    for await (const { compared, differences, restoredFrom, restoreReconciled, lostSinceMs } of responses)
       yield {
         compared,
         differences: differences.map(differenceFrom),
         ...(restoredFrom && { restore: { from: restoredFrom, reconciled: restoreReconciled } }),
+        ...(lostSinceMs && { lostSinceMs }),
       };
   }
 }

@@ -68,6 +68,7 @@ export function factoriesOf({
       const contacts = new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks));
       return new ProviderPayments({
         store: railkv,
+        allOrders: railkv,
         provider:
           all.find(({ name }) => name === provider) ?? fail(`the provider ${provider} has no settings`),
         others: all.filter(({ name }) => name !== provider),

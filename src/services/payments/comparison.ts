@@ -1,4 +1,5 @@
 /** The types with which reconciliation describes a pass, and the result for one payment. */
+import type { ArchivedShare } from '../../client/index.js';
 import type { OpenDifference } from './difference-book.js';
 import type { LostPeriod } from './takeover.js';
 
@@ -12,6 +13,13 @@ export interface Finding {
   readonly mayBeArchived?: boolean;
   /** True if the buyer of a lost order has no contact details. */
   readonly unreachable?: boolean;
+}
+
+export interface Difference extends Finding {
+  /** The reference of the payment's order, which may not exist in the store. */
+  readonly reference: string;
+  readonly buyer: string;
+  readonly payment: string;
 }
 
 export interface Comparison {
@@ -30,6 +38,8 @@ export interface Pass {
   readonly repairScope: 'nothing' | 'orders' | 'all';
   /** The runs (`line/train/date`) that the former cluster has archived. Undefined if its archive was not checked. */
   readonly archivedRuns?: ReadonlySet<string> | undefined;
+  /** The secondaries that the former cluster has archived, by payment. */
+  readonly archivedShares?: ReadonlyMap<string, readonly ArchivedShare[]>;
   /** The differences that were open when the pass began, by payment. */
   readonly open: ReadonlyMap<string, OpenDifference>;
   readonly lostPeriod: LostPeriod | undefined;

@@ -5,8 +5,10 @@
 import type { Order, OrderLink } from '../../client/index.js';
 import { tagOf } from '../../proto/order-tag.js';
 import { type Booking, findSecondary, linkTo } from './booking.js';
+import type { Pass } from './comparison.js';
 import { amountIn } from './differences.js';
 import { awaitsPrimary } from './link-settlement.js';
+import { describeOrphan, endOrphan, ORPHAN_ENDED } from './orphans.js';
 import type { Payments } from './payments.js';
 import type { ProviderPayment } from './provider.js';
 import { recordKeyOf } from './refund-keys.js';
@@ -22,11 +24,12 @@ export interface BrokenLink {
  * @param isLost Whether the store cannot have deleted an order with this payment and these refunds normally.
  */
 export async function brokenLinks(
-  { store, links }: Payments,
+  payments: Payments,
   { buyer, members, absent }: Booking,
   payment: ProviderPayment,
   isLost: (payment: ProviderPayment) => boolean,
 ): Promise<BrokenLink[]> {
+  const { store, links } = payments;
   const forwarded = ({ amount, reference }: OrderLink): string =>
     `${amountIn(payment, amount)} was forwarded to ${reference}`;
   const broken: BrokenLink[] = [];
@@ -55,10 +58,39 @@ export async function brokenLinks(
     for (const link of unpaidLinks(primary)) {
       const secondary = await findSecondary(store, primary, link, buyer);
       if (typeof secondary === 'object' && secondary.state === 'sold')
-        broken.push({ what: `${link.reference} is sold, but no money was forwarded to it` });
+        broken.push({
+          what: describeOrphan(secondary),
+          repair: { remedy: ORPHAN_ENDED, run: () => endOrphan(payments, secondary, buyer) },
+        });
     }
   }
   return broken;
+}
+
+const ARCHIVED_SALE = 'the archive shows a sale that the store has lost';
+
+/**
+ * Describes the archived secondaries of a payment that its orders do not account for. A pass that has not searched the archive repeats
+ * the findings of an earlier one.
+ */
+export function lostArchivedSales(
+  { members, absent }: Booking,
+  payment: ProviderPayment,
+  pass: Pass,
+): readonly string[] {
+  const shares = pass.archivedShares?.get(payment.id);
+  if (shares === undefined)
+    return pass.open.get(payment.id)?.what.filter((what) => what.startsWith(ARCHIVED_SALE)) ?? [];
+  const known = [
+    ...members.filter(({ order }) => order.money?.state === 'paid').map(({ order }) => order.reference),
+    ...absent.filter(({ absence }) => absence === 'archived').map(({ link }) => link.reference),
+  ];
+  return shares
+    .filter(({ reference }) => !known.includes(reference))
+    .map(
+      ({ reference, amount }) =>
+        `${ARCHIVED_SALE}: ${amountIn(payment, amount)} paid for ${reference}, so check that the buyer does not get that amount again`,
+    );
 }
 
 const unpaidLinks = ({ state, links = [] }: Order): OrderLink[] =>

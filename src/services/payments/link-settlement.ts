@@ -83,6 +83,13 @@ export class LinkSettlement {
     return this.store.ledger.linked(primary.reference, { reference, amount, missing: true }, { buyer });
   }
 
+  /** Repeats the lost transfer that paid for a secondary, however late it is. @returns false if the primary refuses it */
+  async repeatTransfer(secondary: Order, buyer: string): Promise<boolean> {
+    const payer = payerLink(secondary);
+    const primary = payer && (await this.#transfer(secondary, { ...payer, untilMs: 0 }, buyer));
+    return typeof primary === 'object' && Boolean(linkTo(primary, secondary)?.amount);
+  }
+
   async #followPrimary(secondary: Order, payer: OrderLink, buyer: string): Promise<Order> {
     const primary = await this.#decide(secondary, payer, buyer);
     const link = typeof primary === 'string' ? undefined : linkTo(primary, secondary);

@@ -13,7 +13,7 @@ import { AGREES, type Comparison, type Finding, type Pass } from './comparison.j
 import type { DifferenceBook } from './difference-book.js';
 import { amountIn, CHARGEBACK } from './differences.js';
 import type { PaymentProvider, ProviderPayment } from './provider.js';
-import { returnedBy } from './refund-coverage.js';
+import { returnedBy, totalOf } from './refund-coverage.js';
 import { failedRecords, isOfLoss, keyOfLoss } from './refund-keys.js';
 
 /** A finished order stays in the store for at least this long, whether or not it was paid (docs/orders.md). */
@@ -38,17 +38,13 @@ export class LostPayments {
   constructor(private readonly parts: LossParts) {}
 
   async compare(listed: ProviderPayment, pass: Pass): Promise<Comparison> {
-    const { provider, book, clock } = this.parts;
+    const { provider, book } = this.parts;
     const { id } = listed;
-    const lostAmount = pass.open.get(id)?.lostAmount;
     if (balanceOf(listed) > 0 && this.#isFee(listed, pass)) return AGREES;
     // The listing may be minutes old, so the refunds are read again before money moves.
     const payment = balanceOf(listed) > 0 ? { ...listed, ...(await provider.get(id)) } : listed;
     const balance = balanceOf(payment);
-    if (balance <= 0)
-      return lostAmount === undefined || pass.repairScope === 'nothing'
-        ? AGREES
-        : { findings: [await this.#notify(payment, lostAmount)] };
+    if (balance <= 0) return await this.#finish(payment, pass);
     const what = describeLoss(payment, balance);
     const closed = (await book.closed.get(id))?.what ?? [];
     if (payment.isDisputed && !closed.includes(CHARGEBACK))
@@ -67,22 +63,46 @@ export class LostPayments {
     if (pass.lostPeriod?.mayBeArchived(payment)) {
       if (pass.archivedRuns === undefined) {
         const doubt = `${what}, and the former cluster may have archived it: reconcile with --archive DIR or --no-archive`;
-        return stillOpen({ what: doubt, mayBeArchived: true }, [what]);
+        return stillOpen({ what: doubt, mayBeArchived: true }, [what], pass.open.get(id)?.lostAmount);
       }
       if (pass.archivedRuns.has(runOf(payment))) {
-        const closing = {
-          what: [what],
-          note: 'the run is archived',
-          by: 'reconciliation',
-          atMs: clock.wallMs(),
-        };
-        if (pass.repairScope !== 'nothing') await book.close(id, closing);
+        await this.#keepArchived(payment, balance, pass);
         return AGREES;
       }
     }
+    const amount = balance - totalOf(pass.archivedShares?.get(id) ?? []);
+    if (amount <= 0) {
+      const finished = await this.#finish(payment, pass);
+      await this.#keepArchived(payment, balance, pass);
+      return finished;
+    }
     if (pass.repairScope !== 'all')
-      return stillOpen({ what, remedy: 'the payment is refunded' }, [what], balance);
-    return await this.#refund(payment, balance, pass);
+      return stillOpen(
+        { what, remedy: `the payment is refunded${exceptFor(payment, balance - amount)}` },
+        [what],
+        amount,
+      );
+    return await this.#refund(payment, amount, pass);
+  }
+
+  /** Stores the notice of a refund that was interrupted, or that an operator has made. */
+  async #finish(payment: ProviderPayment, { open, repairScope }: Pass): Promise<Comparison> {
+    const amount = open.get(payment.id)?.lostAmount;
+    if (amount === undefined || repairScope === 'nothing' || returnedBy(payment) === 0) return AGREES;
+    return { findings: [await this.#notify(payment, amount, Math.max(0, balanceOf(payment)))] };
+  }
+
+  /** Records that this balance belongs to archived orders, so that a pass without the archive does not refund it. */
+  async #keepArchived(payment: ProviderPayment, balance: number, { repairScope }: Pass): Promise<void> {
+    const { book, clock } = this.parts;
+    if (repairScope === 'nothing') return;
+    const what = [describeLoss(payment, balance)];
+    await book.close(payment.id, {
+      what,
+      note: 'the run is archived',
+      by: 'reconciliation',
+      atMs: clock.wallMs(),
+    });
   }
 
   /** Whether the balance may be the fee of a refunded order that the store has deleted normally. */
@@ -103,29 +123,31 @@ export class LostPayments {
     return !hasRefund || lostPeriod.restore.reconciledMs === undefined || open.has(id);
   }
 
-  async #refund(payment: ProviderPayment, balance: number, { open }: Pass): Promise<Comparison> {
+  async #refund(payment: ProviderPayment, amount: number, pass: Pass): Promise<Comparison> {
     const { provider, book, clock } = this.parts;
     const { id, order, refunds } = payment;
-    const what = describeLoss(payment, balance);
-    const sinceMs = open.get(id)?.sinceMs ?? clock.wallMs();
+    const archived = balanceOf(payment) - amount;
+    const what = describeLoss(payment, balanceOf(payment));
+    const sinceMs = pass.open.get(id)?.sinceMs ?? clock.wallMs();
     await book.open.put(id, {
       reference: order.reference,
       buyer: order.buyer,
       what: [what],
       sinceMs,
-      lostAmount: balance,
+      lostAmount: amount,
     });
-    const { state, failure } = await provider.refund(id, balance, keyOfLoss(id, refunds.length));
+    const { state, failure } = await provider.refund(id, amount, keyOfLoss(id, refunds.length));
     if (state === 'failed') {
       const failed = `the refund failed: ${failure}`;
-      return stillOpen({ what: `${what}, and ${failed}` }, [what, failed], balance);
+      return stillOpen({ what: `${what}, and ${failed}` }, [what, failed], amount);
     }
-    const finding = await this.#notify(payment, balance);
+    const finding = await this.#notify(payment, amount, archived);
+    if (archived > 0) await this.#keepArchived(payment, archived, pass);
     await book.open.delete(id);
     return { findings: [finding] };
   }
 
-  async #notify(payment: ProviderPayment, amount: number): Promise<Finding> {
+  async #notify(payment: ProviderPayment, amount: number, archived: number): Promise<Finding> {
     const { notices, hasContact, clock } = this.parts;
     const { id, order, paid, currency } = payment;
     const { reference, buyer } = order;
@@ -133,10 +155,13 @@ export class LostPayments {
     const atMs = clock.wallMs();
     const notice = { reference, buyer, amount, currency: paid?.currency ?? currency, atMs, dueMs: atMs };
     await notices.put(id, { ...notice, ...(unreachable && { failure: NO_CONTACT }) });
-    const what = `${describeLoss(payment, amount)}: the payment was refunded`;
+    const what = `${describeLoss(payment, amount + archived)}: the payment was refunded${exceptFor(payment, archived)}`;
     return { what, mended: true, ...(unreachable && { unreachable }) };
   }
 }
+
+const exceptFor = (payment: ProviderPayment, archived: number): string =>
+  archived > 0 ? `, except for ${amountIn(payment, archived)} that paid for archived orders` : '';
 
 function describeLoss(payment: ProviderPayment, balance: number): string {
   const received = payment.paid?.amount ?? 0;

@@ -1,17 +1,19 @@
 /** The calls with which operators reconcile payments, and list and close the differences that remain. */
 
+import type { ArchivedShare, ListedOrder } from '../../client/index.js';
 import type { StoredRecords } from '../../client/kv/stored-records.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { NOTE_LENGTH_MAX } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
 import type { LossNotice } from '../loss-notices.js';
 import type { DifferenceBook } from './difference-book.js';
 import { CHARGEBACK } from './differences.js';
 import type { MoneyWatch } from './money-watch.js';
-import type { PaymentProvider } from './provider.js';
+import { type AllOrders, differenceOf, findOrphans, repairOrphans } from './orphans.js';
+import type { Payments } from './payments.js';
 import type { Reconciliation } from './reconciliation.js';
 import type { Takeover } from './takeover.js';
 
@@ -19,7 +21,8 @@ const LISTED = 100;
 const LISTED_MAX = 1_000;
 
 export interface OperatorParts {
-  readonly providers: readonly PaymentProvider[];
+  readonly payments: Payments;
+  readonly allOrders: AllOrders | undefined;
   readonly reconciliations: readonly Reconciliation[];
   readonly takeover: Takeover;
   readonly book: DifferenceBook;
@@ -38,30 +41,50 @@ export function checkNote(text: string | null | undefined, field: string): strin
   );
 }
 
+function byPayment(shares: readonly pb.ArchivedShare.$Properties[]): Map<string, ArchivedShare[]> {
+  const grouped = new Map<string, ArchivedShare[]>();
+  for (const share of shares.map((each) => new pb.ArchivedShare(each)))
+    grouped.set(share.payment, [...(grouped.get(share.payment) ?? []), share]);
+  return grouped;
+}
+
 export class OperatorCalls {
   constructor(private readonly parts: OperatorParts) {}
 
   async *reconcile(
     request: pb.ReconcileRequest.$Properties,
   ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
-    const { providers, reconciliations, takeover, watch } = this.parts;
+    const { payments, reconciliations, takeover, watch } = this.parts;
     const { onlyLook, formerGone, archiveChecked, archivedRuns } = request;
     const unreconciled = await takeover.unreconciled();
     const options = {
       sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, await this.#unsettledSinceMs())),
       repairScope: onlyLook ? 'nothing' : 'all',
       archivedRuns: archiveChecked ? new Set(archivedRuns) : undefined,
+      archivedShares: byPayment(request.archivedShares ?? []),
     } as const;
     let compared = 0;
     let isComplete = !onlyLook;
     try {
-      if (!onlyLook) await takeover.confirmGone(providers, formerGone ?? '');
+      if (!onlyLook) await takeover.confirmGone(payments.providers, formerGone ?? '');
+      // Orphans come first, because the refund of a lost transfer would otherwise be taken for a refund of the old tickets.
+      const first = await repairOrphans(
+        payments,
+        unreconciled ? await this.#orphans() : [],
+        onlyLook === true,
+      );
+      if (first.differences.length > 0) yield { compared, differences: [...first.differences], done: false };
       for (const reconciliation of reconciliations)
-        for await (const { payments, unread, differences } of reconciliation.run(options)) {
-          compared += payments;
+        for await (const { payments: count, unread, differences } of reconciliation.run(options)) {
+          compared += count;
           isComplete &&= unread === 0;
           yield { compared, differences: differences.map((each) => ({ ...each })), done: false };
         }
+      if (!onlyLook && first.undecided.length > 0) {
+        const { differences, undecided } = await repairOrphans(payments, first.undecided, false);
+        isComplete &&= undecided.length === 0;
+        yield { compared, differences: [...differences, ...undecided.map(differenceOf)], done: false };
+      }
     } catch (cause) {
       if (cause instanceof RailkvError) throw cause;
       const message = `the provider's payments could not be listed: ${describe(cause)}: check the credentials and their permissions`;
@@ -70,7 +93,20 @@ export class OperatorCalls {
     if (unreconciled && isComplete) await takeover.noteReconciled();
     await watch.refresh();
     const restore = unreconciled && { restoredFrom: unreconciled.from, restoreReconciled: isComplete };
-    yield { compared, differences: [], done: true, ...restore };
+    const lostPeriod = await takeover.lostPeriod();
+    yield {
+      compared,
+      differences: [],
+      done: true,
+      ...restore,
+      ...(lostPeriod && { lostSinceMs: Math.max(1, lostPeriod.sinceMs) }),
+    };
+  }
+
+  async #orphans(): Promise<readonly ListedOrder[]> {
+    const { payments, allOrders, takeover } = this.parts;
+    const lostPeriod = await takeover.lostPeriod();
+    return allOrders && lostPeriod ? await findOrphans(payments.store, allOrders, lostPeriod.sinceMs) : [];
   }
 
   /**

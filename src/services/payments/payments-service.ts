@@ -28,6 +28,7 @@ import type {
 import { DifferenceBook } from './difference-book.js';
 import { MoneyWatch } from './money-watch.js';
 import { checkNote, OperatorCalls } from './operator-calls.js';
+import type { AllOrders } from './orphans.js';
 import { isTransient, type PaymentStore } from './payment-store.js';
 import { noSuchPayment, type OrderLists, type PaymentClusters, Payments } from './payments.js';
 import { PeriodicReconciliation } from './periodic-reconciliation.js';
@@ -54,6 +55,8 @@ export interface PaymentParts {
   readonly clusters: PaymentClusters;
   /** Absent if the orders are held without the order service, so that their buyers have no lists. */
   readonly lists?: OrderLists;
+  /** Lists the orders of every run after a restore. Absent if the store has no linked orders. */
+  readonly allOrders?: AllOrders;
   /** If it is absent, only an operator can declare a former cluster gone. */
   readonly probeNode?: ProbeNode;
   /** Whether a buyer has an address for notifications. If it is absent, no buyer has. */
@@ -128,7 +131,13 @@ export class ProviderPayments
     });
     this.watch = new MoneyWatch(common.book, takeover, shares, env);
     const reconciliations = [...this.reconciliations.values()];
-    this.#operator = new OperatorCalls({ ...common, providers, reconciliations, watch: this.watch });
+    this.#operator = new OperatorCalls({
+      ...common,
+      payments,
+      allOrders: parts.allOrders,
+      reconciliations,
+      watch: this.watch,
+    });
   }
 
   priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined {

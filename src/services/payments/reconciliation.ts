@@ -5,7 +5,7 @@
 import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Booking } from './booking.js';
-import { AGREES, type Comparison, type Finding, type Pass } from './comparison.js';
+import { AGREES, type Comparison, type Difference, type Finding, type Pass } from './comparison.js';
 import {
   amountIn,
   CHARGEBACK,
@@ -15,7 +15,7 @@ import {
   recordedMoney,
   updatesFor,
 } from './differences.js';
-import { brokenLinks } from './link-comparison.js';
+import { brokenLinks, lostArchivedSales } from './link-comparison.js';
 import { type LossParts, LostPayments } from './lost-payments.js';
 import { isOrderGone, isRetired } from './payment-store.js';
 import { canBuy, type Payments } from './payments.js';
@@ -25,14 +25,7 @@ import { isOfLoss } from './refund-keys.js';
 import { type ReturnedTickets, returnedTickets } from './returned-tickets.js';
 import type { Takeover } from './takeover.js';
 
-export interface Difference extends Finding {
-  /** The reference of the payment's order, which may not exist in the store. */
-  readonly reference: string;
-  readonly buyer: string;
-  readonly payment: string;
-}
-
-export interface ReconcileOptions extends Pick<Pass, 'repairScope' | 'archivedRuns'> {
+export interface ReconcileOptions extends Pick<Pass, 'repairScope' | 'archivedRuns' | 'archivedShares'> {
   readonly sinceMs: number;
   /** Selects the payments to compare by their id. If it is absent, all payments are compared. */
   readonly only?: (payment: string) => boolean;
@@ -153,8 +146,16 @@ export class Reconciliation {
     const updated = news.length > 0 ? await unlessGone(payments.update(booking, payment)) : booking;
     // The first command on a run deletes its orders that ended long ago, so the update itself may have deleted this one.
     if (updated === undefined) return await this.#lost.compare(listed, pass);
-    const { findings, open } = await this.#compareLinks(updated, payment, pass);
+    const { findings, open } = await this.#compareArchive(updated, payment, pass);
     return { findings: [...updates, ...findings], ...(open && { open }) };
+  }
+
+  /** Leaves a booking to an operator if it lacks an archived sale, because a repair could refund a fare that a passenger has used. */
+  async #compareArchive(booking: Booking, payment: ProviderPayment, pass: Pass): Promise<Comparison> {
+    const lost = await this.#unlessClosed(payment, lostArchivedSales(booking, payment, pass));
+    if (lost.open === undefined) return await this.#compareLinks(booking, payment, pass);
+    const { open } = await this.#compareLinks(booking, payment, { ...pass, repairScope: 'nothing' });
+    return await this.#unlessClosed(payment, [...lost.open.what, ...(open?.what ?? [])]);
   }
 
   /** Repairs the links first, because they decide which order a refund belongs to. */

@@ -7,6 +7,7 @@ import { ALICE, OPERATOR, RestorableShop } from './testing/restorable-shop.js';
 import { termsOf } from './testing/terms.js';
 
 const RUN = 'jinghu/G1/2026-12-01';
+const LEG = 'coast/D1/2026-12-01/leg';
 /** Lost orders are refunded without a look at the archive only before this time. */
 const ARCHIVABLE_MS = Date.parse('2026-12-03');
 const NO_ARCHIVE = { archiveChecked: true };
@@ -66,6 +67,34 @@ describe('an order that a restore lost', () => {
     expect(await shop.reconcile({ archiveChecked: true, archivedRuns: [RUN] })).toEqual([]);
     expect(await shop.reconcile(NO_ARCHIVE)).toEqual([]);
     expect([await shop.returned(payment), await shop.faults()]).toEqual([0, []]);
+  });
+
+  it('is refunded only as far as its money has not bought an archived leg, also after a second restore', async () => {
+    const restore = shop.save();
+    const { payment } = await sold('first-leg', [500]);
+    await shop.clock.advance(ARCHIVABLE_MS - shop.clock.wallMs());
+    const archive = { archiveChecked: true, archivedShares: [{ payment, reference: LEG, amount: 200 }] };
+    await restore('second');
+    expect(await shop.reconcile(archive)).toMatchObject([{ mended: true }]);
+    expect(await unnotified()).toMatchObject([{ amount: 300 }]);
+    expect(await shop.reconcile(NO_ARCHIVE)).toEqual([]);
+    await restore('third');
+    for (const request of [archive, NO_ARCHIVE]) expect(await shop.reconcile(request)).toEqual([]);
+    expect([await shop.returned(payment), await shop.faults()]).toEqual([300, []]);
+  });
+
+  it('is left to an operator if it is an archived replacement of tickets that the snapshot has', async () => {
+    const { order, payment } = await sold('changed', [500]);
+    const restore = shop.save();
+    await shop.refund(order, 123);
+    await restore('second');
+    const archive = { archiveChecked: true, archivedShares: [{ payment, reference: LEG, amount: 377 }] };
+    for (const request of [archive, {}]) await shop.reconcile(request);
+    expect(await shop.faults()).toEqual(['payments-differ']);
+    await shop.service.closeDifference(OPERATOR, { payment, note: 'the passenger has travelled' });
+    expect(await shop.reconcile(archive)).toEqual([]);
+    await shop.settle();
+    expect(await shop.returned(payment)).toBe(123);
   });
 
   it('is still within reach of a short period when the archive is named in a second call', async () => {

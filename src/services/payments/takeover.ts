@@ -67,10 +67,14 @@ export class LostPeriod {
     return this.formerly.includes(cluster) && paid !== undefined && paid.atMs >= savedMs - SAVE_MS_MAX;
   }
 
-  /** Whether the former cluster lived long enough to archive the payment's run after the snapshot. */
+  /**
+   * Whether the former cluster lived long enough to archive an order of the payment after the snapshot. The time of the payment counts
+   * too, because its tickets may have been changed to an earlier train.
+   */
   mayBeArchived(payment: ProviderPayment): boolean {
     const dateMs = Date.parse(parseOrderReference(payment.order.reference)?.date ?? '');
-    return this.includes(payment) && dateMs + SEAL_AFTER_MS <= (this.restore.goneMs ?? this.nowMs);
+    const earliestMs = Math.min(dateMs, payment.paid?.atMs ?? dateMs);
+    return this.includes(payment) && earliestMs + SEAL_AFTER_MS <= (this.restore.goneMs ?? this.nowMs);
   }
 }
 

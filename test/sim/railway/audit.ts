@@ -230,7 +230,6 @@ async function unlistedOrder(
     if (['ORDER_NOT_FOUND', 'RUN_NOT_FOUND'].includes(reason)) return undefined;
     if (reason !== 'RUN_RETIRED') throw error;
   }
-  if (purchase.isLost) return undefined;
   const [archived] = await findArchived(archive, parseOrderReference(reference)!);
   if (archived === undefined) return undefined;
   purchase.isArchived = true;

@@ -142,11 +142,6 @@ export class Operator {
     if (this.#snapshot === undefined) return;
     const { directory, atMs } = this.#snapshot;
     diary.count('restore', `to ${new Date(atMs).toISOString()}`);
-    // Reconciliation looks in the archive only for the order that the bank knows, which is archived after its linked orders.
-    for (const purchase of this.passengers.purchases.filter(({ booking }) => !booking[0]?.isArchived)) {
-      delete purchase.isArchived;
-      delete purchase.archivedWith;
-    }
     for (const purchase of this.passengers.purchases.filter((each) => !each.isLost && !each.isArchived)) {
       const { reference, placedMs, soldMs = 0, returned } = purchase;
       const lostRefunds = new Set([...returned.values()].filter((returnedMs) => returnedMs > atMs));

@@ -1,7 +1,7 @@
 /** `railkv payments reconcile`: compares the provider's payments with the orders, and repairs the differences. */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { findArchived, hasArchiveFiles } from '../../../backup/archive-files.js';
+import { findArchived, findArchivedShares, hasArchiveFiles } from '../../../backup/archive-files.js';
 import {
   type PaymentDifference,
   parseOrderReference,
@@ -74,9 +74,9 @@ async function reconcile(
   invocation: Invocation,
 ): Promise<Result> {
   const sinceMs = last === undefined ? 0 : invocation.terminal.now() - parseDurationFlag(last);
-  const archivedRuns =
-    archive === false ? [] : archive && (await findArchivedRuns(archive, sinceMs, invocation));
-  const options = { sinceMs, ...(formerGone && { formerGone }), ...(archivedRuns && { archivedRuns }) };
+  const archived =
+    archive === false ? { archivedRuns: [] } : archive && (await searchArchive(archive, sinceMs, invocation));
+  const options = { sinceMs, ...(formerGone && { formerGone }), ...archived };
   if (onlyLook || yes === true || !invocation.terminal.inIsTty || invocation.json)
     return shown(await compare({ ...options, onlyLook }, invocation), onlyLook, invocation);
   const { differences, restore } = await compare({ ...options, onlyLook: true }, invocation);
@@ -91,15 +91,15 @@ async function reconcile(
   return shown(await compare({ ...options, onlyLook: false }, invocation), false, invocation);
 }
 
-/** Looks in the archive for the orders that the former cluster may have archived, and returns the runs of those that it finds. */
-async function findArchivedRuns(
+/** Looks in the archive for the orders that the former cluster may have archived since the snapshot. */
+async function searchArchive(
   directory: string,
   sinceMs: number,
   invocation: Invocation,
-): Promise<string[]> {
+): Promise<Pick<ReconcileOptions, 'archivedRuns' | 'archivedShares'>> {
   const next = 'pass the folder that railkv archive writes to, or --no-archive if nothing was archived';
   if (!existsSync(directory)) throw new UsageError(`the archive ${directory} does not exist`, next);
-  const { differences } = await compare({ sinceMs, onlyLook: true }, invocation);
+  const { differences, lostSinceMs } = await compare({ sinceMs, onlyLook: true }, invocation);
   const doubts = differences.filter(({ mayBeArchived }) => mayBeArchived);
   // A wrong folder, or the mount point of a missing disk, would make every archived order look lost.
   if (doubts.length > 0 && !(await hasArchiveFiles(directory)))
@@ -110,13 +110,15 @@ async function findArchivedRuns(
     const run = reference.slice(0, reference.lastIndexOf('/'));
     if (order && !runs.has(run) && (await findArchived(directory, order)).length > 0) runs.add(run);
   }
-  return [...runs];
+  const archivedShares = lostSinceMs === undefined ? [] : await findArchivedShares(directory, lostSinceMs);
+  return { archivedRuns: [...runs], archivedShares };
 }
 
 interface Found {
   readonly payments: number;
   readonly differences: readonly PaymentDifference[];
   readonly restore: ReconcileProgress['restore'];
+  readonly lostSinceMs: number | undefined;
 }
 
 async function compare(
@@ -133,7 +135,12 @@ async function compare(
     reportedMs = terminal.now();
     terminal.err(`reconcile: ${plural(last.compared, 'payment')} compared, ${differences.length} differ\n`);
   }
-  return { payments: last?.compared ?? 0, differences, restore: last?.restore };
+  return {
+    payments: last?.compared ?? 0,
+    differences,
+    restore: last?.restore,
+    lostSinceMs: last?.lostSinceMs,
+  };
 }
 
 function tableOf(differences: readonly PaymentDifference[], { colours }: Invocation): string {
