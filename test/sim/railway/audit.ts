@@ -43,8 +43,10 @@ export async function audit(
       const hasLeft = booking.some(
         (each) => isUnclear(each) && each.journey.plannedDepartureMs(each.from) < site.nowMs,
       );
+      // An operator also decides about the old ticket of a lost change whose new ticket is archived.
+      const isReplaced = booking.some((each) => each.isRewound) && linked.some((each) => each.isArchived && each.kind !== 'leg');
       ensure(
-        hasLeft,
+        hasLeft || isReplaced,
         'BankEqualsStore',
         `reconciliation reports ${JSON.stringify(differences)} for ${reference}`,
       );
