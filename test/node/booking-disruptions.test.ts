@@ -140,7 +140,7 @@ describe('an itinerary', () => {
         await office.pass(1_000);
         await office.delay('G1', 30);
         const { waiver } = await orders.quoteRefund(booking!.orders[1]!.reference);
-        expect(waiver).toBe(isBroken ? 'connection' : undefined);
+        expect(waiver).toBe(isBroken ? 'connection' : 'just-paid');
       },
     );
 

@@ -27820,6 +27820,9 @@ export namespace railkv {
             /** ReconcileRequest archivedRuns. */
             archivedRuns: string[];
 
+            /** ReconcileRequest archivedShares. */
+            archivedShares: railkv.v1.ArchivedShare[];
+
             /**
              * Creates a new ReconcileRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -27867,12 +27870,92 @@ export namespace railkv {
                 /** ReconcileRequest archivedRuns */
                 archivedRuns?: (string[]|null);
 
+                /** ReconcileRequest archivedShares */
+                archivedShares?: (railkv.v1.ArchivedShare.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ReconcileRequest. */
             type $Shape = railkv.v1.ReconcileRequest.$Properties;
+        }
+
+        /**
+         * Properties of an ArchivedShare.
+         * @deprecated Use railkv.v1.ArchivedShare.$Properties instead.
+         */
+        interface IArchivedShare extends railkv.v1.ArchivedShare.$Properties {
+        }
+
+        /** Represents an ArchivedShare. */
+        class ArchivedShare {
+
+            /**
+             * Constructs a new ArchivedShare.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ArchivedShare.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ArchivedShare payment. */
+            payment: string;
+
+            /** ArchivedShare reference. */
+            reference: string;
+
+            /** ArchivedShare amount. */
+            amount: number;
+
+            /**
+             * Creates a new ArchivedShare instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ArchivedShare instance
+             */
+            static create(properties: railkv.v1.ArchivedShare.$Shape): railkv.v1.ArchivedShare & railkv.v1.ArchivedShare.$Shape;
+            static create(properties?: railkv.v1.ArchivedShare.$Properties): railkv.v1.ArchivedShare;
+
+            /**
+             * Encodes the specified ArchivedShare message. Does not implicitly {@link railkv.v1.ArchivedShare.verify|verify} messages.
+             * @param message ArchivedShare message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ArchivedShare.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ArchivedShare message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ArchivedShare & railkv.v1.ArchivedShare.$Shape} ArchivedShare
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ArchivedShare & railkv.v1.ArchivedShare.$Shape;
+        }
+
+        namespace ArchivedShare {
+
+            /** Properties of an ArchivedShare. */
+            interface $Properties {
+
+                /** ArchivedShare payment */
+                payment?: (string|null);
+
+                /** ArchivedShare reference */
+                reference?: (string|null);
+
+                /** ArchivedShare amount */
+                amount?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ArchivedShare. */
+            type $Shape = railkv.v1.ArchivedShare.$Properties;
         }
 
         /**
@@ -27908,6 +27991,9 @@ export namespace railkv {
 
             /** ReconcileProgress restoreReconciled. */
             restoreReconciled: boolean;
+
+            /** ReconcileProgress lostSinceMs. */
+            lostSinceMs: number;
 
             /**
              * Creates a new ReconcileProgress instance using the specified properties.
@@ -27955,6 +28041,9 @@ export namespace railkv {
 
                 /** ReconcileProgress restoreReconciled */
                 restoreReconciled?: (boolean|null);
+
+                /** ReconcileProgress lostSinceMs */
+                lostSinceMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

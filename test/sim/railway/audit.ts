@@ -44,7 +44,9 @@ export async function audit(
         (each) => isUnclear(each) && each.journey.plannedDepartureMs(each.from) < site.nowMs,
       );
       // An operator also decides about the old ticket of a lost change whose new ticket is archived.
-      const isReplaced = booking.some((each) => each.isRewound) && linked.some((each) => each.isArchived && each.kind !== 'leg');
+      const isReplaced =
+        booking.some((each) => each.isRewound) &&
+        linked.some((each) => each.isArchived && each.kind !== 'leg');
       ensure(
         hasLeft || isReplaced,
         'BankEqualsStore',
