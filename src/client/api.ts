@@ -110,7 +110,8 @@ export interface RailkvClient {
 /** Searches and publishes trains, and sells tickets without a payment. A run is one train on one date of origin. */
 export interface TicketsApi {
   /**
-   * Finds the trains between two stations on a date, on every line that serves both stations.
+   * Finds the trains between two stations on a date, on every line that serves both stations. A stale search that finds trains
+   * may miss a line that another client has registered within the last 5 s.
    * @throws RailkvError STATION_NOT_FOUND, or the first line's error if no line responded.
    */
   search(request: SearchRequest): Promise<SearchResult>;

@@ -48,20 +48,28 @@ export class Reads {
     method: Method<Q, DQ, R, DR>,
     request: (read: GroupRead) => Q,
   ): Promise<Answered<DR>> {
-    const { queries } = this.context;
-    return this.through(key, level, deadline, async (address, read, attempt) => {
-      const response = await queries.ask(address, method, request(read), attempt);
+    const { queries, directory: { proximity } } = this.context;
+    const send = async (address: string, read: GroupRead, attempt: Attempt): Promise<DR> => {
+      const asked = queries.ask(address, method, request(read), attempt);
+      // A linearizable read also waits for other nodes, so its duration is not the distance of this node.
+      const response = await (level === 'linearizable' ? asked : proximity.measure(method.path, address, asked));
       if (response.asOf?.queryStream) queries.hasStream(address);
+      proximity.noteAge(address, response.asOf?.ageMs ?? 0);
       return response;
-    });
+    };
+    return this.through(key, level, deadline, send, method.path);
   }
 
-  /** Like `at`, for a caller that sends each attempt itself. */
+  /**
+   * Like `at`, for a caller that sends each attempt itself.
+   * @param path The method whose round trips decide which replicas are near. Without it, all replicas are used.
+   */
   async through<DR extends WithAsOf>(
     key: Uint8Array,
     level: ReadLevel,
     deadline: Deadline,
     send: (address: string, read: GroupRead, attempt: Attempt) => Promise<DR>,
+    path?: string,
   ): Promise<Answered<DR>> {
     let attempts = 0;
     const answered = await callWithRetries<Answered<DR>>(this.context, deadline, {
@@ -71,7 +79,7 @@ export class Reads {
         const { route } = located;
         const effectiveLevel =
           level === 'session' && this.session.predatesSeenSplit(route) ? 'linearizable' : level;
-        const address = this.#replica(located, effectiveLevel, attempts > 0, tried);
+        const address = this.#replica(located, effectiveLevel, attempts > 0, tried, path);
         attempts += 1;
         const { group, epoch } = route;
         const index = effectiveLevel === 'session' ? this.session.seen(group) : 0;
@@ -90,21 +98,22 @@ export class Reads {
   }
 
   /**
-   * Chooses a replica round-robin. A linearizable read goes to the leader first, because it is cheapest there. The retry of a session
-   * read also goes to the leader, because a follower may have been too far behind.
+   * Chooses among the nearest replicas round-robin. A linearizable read goes to the leader first, because it is cheapest there. The
+   * retry of a session read also goes to the leader, because a follower may have been too far behind.
    */
   #replica(
     { route, addresses }: Located,
     level: ReadLevel,
     isRetry: boolean,
     tried: ReadonlySet<string>,
+    path: string | undefined,
   ): string {
     const { directory, leaders } = this.context;
     const leaderFirst = level === 'linearizable' || (level === 'session' && isRetry);
     const leader = leaderFirst ? leaders.addressOf(route.group) : undefined;
     const known = leader !== undefined && !directory.isUnavailable(leader);
     const ordered = known ? [leader, ...addresses.filter((address) => address !== leader)] : addresses;
-    const address = directory.pick(ordered, tried, known);
+    const address = directory.pick(known || path === undefined ? ordered : directory.nearest(path, ordered, tried), tried, known);
     if (address === undefined)
       throw new RailkvError('UNREACHABLE', `group ${route.group} has no replica with a known address`);
     return address;

@@ -150,7 +150,8 @@ export class ServiceCalls {
     unsupported: Set<string>,
   ): Promise<DR> {
     try {
-      const response = await this.#call(address, method, request, attempt);
+      const sent = this.#call(address, method, request, attempt);
+      const response = await this.context.directory.proximity.measure(method.path, address, sent);
       this.#directory.markResponded(address);
       return response;
     } catch (error) {

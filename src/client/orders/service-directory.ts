@@ -1,7 +1,8 @@
 /**
  * Tracks the addresses of the processes that run the order, payment and notification services. Nodes report these addresses, so no
- * address needs to be configured. Calls are distributed round-robin, and the list is refreshed while calls are made, so a new process
- * gets its share within seconds. A process that fails is avoided with exponential backoff, unless all others fail too.
+ * address needs to be configured. Calls are distributed round-robin over the nearest processes, and the list is refreshed while calls
+ * are made, so a new process gets its share within seconds. A process that fails is avoided with exponential backoff, unless all
+ * others fail too.
  */
 import { RailkvError } from '../../proto/errors.js';
 import { PLACEMENT } from '../../proto/services.js';
@@ -71,7 +72,7 @@ export class ServiceDirectory {
     else if (env.clock.monotonicMs() >= this.#refreshDueMs) this.#refreshInBackground();
     const untried = this.untried(path, tried);
     const good = untried.filter((address) => !this.#isAvoided(address));
-    const best = good.length > 0 ? good : untried.filter(isPromising);
+    const best = good.length > 0 ? directory.proximity.nearest(path, good) : untried.filter(isPromising);
     const others = (): string[] => this.#addresses.filter((each) => !rejectedBy.has(each));
     const address =
       best.length > 0 ? best[this.#nextTurn(path) % best.length] : directory.pick(others(), tried);

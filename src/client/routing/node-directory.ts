@@ -3,6 +3,7 @@
  * application configured them.
  */
 import { fail } from '../../env/invariant.js';
+import { Proximity } from './proximity.js';
 import type { LeaderHint } from '../../proto/leader-hint.js';
 import type { ClientEnv } from '../options.js';
 
@@ -18,6 +19,8 @@ export interface KnownNode {
 }
 
 export class NodeDirectory {
+  /** The measured distances of nodes and service processes. */
+  readonly proximity: Proximity;
   readonly #addresses = new Map<string, string>();
   /** When each address last failed to respond, in monotonic milliseconds. */
   readonly #failedAtMs = new Map<string, number>();
@@ -32,6 +35,7 @@ export class NodeDirectory {
     /** Sends a request to a node, and marks the node as available or unavailable. */
     private readonly probe: (address: string) => Promise<unknown>,
   ) {
+    this.proximity = new Proximity(env.clock);
     // Clients that start together should not all begin with the same node.
     this.#turn = Math.floor(env.random.next() * 1_024);
   }
@@ -131,6 +135,17 @@ export class NodeDirectory {
     const ordered = inOrder ? candidates : rotated(candidates, this.#nextTurn());
     const fresh = ordered.filter((address) => !tried.has(address));
     return fresh.find((address) => !this.isUnavailable(address)) ?? fresh[0] ?? ordered[0];
+  }
+
+  /**
+   * Narrows the candidates for `pick` to the nearest of the untried, available ones. If distance makes no difference among those, it
+   * returns all candidates.
+   * @param path The path of the method to be called.
+   */
+  nearest(path: string, candidates: readonly string[], tried: ReadonlySet<string>): readonly string[] {
+    const usable = candidates.filter((address) => !tried.has(address) && !this.isUnavailable(address));
+    const near = this.proximity.nearest(path, usable);
+    return near.length === usable.length ? candidates : near;
   }
 
   /**

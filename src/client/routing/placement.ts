@@ -37,8 +37,14 @@ export class Placement {
 
   constructor(private readonly context: ClientContext) {}
 
+  /** The newest revision of group 0 that this client has written. */
+  get revisionWritten(): number {
+    return this.#revisionSeen;
+  }
+
   /**
-   * Reads from any node, with retries.
+   * Reads from any node, with retries. Stations are first looked up at the nearest replica of group 0, because a buyer waits for
+   * them. Other reads use the nodes in turn, so that a node with outdated routes cannot mislead the client for long.
    * @param among Uses only these addresses while any of them is available. An empty list allows every node.
    * @param revision The minimum revision of group 0 that the response must reflect.
    */
@@ -50,14 +56,18 @@ export class Placement {
     revision = 0,
   ): Promise<DR> {
     const { directory, queries } = this.context;
+    const { path } = method;
+    const isLookup = path === PLACEMENT.findStations.path;
     return callWithRetries<DR>(this.context, deadline, {
       attemptTimeoutMs: READ_ATTEMPT_MS,
       choose: async (tried) => {
-        const address = directory.pickAmong(among, tried);
+        const first = isLookup && tried.size === 0 ? directory.nearest(path, directory.placementNodes(), tried) : among;
+        const address = directory.pickAmong(first, tried);
         return {
           address,
           send: async (attempt) => {
-            const response = await queries.ask(address, method, request, attempt);
+            const asked = queries.ask(address, method, request, attempt);
+ const response = await (isLookup ? directory.proximity.measure(path, address, asked) : asked);
             this.#checkRevision(response.revision, revision);
             return response;
           },

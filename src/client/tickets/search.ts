@@ -4,6 +4,8 @@
  * city, but only for trains that do not stop at an exact match.
  */
 import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { type Lookup, StationCache } from './station-cache.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { SUGGESTIONS_MAX } from '../../proto/station-names.js';
@@ -38,23 +40,39 @@ interface LineQuery {
 }
 
 export class Search {
+  readonly #cache: StationCache;
+
   constructor(
     private readonly context: ClientContext,
     private readonly placement: Placement,
     private readonly reads: Reads,
-  ) {}
+  ) {
+    this.#cache = new StationCache(context.env.clock);
+  }
 
+  /** Only a stale search uses cached stations. If it finds no train, it looks them up after all, because the line may be new. */
   async run(request: SearchRequest): Promise<SearchResult> {
     const deadline = this.context.readDeadline(request);
     const level = request.read ?? 'stale';
     const { wider = false } = request;
-    const found = await this.stations([...new Set([request.from, request.to])], deadline, level, wider);
+    const names = [...new Set([request.from, request.to])];
+    const cached = level === 'stale' ? this.#cache.get(names, wider, this.placement.revisionWritten) : undefined;
+    const result = cached && (await this.#between(cached.found, request, level, deadline));
+    // A line that did not respond may have used up the deadline, and explains the lack of trains.
+    if (result !== undefined && result.offers.length + result.unanswered.length > 0) return result;
+    const lookup = await this.#lookUp(names, deadline, level, wider);
+    this.#cache.put(names, wider, lookup);
+    if (result !== undefined && lookup.revision === cached?.revision) return result;
+    return await this.#between(lookup.found, request, level, deadline);
+  }
+
+  async #between(found: readonly StationLines[], request: SearchRequest, level: ReadLevel, deadline: Deadline): Promise<SearchResult> {
     const [from, to] = [matchStations(found, request.from), matchStations(found, request.to)];
     const queries = queriesFor(request, from.known, to.known);
     const asked = await Promise.allSettled(queries.map((query) => this.#line(query, level, deadline)));
     deadline.throwIfEnded();
     const result = merge(queries, asked);
-    if (!wider) return result;
+    if (!request.wider) return result;
     const notSearched = [...from.tooMany, ...to.tooMany];
     return {
       ...result,
@@ -70,9 +88,16 @@ export class Search {
     level: ReadLevel = 'stale',
     wider = false,
   ): Promise<readonly StationLines[]> {
-    const request = { stations: [...asked], level: LEVELS[level], wider };
-    const response = await this.placement.read(PLACEMENT.findStations, request, deadline);
-    return response.stations.map(stationLinesFrom);
+    return (await this.#lookUp(asked, deadline, level, wider)).found;
+  }
+
+  #lookUp(asked: readonly string[], deadline: Deadline, level: ReadLevel, wider: boolean): Promise<Lookup> {
+    return this.#findStations({ stations: [...asked], level: LEVELS[level], wider }, deadline);
+  }
+
+  async #findStations(request: pb.FindStationsRequest.$Properties, deadline: Deadline): Promise<Lookup> {
+    const { stations, revision } = await this.placement.read(PLACEMENT.findStations, request, deadline);
+    return { found: stations.map(stationLinesFrom), revision };
   }
 
   /**
@@ -83,8 +108,7 @@ export class Search {
     if (!Number.isInteger(limit) || limit < 1 || limit > SUGGESTIONS_MAX)
       throw new RailkvError('INVALID_REQUEST', `the limit ${limit} is invalid: use 1 to ${SUGGESTIONS_MAX}`);
     const request = { stations: [text], level: LEVELS.stale, wider: true, suggestions: limit };
-    const response = await this.placement.read(PLACEMENT.findStations, request, deadline);
-    const found = response.stations.map(stationLinesFrom);
+    const { found } = await this.#findStations(request, deadline);
     return found.flatMap(({ station, near }) => (station ? [station] : near)).slice(0, limit);
   }
 
