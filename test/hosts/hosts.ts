@@ -53,7 +53,7 @@ export function bind(from: string, to: string): void {
 }
 
 const enter = (host: Host): string[] => (host === 'admin' ? [] : [`--net=/run/netns/${host}`]);
-const ip = (options: readonly string[], commands: string): unknown =>
+export const ip = (options: readonly string[], commands: string): unknown =>
   execFileSync('ip', [...options, '-batch', '-'], { input: `${commands}\n` });
 
 /** @param folder The folder for the hosts' files and logs. */
@@ -70,7 +70,11 @@ export async function createHosts(folder: string, older: string | undefined): Pr
   }
   writeFileSync(`${LAB}/node`, '');
   bind(process.execPath, `${LAB}/node`);
-  ip([], `link set lo up\nlink add name switch up type bridge\naddress add ${ipOf('admin')}/24 dev switch`);
+  // A bridge without a hardware address of its own borrows a port's, which changes when a case moves that port.
+  ip(
+    [],
+    `link set lo up\nlink add name switch address 02:00:00:00:00:21 up type bridge\naddress add ${ipOf('admin')}/24 dev switch`,
+  );
   for (const host of HOSTS) {
     wipe(host);
     if (host === 'admin') continue;

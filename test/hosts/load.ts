@@ -69,7 +69,7 @@ export async function askGateway(host: Host, path: string, options: RequestOptio
   return { status: response.statusCode ?? 0, headers: response.headers, body: await text(response) };
 }
 
-async function payAtBank(url: string): Promise<void> {
+export async function payAtBank(url: string): Promise<void> {
   if (!url.startsWith(`${BANK}/`)) throw new Error(`${url} is not a page of the sandbox bank`);
   const response = await fetch(url, {
     method: 'POST',

@@ -15,6 +15,7 @@ import { DEPLOY, OLDER_CLIENTS, PROCEDURE_CASES } from './procedure-cases.js';
 import { ISOLATED, missingRequirement, PATH } from './requirements.js';
 import { ROTATION_CASES } from './rotation-cases.js';
 import { awaitHealth } from './site.js';
+import { THREE_SITES } from './three-sites.js';
 import { type Case, type Session, Trial } from './trial.js';
 
 interface Options {
@@ -27,6 +28,7 @@ interface Options {
 const CASES: readonly Case[] = [
   DEPLOY,
   ...NETWORK_CASES,
+  THREE_SITES,
   OLDER_CLIENTS,
   ...ROTATION_CASES,
   ...PROCEDURE_CASES,

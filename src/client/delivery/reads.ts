@@ -48,11 +48,16 @@ export class Reads {
     method: Method<Q, DQ, R, DR>,
     request: (read: GroupRead) => Q,
   ): Promise<Answered<DR>> {
-    const { queries, directory: { proximity } } = this.context;
+    const {
+      queries,
+      directory: { proximity },
+    } = this.context;
     const send = async (address: string, read: GroupRead, attempt: Attempt): Promise<DR> => {
       const asked = queries.ask(address, method, request(read), attempt);
       // A linearizable read also waits for other nodes, so its duration is not the distance of this node.
-      const response = await (level === 'linearizable' ? asked : proximity.measure(method.path, address, asked));
+      const response = await (level === 'linearizable'
+        ? asked
+        : proximity.measure(method.path, address, asked));
       if (response.asOf?.queryStream) queries.hasStream(address);
       proximity.noteAge(address, response.asOf?.ageMs ?? 0);
       return response;
@@ -113,7 +118,11 @@ export class Reads {
     const leader = leaderFirst ? leaders.addressOf(route.group) : undefined;
     const known = leader !== undefined && !directory.isUnavailable(leader);
     const ordered = known ? [leader, ...addresses.filter((address) => address !== leader)] : addresses;
-    const address = directory.pick(known || path === undefined ? ordered : directory.nearest(path, ordered, tried), tried, known);
+    const address = directory.pick(
+      known || path === undefined ? ordered : directory.nearest(path, ordered, tried),
+      tried,
+      known,
+    );
     if (address === undefined)
       throw new RailkvError('UNREACHABLE', `group ${route.group} has no replica with a known address`);
     return address;

@@ -3,9 +3,9 @@
  * application configured them.
  */
 import { fail } from '../../env/invariant.js';
-import { Proximity } from './proximity.js';
 import type { LeaderHint } from '../../proto/leader-hint.js';
 import type { ClientEnv } from '../options.js';
+import { Proximity } from './proximity.js';
 
 /** How long an unreachable address is avoided in any case. A node is then avoided until it has responded to a probe. */
 const UNAVAILABLE_MS = 1_000;

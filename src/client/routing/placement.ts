@@ -61,13 +61,14 @@ export class Placement {
     return callWithRetries<DR>(this.context, deadline, {
       attemptTimeoutMs: READ_ATTEMPT_MS,
       choose: async (tried) => {
-        const first = isLookup && tried.size === 0 ? directory.nearest(path, directory.placementNodes(), tried) : among;
+        const first =
+          isLookup && tried.size === 0 ? directory.nearest(path, directory.placementNodes(), tried) : among;
         const address = directory.pickAmong(first, tried);
         return {
           address,
           send: async (attempt) => {
             const asked = queries.ask(address, method, request, attempt);
- const response = await (isLookup ? directory.proximity.measure(path, address, asked) : asked);
+            const response = await (isLookup ? directory.proximity.measure(path, address, asked) : asked);
             this.#checkRevision(response.revision, revision);
             return response;
           },

@@ -7,7 +7,10 @@ let nowMs: number;
 let proximity: Proximity;
 
 /** Makes calls round-robin over the nearest addresses, and returns how many each one got. */
-async function call(count: number, tripsMs: Readonly<Record<string, number>>): Promise<Record<string, number>> {
+async function call(
+  count: number,
+  tripsMs: Readonly<Record<string, number>>,
+): Promise<Record<string, number>> {
   const counts: Record<string, number> = {};
   for (let turn = 0; turn < count; turn += 1) {
     const near = proximity.nearest('get', Object.keys(tripsMs));

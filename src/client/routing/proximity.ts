@@ -83,7 +83,8 @@ export class Proximity {
     let idlest: { readonly address: string; readonly trips: RoundTrips } | undefined;
     for (const address of usable) {
       const trips = stats.trips.get(address);
-      if (trips === undefined || trips.samples < SAMPLES_MIN || trips.distanceMs <= limitMs) near.push(address);
+      if (trips === undefined || trips.samples < SAMPLES_MIN || trips.distanceMs <= limitMs)
+        near.push(address);
       else if (idlest === undefined || trips.usedAtMs < idlest.trips.usedAtMs) idlest = { address, trips };
     }
     if (idlest === undefined) return near;

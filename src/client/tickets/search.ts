@@ -5,7 +5,6 @@
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { type Lookup, StationCache } from './station-cache.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { SUGGESTIONS_MAX } from '../../proto/station-names.js';
@@ -22,6 +21,7 @@ import type {
   StationLines,
   UnansweredLine,
 } from '../types/ticket-types.js';
+import { type Lookup, StationCache } from './station-cache.js';
 import { offerFrom, stationLinesFrom } from './ticket-results.js';
 
 /**
@@ -56,7 +56,8 @@ export class Search {
     const level = request.read ?? 'stale';
     const { wider = false } = request;
     const names = [...new Set([request.from, request.to])];
-    const cached = level === 'stale' ? this.#cache.get(names, wider, this.placement.revisionWritten) : undefined;
+    const cached =
+      level === 'stale' ? this.#cache.get(names, wider, this.placement.revisionWritten) : undefined;
     const result = cached && (await this.#between(cached.found, request, level, deadline));
     // A line that did not respond may have used up the deadline, and explains the lack of trains.
     if (result !== undefined && result.offers.length + result.unanswered.length > 0) return result;
@@ -66,7 +67,12 @@ export class Search {
     return await this.#between(lookup.found, request, level, deadline);
   }
 
-  async #between(found: readonly StationLines[], request: SearchRequest, level: ReadLevel, deadline: Deadline): Promise<SearchResult> {
+  async #between(
+    found: readonly StationLines[],
+    request: SearchRequest,
+    level: ReadLevel,
+    deadline: Deadline,
+  ): Promise<SearchResult> {
     const [from, to] = [matchStations(found, request.from), matchStations(found, request.to)];
     const queries = queriesFor(request, from.known, to.known);
     const asked = await Promise.allSettled(queries.map((query) => this.#line(query, level, deadline)));

@@ -13,7 +13,9 @@ async function afterRegistration() {
   cluster.addLine('new', 3);
   cluster.answer(PLACEMENT.findStations, ({ stations }) => ({
     revision: lines.length,
-    stations: stations.map((asked) => (asked === 'C' && lines.length === 1 ? { asked } : { asked, station: { code: asked }, lines })),
+    stations: stations.map((asked) =>
+      asked === 'C' && lines.length === 1 ? { asked } : { asked, station: { code: asked }, lines },
+    ),
   }));
   cluster.answer(TICKETS.queryLine, ({ line, train, date }) => ({
     offers: train === '' || train === line ? [{ run: { line, train: line, date }, from: {}, to: {} }] : [],
@@ -26,7 +28,8 @@ async function afterRegistration() {
   await expect(search({ to: 'C' })).rejects.toMatchObject({ reason: 'STATION_NOT_FOUND' });
   lines.push('new');
   cluster.calls.length = 0;
-  const lookups = (): number => cluster.calls.filter(({ path }) => path === PLACEMENT.findStations.path).length;
+  const lookups = (): number =>
+    cluster.calls.filter(({ path }) => path === PLACEMENT.findStations.path).length;
   return { ...client, search, lookups };
 }
 
@@ -37,13 +40,16 @@ it('looks stations up again only when their entries expire', async () => {
   expect(await search()).toEqual(['new', 'old']);
 });
 
-it.each<Partial<SearchRequest>>([{ read: 'session' }, { read: 'linearizable' }, { train: 'new' }, { to: 'C' }, { wider: true }])(
-  'finds a new line immediately with %o',
-  async (request) => {
-    const { search } = await afterRegistration();
-    expect(await search(request)).toContain('new');
-  },
-);
+it.each<Partial<SearchRequest>>([
+  { read: 'session' },
+  { read: 'linearizable' },
+  { train: 'new' },
+  { to: 'C' },
+  { wider: true },
+])('finds a new line immediately with %o', async (request) => {
+  const { search } = await afterRegistration();
+  expect(await search(request)).toContain('new');
+});
 
 it('finds a line that this client has registered immediately', async () => {
   const { search, cluster, railkv, run } = await afterRegistration();
