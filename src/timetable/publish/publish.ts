@@ -31,8 +31,8 @@ import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
 export const LINES_PER_BATCH = 256;
-/** The number of concurrent publish requests. It is high enough to fill batches, and low enough to keep queueing short. */
-const RUNS_IN_FLIGHT = 1_024;
+/** The number of concurrent publish requests. With more, they wait so long in the nodes that the SDK sends them again. */
+const RUNS_IN_FLIGHT = 256;
 const LISTS_IN_FLIGHT = 32;
 const RETRY_AFTER_MS = 500;
 /** The maximum number of request ids that the import tries for one run. After that, it counts the run as rejected. */

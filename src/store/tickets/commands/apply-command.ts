@@ -33,6 +33,7 @@ export function applyCommand(at: Applying, decoded: DecodedCommand): pb.Answer.$
   const table = home.kind === 'run' ? home.run.requests : home.keys;
   const rowKey = home.row(requestId);
   if (home.kind === 'run') {
+    if (command.publish) home.run.cached?.demote(); // also for a retry, which never reaches its handler
     const archive = command.purchase ? undefined : HANDLERS[kind].archive;
     const result = (archive ?? refuseIfRetired)(at.state, home.run);
     if (result !== undefined) return { requestId, position, ...result };

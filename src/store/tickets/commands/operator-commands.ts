@@ -17,7 +17,6 @@ import { runNotFound } from './purchase.js';
  * and is rejected otherwise.
  */
 export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Publish.$Properties): Result {
-  run.cached?.demote();
   if (run.plan !== undefined) {
     const isKnown = run.plan.sameAs(plan) || (run.plan.version > 1 && run.plan.hash === hashOfPlan(plan));
     return isKnown ? {} : refuse('RUN_EXISTS');

@@ -1,0 +1,22 @@
+/** Tests that runs which were only published do not stay in a node's memory. */
+import { expect, it, onTestFinished } from 'vitest';
+import { Cluster } from '../sim/cluster.js';
+import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
+
+it('keeps few published runs in a cache that has space for all, and still sells the first', async () => {
+  const cluster = await Cluster.start({ seed: 1 });
+  onTestFinished(() => cluster.shutDown());
+  const [group = 0] = await cluster.registerLines([lineEntry()]);
+  const runs = Array.from({ length: 900 }, (_, at) => ({ ...RUN, train: `G${at}` }));
+  for (const run of runs) {
+    const command = publish(cluster.time.nowMs, run);
+    for (const _ of ['first attempt', 'retry']) await cluster.execute(group, command);
+  }
+  await cluster.run(1_000);
+  const { cache } = cluster.leaderOf(group)!.running.core;
+  expect(cache.bytes).toBeLessThanOrEqual(4 * 2 ** 20);
+  const { misses } = cache;
+  const { answer } = await cluster.execute(group, purchase(cluster.time.nowMs, 'order', { run: runs[0]! }));
+  expect(answer?.order?.tickets).toHaveLength(1);
+  expect(cache.misses).toBeGreaterThan(misses);
+});
