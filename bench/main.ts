@@ -6,6 +6,7 @@ const BENCHMARKS: Readonly<Record<string, string>> = {
   peers: 'railkv beside etcd, Redis, PostgreSQL and MariaDB',
   sustained: 'the rate over time while the data grows to many times the cache',
   overload: 'what a cluster does when more is asked of it than it can',
+  opening: 'the first seconds of a sale against the warm rate, after a start and after idle minutes',
   failover: 'how long a line sells nothing when its leader is killed',
   sale: 'purchases a second of three nodes, in processes of their own',
   query: 'queries a second, likewise',

@@ -9,7 +9,7 @@ import {
   type RunKey,
   type TlsOptions,
 } from '../../src/client/index.js';
-import { NodeProcesses } from '../../test/cluster/node-processes.js';
+import { type ClusterOptions, NodeProcesses } from '../../test/cluster/node-processes.js';
 import { certificatesFor } from '../../test/cluster/operations/certificates.js';
 import { type Driven, dismissLoadOf, drive, type Loop } from '../load/drive.js';
 import { memoryMbOf } from '../load/process-usage.js';
@@ -52,7 +52,7 @@ export class BenchCluster {
     dist: string,
     lines: number,
     ackQuorum: number,
-    { yaml = '', secure = false }: { readonly yaml?: string; readonly secure?: boolean } = {},
+    { secure = false, ...options }: Pick<ClusterOptions, 'yaml' | 'executable' | 'environment'> & { readonly secure?: boolean } = {},
   ): Promise<BenchCluster> {
     const certificates = secure ? certificatesFor(directory, NODES, () => '127.0.0.1') : undefined;
     const tls = certificates?.client.tls;
@@ -62,7 +62,7 @@ export class BenchCluster {
       nodes: NODES,
       replicas: 3,
       ackQuorum,
-      yaml,
+      ...options,
       flags: profileFlags(),
       ...(certificates && { security: certificates.section }),
     });

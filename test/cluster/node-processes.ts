@@ -20,6 +20,8 @@ export interface ClusterOptions {
   readonly dist?: string | undefined;
   /** Additional environment variables for `railkv init` and for each node. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** The Node.js executable of the node processes. Absent: that of this process. */
+  readonly executable?: string;
   /** Node.js flags for the node processes, such as `--cpu-prof`. */
   readonly flags?: readonly string[];
   /** Returns the labels of the node with index `at`. Absent: each node has its own zone. */
@@ -141,7 +143,7 @@ export class NodeProcesses {
     const log = openSync(this.logPath(node), 'a');
     const [command, ...args] = [
       ...(this.options.through?.(node) ?? []),
-      process.execPath,
+      this.options.executable ?? process.execPath,
       ...(this.options.flags ?? []),
       this.upgraded.has(node) ? mainOf() : this.#bin,
       'serve',

@@ -43,6 +43,7 @@ export function clusterFrom(response: pb.GetClusterResponse): Cluster {
       leaderZones: response.leaderZones.map(({ line, zone }) => ({ line, zone })),
     }),
     services: [...response.services],
+    ...(response.nextOpeningMs > 0 && { nextOpeningMs: response.nextOpeningMs }),
   };
 }
 

@@ -45,6 +45,11 @@ export interface Cluster {
   readonly leaderZones?: readonly LeaderZone[];
   /** The addresses (`host:port`) of the service processes that are currently connected. Orders are placed and paid there. */
   readonly services: readonly string[];
+  /**
+   * A hint for warming up: when the next waiting room, or the next sale of a run on the responding node, opens, in milliseconds since
+   * the epoch. Absent if that node knows of none.
+   */
+  readonly nextOpeningMs?: number;
 }
 
 /** The status that a service process reports about itself. */

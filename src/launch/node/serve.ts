@@ -9,7 +9,7 @@ import { onParentGone, PARENT_PIPE_ENV } from '../../local-cluster/parent-pipe.j
 import { EXIT, type ExitCode } from '../../proto/exit-codes.js';
 import { tuneGarbageCollector } from '../../server/main/garbage-collector.js';
 import { readKnownCluster } from '../../server/main/known-cluster.js';
-import { type RunOptions, runNode } from '../../server/main/run-node.js';
+import { type RunningNode, type RunOptions, runNode } from '../../server/main/run-node.js';
 import { exitOnSignalDuring, serveUntilStopped } from '../../server/main/serve-node.js';
 import { runAgainWithThreadPool, threadPoolProblem } from '../../server/main/thread-pool.js';
 import { RailNode } from '../../server/node.js';
@@ -20,6 +20,7 @@ import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';
 import type { Launcher } from '../launcher.js';
+import { isWarmUpOn, withWarmUp } from '../warm-up/warm-up.js';
 import { joinsByFile, missingDirectoryError, readFileJoin } from './file-node.js';
 import { joinNode } from './join-node.js';
 import { JOIN_ONLY, type JoinRequest, type JoinValues, readJoin } from './join-request.js';
@@ -113,11 +114,16 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
       exitCode: EXIT.removed,
       next: `its replicas are on other nodes: remove ${directory}, and join as a new node to use this machine again`,
     });
+  const warmsUp = isWarmUpOn(process.env);
   tuneGarbageCollector();
   const signals = listenForStop();
-  const started = runNode({ ...options, environment: process.env }, (parts) => new RailNode(parts));
+  let rail: RailNode | undefined;
+  const started = runNode({ ...options, environment: process.env }, (parts) => {
+rail = new RailNode(parts);
+return rail;
+});
   const node = await exitOnSignalDuring(started, signals);
-  const serving = serveUntilStopped(node, signals);
+  const serving = serveUntilStopped(warmsUp && rail ? warmed(node, rail) : node, signals);
   onParentGone(() => serving.stop('the process that started this node is gone'));
   let removed = false;
   void node.removed.then((why) => {
@@ -131,6 +137,15 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
     'this node was removed from its cluster and must not start again',
   );
   return EXIT.removed;
+}
+
+function warmed(node: RunningNode, { core }: RailNode): Pick<RunningNode, 'env' | 'stop'> {
+  core.preloader.start();
+  return withWarmUp(
+    node,
+    () => ({ at: core.view.sales === 'open' ? 'nodes' : 'services', listenerHost: node.listenerHost }),
+    async () => core.preloader.nextOpeningMs,
+  );
 }
 
 /**

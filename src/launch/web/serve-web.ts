@@ -6,6 +6,7 @@ import { listenForStop } from '../../env/stop-signals.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { onParentGone } from '../../local-cluster/parent-pipe.js';
 import type { CredentialFiles } from '../../server/main/credential-files.js';
+import { keepCompiledCode } from '../../server/main/garbage-collector.js';
 import { secretFilesOf, warnOfReadableSecrets } from '../../server/main/readable-secrets.js';
 import { realEnv } from '../../server/main/real-env.js';
 import { exitOnSignalDuring, type Serving, serveUntilStopped } from '../../server/main/serve-node.js';
@@ -17,6 +18,7 @@ import { runGateway, type SiteOptions } from '../../web/main/run-gateway.js';
 import type { Launcher } from '../launcher.js';
 import { findSeeds } from '../seeds.js';
 import { certificateEndOf, presentTls } from '../services/credentials.js';
+import { isWarmUpOn, withWarmUp } from '../warm-up/warm-up.js';
 import { credentialsOfSite } from './credentials.js';
 import { type Site, type WebSettings, type WebValues, webSettingsOf } from './settings.js';
 
@@ -77,6 +79,8 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       'no token is accepted, by the API, the console or the staff site: set security.tokens in the cluster file',
     );
 
+  const warmsUp = isWarmUpOn(terminal.env) && sites.shop !== undefined;
+  keepCompiledCode();
   const signals = listenForStop();
   let serving: Serving | undefined;
   // Exit when the parent `railkv start` is gone. Its nodes exit too, so a gateway that is still starting would wait for them
@@ -92,7 +96,8 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       env,
     );
     const gateway = await exitOnSignalDuring(started, signals);
-    serving = serveUntilStopped(gateway, signals, SHUTDOWN);
+    const served = warmsUp ? withWarmUp(gateway, () => ({ at: 'gateway' }), gateway.nextOpeningMs) : gateway;
+    serving = serveUntilStopped(served, signals, SHUTDOWN);
     terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`);
     await serving.stopped;
   } finally {

@@ -26,7 +26,8 @@ export class NodePlacementService implements PlacementService {
   ) {}
 
   async getCluster(): Promise<pb.GetClusterResponse.$Properties> {
-    const { config, view, placement, outbox } = this.node.core;
+    const { config, view, placement, outbox, preloader } = this.node.core;
+    const { nextOpeningMs = 0 } = preloader;
     const services = outbox.consumers.addresses;
     if (placement?.machine.bootstrapped === true) {
       const { machine } = placement;
@@ -35,6 +36,7 @@ export class NodePlacementService implements PlacementService {
         services,
         leaderZones: leaderZonesToWire(machine.view.leaderZones),
         rooms: machine.view.rooms.map(roomSettingsToWire),
+nextOpeningMs,
       };
     }
     // Until the first placement data has been pulled, return the configured nodes, so that a client can still find the others.
@@ -54,6 +56,7 @@ export class NodePlacementService implements PlacementService {
       sales: salesToWire(view.sales),
       services,
       rooms: view.rooms.map(roomSettingsToWire),
+nextOpeningMs,
     };
   }
 

@@ -16,4 +16,11 @@ export function tuneGarbageCollector(): void {
   // created later. Under a flood of requests, that thread allocates as many bytes of buffers in 200 ms as the rest of its heap
   // holds. Without this flag, V8 would run a full collection every 200 ms, which delays the rejection of excess requests.
   setFlagsFromString('--initial-old-space-size=72');
+  keepCompiledCode();
+}
+
+/** Keeps V8 from discarding the code of a sale while no sale runs. The settings were measured with `npm run bench -- --opening`. */
+export function keepCompiledCode(): void {
+  // V8 drops the bytecode and the type feedback of a function that has not run during several collections.
+  setFlagsFromString('--no-flush-bytecode');
 }

@@ -3,6 +3,7 @@
  * the node's thread reads files and writes logs.
  */
 import type { KeyObject } from 'node:crypto';
+import type { MessagePort } from 'node:worker_threads';
 import type { ListenError } from '../../edge/grpc/listener.js';
 import type { AuditLine } from '../../edge/identity/audit.js';
 import type { TlsMaterial } from '../../edge/identity/tls-source.js';
@@ -18,6 +19,8 @@ export interface ListenerSetup {
   /** Undefined if the listener uses plaintext. */
   readonly credentials: { readonly tls: TlsMaterial; readonly tokenKeys: readonly KeyObject[] } | undefined;
   readonly taken: Taken;
+  /** Delivers the setups of scratch listeners. They cannot use the mailbox, because each transfers a port. */
+  readonly scratch: MessagePort;
 }
 
 export interface ListenerReport {

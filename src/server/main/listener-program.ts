@@ -25,9 +25,10 @@ import type {
   ToListener,
 } from './listener-messages.js';
 import { cryptoRandom, realClock } from './real-env.js';
+import { hostScratchListener } from './scratch-listener.js';
 import { raisePriority } from './thread-priority.js';
 
-const { clusterId, clusterName, limits, credentials, taken } = workerData as ListenerSetup;
+const { clusterId, clusterName, limits, credentials, taken, scratch } = workerData as ListenerSetup;
 const mailbox = new Mailbox(
   withBackpressure(parentPort ?? fail('the client listener must run as a worker thread of a node'), taken),
 );
@@ -109,4 +110,5 @@ mailbox.read<Omit<ToListener, 'tls' | 'tokenKeys'>>({
   // Wait one turn of the event loop, because calls that the node has just ended send their audit lines during this turn.
   finish: () => setImmediate(() => write('finished')),
 });
+scratch.on('message', hostScratchListener);
 write('loaded');

@@ -1,5 +1,5 @@
 /** The node's handle on the worker thread that runs listener-program.ts. If that thread exits unexpectedly, the process exits. */
-import { Worker } from 'node:worker_threads';
+import { MessageChannel, Worker } from 'node:worker_threads';
 import { ListenError } from '../../edge/grpc/listener.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
@@ -8,10 +8,11 @@ import { Mailbox, type Write } from '../relay/mailbox.js';
 import { type RelayedMethod, serveRelayedCalls } from '../relay/relayed-calls.js';
 import type { CredentialFiles } from './credential-files.js';
 import type { FromListener, ListenerReport, ListenerSetup, ToListener } from './listener-messages.js';
+import type { ListenerHost } from './scratch-listener.js';
 
 export const LISTENER_PROGRAM = new URL('./listener-program.js', import.meta.url);
 
-export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' | 'taken'> {
+export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' | 'taken' | 'scratch'> {
   readonly env: Env;
   readonly program: URL;
   readonly methods: ReadonlyMap<string, RelayedMethod>;
@@ -34,6 +35,8 @@ const NO_REPORT: ListenerReport = { figures: {}, calls: '', refusedCommands: 0 }
 export class ListenerThread {
   /** Resolves once the thread has loaded its code and can listen without delay. */
   readonly loaded: Promise<void>;
+  /** Runs the listener of a scratch node in the thread. */
+  readonly host: ListenerHost;
   readonly #mailbox: Mailbox;
   readonly #write: Write<ToListener>;
   readonly #worker: Worker;
@@ -44,13 +47,17 @@ export class ListenerThread {
   #watchTimer: Timer | undefined;
 
   constructor({ env, program, methods, credentials, audit, ...given }: ListenerThreadParts) {
+    const { port1, port2: scratch } = new MessageChannel();
+    this.host = (hosted) => port1.postMessage(hosted, [hosted.port]);
     const setup: ListenerSetup = {
       ...given,
       credentials: credentials && { tls: credentials.client.current, tokenKeys: credentials.tokenKeys() },
       taken: nothingTaken(),
+scratch,
     };
     const worker = new Worker(program, {
       workerData: setup,
+transferList: [scratch],
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
     });
     worker.on('error', (error) => env.fatal('the client listener failed', error));

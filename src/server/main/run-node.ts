@@ -31,6 +31,7 @@ import { measuredDisk } from './measured-disk.js';
 import { certificateProblem, labelProblem } from './own-entry.js';
 import { processMemory } from './process-memory.js';
 import { realEnv } from './real-env.js';
+import type { ListenerHost } from './scratch-listener.js';
 import { ScrubNote } from './scrub-note.js';
 import { NodeStartError } from './start-error.js';
 import { threadPoolProblem } from './thread-pool.js';
@@ -85,6 +86,7 @@ export interface RunningNode {
   readonly addresses: { readonly peer: string; readonly client: string; readonly http: string };
   /** Resolves with the reason if the cluster removes this node. The caller must then stop it, and it can never start again. */
   readonly removed: Promise<string>;
+  readonly listenerHost: ListenerHost;
   /** Drains and closes the node. A second call waits for the same shutdown. */
   stop(): Promise<void>;
 }
@@ -217,7 +219,7 @@ class NodeRun {
     if (certificate !== undefined) this.#warn(certificateProblem(this.own, certificate.toString()));
     const { env } = this;
     const removed = this.#removed;
-    return { env, addresses: { peer, client, http }, removed, stop: () => this.stop() };
+    return { env, addresses: { peer, client, http }, removed, listenerHost: this.#clients.host, stop: () => this.stop() };
   }
 
   /** Logs each distinct warning once. */

@@ -83,12 +83,16 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
   readonly certificateUntilMs?: (() => number) | undefined;
   /** The railkv version, for the log. */
   readonly version: string;
+  /** False omits the metrics of the Node.js process. A rehearsal sets it, because their collectors can never be stopped. */
+  readonly processMetrics?: boolean;
 }
 
 export interface RunningServices {
   readonly env: Env;
   /** The bound addresses. */
   readonly addresses: { readonly client: string; readonly http: string; readonly webhooks?: string };
+  /** Asks a node when the next sale opens, in milliseconds since the epoch. */
+  readonly nextOpeningMs: () => Promise<number | undefined>;
   /** Shuts down after finishing or handing back the tasks in progress. A second call waits for the same shutdown. */
   stop(): Promise<void>;
 }
@@ -162,7 +166,7 @@ class ServicesRun {
     private readonly env: Env,
   ) {
     const { clock, random } = env;
-    this.#metrics = new ServicesMetrics(() => this.#figures());
+    this.#metrics = new ServicesMetrics(() => this.#figures(), options.processMetrics);
     this.#admission = new Admission({
       limits: options.limits,
       nowMs: clock.monotonicMs,
@@ -250,7 +254,7 @@ class ServicesRun {
     this.#updateServing();
     const services = SERVICE_NAMES.filter((name) => options.only.has(name)).join(', ');
     env.log.info({ cluster: clusterId, services, client, http, webhooks }, 'services listening');
-    return { env, addresses: { client, http, ...(webhooks && { webhooks }) }, stop: () => this.stop() };
+    return { env, addresses: { client, http, ...(webhooks && { webhooks }) }, nextOpeningMs: async () => (await railkv.cluster.describe()).nextOpeningMs, stop: () => this.stop() };
   }
 
   /**

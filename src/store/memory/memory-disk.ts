@@ -1,5 +1,5 @@
 /**
- * An in-memory data directory for tests and the simulator. `crash()` simulates a power cut: open handles never respond again,
+ * An in-memory data directory for tests, the simulator and the warm-up. `crash()` simulates a power cut: open handles never respond again,
  * unsynced writes are lost, and the directory can be reopened.
  */
 

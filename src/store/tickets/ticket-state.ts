@@ -113,6 +113,8 @@ export class TicketState {
   readonly keys: PlainKeys;
   readonly dueRuns = new DueRuns();
   readonly outbox: GroupOutbox;
+  /** Called when a command has set a run's sale times. It must not change the state. */
+  onSaleTimes: ((run: Run) => void) | undefined;
   /** The buckets of a log entry that is waiting for loads. They are not evicted, because a small cache could otherwise stall it forever. */
   #pinned: ReadonlySet<BucketId> | undefined;
   /** Commands applied since the last flush. */

@@ -61,6 +61,8 @@ export interface GatewayOptions extends IdentitySettings {
   readonly brand?: Brand | undefined;
   readonly trustedProxies: readonly string[];
   readonly limits: ListenerLimits & IdentitySettings['limits'];
+  /** False omits the metrics of the Node.js process. A rehearsal sets it, because their collectors can never be stopped. */
+  readonly processMetrics?: boolean;
 }
 
 export interface RunningGateway {
@@ -72,6 +74,8 @@ export interface RunningGateway {
     readonly metrics: string;
     readonly staff?: string;
   };
+  /** Asks a node when the next sale opens, in milliseconds since the epoch. */
+  readonly nextOpeningMs: () => Promise<number | undefined>;
   /** Finishes the requests in progress, and closes the listeners and the connections to the cluster. */
   stop(): Promise<void>;
 }
@@ -95,12 +99,13 @@ export async function runGateway(options: GatewayOptions, env: Env): Promise<Run
 }
 
 class GatewayRun {
-  readonly #metrics = new WebMetrics();
+  readonly #metrics: WebMetrics;
   readonly #assets: Mount;
   readonly #http: HttpServer;
   readonly #listeners: WebListener[] = [];
   readonly #clients: Pick<RailkvClient, 'close'>[] = [];
   readonly #watches: ClusterWatch[] = [];
+  #shopClient: RailkvClient | undefined;
   #poller: ClusterPoller | undefined;
   #reload: Timer | undefined;
   #httpsUntilMs: number | undefined;
@@ -110,6 +115,7 @@ class GatewayRun {
     private readonly options: GatewayOptions,
     private readonly env: Env,
   ) {
+    this.#metrics = new WebMetrics(options.processMetrics);
     this.#assets = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets(options.brand)) };
     const { registry } = this.#metrics;
     this.#metrics.watchCertificates(() => ({
@@ -147,7 +153,7 @@ class GatewayRun {
       metrics: `http://${http}/metrics`,
       ...(staff && { staff: `${staff.publicUrl}/` }),
     };
-    return { env, urls, stop: () => this.stop() };
+    return { env, urls, nextOpeningMs: async () => (await this.#shopClient?.cluster.describe())?.nextOpeningMs, stop: () => this.stop() };
   }
 
   async #serve(
@@ -173,6 +179,7 @@ class GatewayRun {
   #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
     const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
     const { identity, auth } = shopIdentity(gateway, this.options);
+    this.#shopClient = gateway.railkv;
     const sales = new Sales(gateway);
     this.#metrics.watchCache(() => sales.cacheCounters());
     return [

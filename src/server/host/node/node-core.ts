@@ -40,6 +40,7 @@ import { DiskSpace } from './disk-space.js';
 import type { NodeComponents } from './node-components.js';
 import { type NodeStats, nodeStats } from './node-stats.js';
 import { NodeTicker } from './node-ticker.js';
+import { Preloader } from './preloader.js';
 import { ReplicaRegistry } from './replica-registry.js';
 
 export interface NodeCoreParts {
@@ -100,6 +101,9 @@ export class NodeCore implements NodeComponents {
   readonly orders: StepOrders;
   readonly reports: NodeReports;
   readonly driving: PlacementDriving;
+
+  /** It runs only once it is started, because warm-up can be switched off. */
+  readonly preloader: Preloader = new Preloader(this);
 
   readonly #startedMs: number;
   readonly #ticker: NodeTicker;
@@ -166,6 +170,7 @@ export class NodeCore implements NodeComponents {
 
   async stopTimers(): Promise<void> {
     this.#ticker.stop();
+    this.preloader.stop();
     await this.installs.stop();
     await this.agent.stop();
     await this.membership.stop();

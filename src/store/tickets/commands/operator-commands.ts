@@ -23,6 +23,7 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
   }
   run.publish(plan);
   run.setSaleTimes(saleTimesOf(sale));
+  at.state.onSaleTimes?.(run);
   at.state.groupLines.add(run.line);
   at.state.setDue(run, undefined); // cancels the clean-up that is scheduled for an unpublished run
   indexRun(at, run);
@@ -81,6 +82,7 @@ function setSaleTimes(at: ApplyingCommand, run: Run, sale: pb.SaleTimes.$Propert
   if (problem !== undefined)
     return refuseWith('INVALID_REQUEST', `${problem.field} ${problem.message}`, { field: problem.field });
   run.setSaleTimes(saleTimesOf(sale));
+  at.state.onSaleTimes?.(run);
   at.state.runs.touch(run);
   return {};
 }

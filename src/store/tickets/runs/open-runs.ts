@@ -3,11 +3,14 @@
  * immediately.
  */
 import { fail } from '../../../env/invariant.js';
+import { pb } from '../../../proto/index.js';
 import type { BucketId, Rows } from '../../state/bucket.js';
 import { sameBucketDigest } from '../../state/bucket-digest.js';
+import { ROW_RUN } from '../buckets.js';
 import { damage } from '../damage.js';
 import type { Run } from './run.js';
 import { openRun, openTable, type RunDepth, type RunParts, rebuildRun } from './run-loading.js';
+import { type SaleTimes, saleTimesOf } from './sale-times.js';
 
 export interface OpenRunsParts extends RunParts {
   /** Whether the bucket must stay in memory, because a log entry needs it and is still waiting for other buckets to load. */
@@ -41,6 +44,14 @@ export class OpenRuns {
   /** The run if it is in memory. This does not count as a use. */
   peek(bucket: BucketId): Run | undefined {
     return this.#runs.get(bucket);
+  }
+
+  /** Reads a run's sale times without opening it. Use them only as a hint, because the row is not checked against the run's digest. */
+  saleTimesOf(bucket: BucketId): SaleTimes | undefined {
+    const known = this.#runs.get(bucket);
+    if (known !== undefined) return known.sale;
+    const row = this.parts.store.read(bucket, ROW_RUN);
+    return row && saleTimesOf(pb.RunRow.decode(row).sale);
   }
 
   /** A run that `open` has returned since the cache was last trimmed. */

@@ -1,0 +1,90 @@
+/** Decides when a process rehearses a sale: once after its start, and shortly before an opening. Real load always comes first. */
+import { describe } from '../../env/describe.js';
+import type { Env, Timer } from '../../env/env.js';
+import type { Pacing } from './rehearsal.js';
+
+/** The first check comes this long after the start, so that elections and recovery go first. */
+const CHECK_MS = 10_000;
+/** A rehearsal begins between these two times before an opening, and is ended at `end`. */
+const AHEAD_MS = { earliest: 70_000, latest: 10_000, end: 3_000 } as const;
+const REHEARSAL_MS_MAX = 45_000;
+/** The least time between the starts of two rehearsals. */
+const INTERVAL_MS_MIN = 5 * 60_000;
+/** A rehearsal rests until other work keeps the thread busy for less than `BUSY` of a rest. */
+const REST_MS = 100;
+const BUSY = 0.5;
+/** A process with less spare memory does not rehearse. */
+const SPARE_BYTES_MIN = 256 * 2 ** 20;
+
+export interface ScheduleParts {
+  readonly env: Pick<Env, 'clock' | 'log'>;
+  /** Returns when the next sale opens, in milliseconds since the epoch. */
+  nextOpeningMs(): Promise<number | undefined>;
+  /** @returns The number of scratch sales. */
+  rehearse(pacing: Pacing): Promise<number>;
+  /** Returns how long this thread's event loop has been busy in total. */
+  busyMs(): number;
+  spareBytes(): number;
+}
+
+export class WarmUpSchedule {
+  #timer: Timer | undefined;
+  #running: AbortController | undefined;
+  #lastMs: number | undefined;
+  #isStopped = false;
+
+  constructor(private readonly parts: ScheduleParts) {}
+
+  start(): void {
+    if (this.#isStopped) return;
+    this.#timer = this.parts.env.clock.after(CHECK_MS, () => void this.#check().then(() => this.start()));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+    this.#running?.abort();
+  }
+
+  async #check(): Promise<void> {
+    const { clock } = this.parts.env;
+    if (this.#lastMs !== undefined && clock.monotonicMs() - this.#lastMs < INTERVAL_MS_MIN) return;
+    const opensMs = await this.parts.nextOpeningMs().catch(() => undefined); // a lost cluster is reported elsewhere
+    const aheadMs = (opensMs ?? Infinity) - clock.wallMs();
+    const isDue = this.#lastMs === undefined || aheadMs <= AHEAD_MS.earliest;
+    if (!isDue || aheadMs < AHEAD_MS.latest || (await this.#isBusy()) || this.#isStopped) return;
+    this.#lastMs = clock.monotonicMs();
+    await this.#rehearse(Math.min(REHEARSAL_MS_MAX, aheadMs - AHEAD_MS.end));
+  }
+
+  async #rehearse(limitMs: number): Promise<void> {
+    const { clock, log } = this.parts.env;
+    const spareBytes = this.parts.spareBytes();
+    if (spareBytes < SPARE_BYTES_MIN) return log.info({ spareBytes }, 'warm-up skipped: too little memory');
+    const running = new AbortController();
+    this.#running = running;
+    const { signal } = running;
+    const limit = clock.after(limitMs, () => running.abort());
+    const beganMs = clock.monotonicMs();
+    const rest = async (): Promise<void> => {
+      while (!signal.aborted) if (!(await this.#isBusy())) return;
+    };
+    try {
+      const sales = await this.parts.rehearse({ signal, rest });
+      const elapsedMs = Math.round(clock.monotonicMs() - beganMs);
+      log.info({ sales, elapsedMs, complete: !signal.aborted }, 'warm-up finished');
+    } catch (error) {
+      log.warn({ error: describe(error) }, 'warm-up failed: the first seconds of a sale may be slower');
+    } finally {
+      limit.cancel();
+      running.abort();
+      this.#running = undefined;
+    }
+  }
+
+  async #isBusy(): Promise<boolean> {
+    const beforeMs = this.parts.busyMs();
+    await new Promise<void>((resolve) => this.parts.env.clock.after(REST_MS, resolve));
+    return this.parts.busyMs() - beforeMs >= BUSY * REST_MS;
+  }
+}
