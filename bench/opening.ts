@@ -3,6 +3,7 @@
  * sale has an opening time, as a railway would set it. `npm run bench -- --opening --help` lists the options.
  */
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, Option } from 'commander';
@@ -33,12 +34,19 @@ function versionOf(executable: string): string {
 }
 
 const flags = developmentCommand('bench --opening')
-  .description('The rate in the first seconds of a sale on three nodes, against the warm rate. The buyers are always warm.')
+  .description(
+    'The rate in the first seconds of a sale on three nodes, against the warm rate. The buyers are always warm.',
+  )
   .option('--lines <n>', 'lines on sale', count, 40)
   .option('--at-once <n>', 'concurrent buyers', count, 256)
   .option('--settle <s>', 'seconds from the start of the nodes to the first opening', whole, 60)
   .option('--idle <s>', 'idle seconds before the second opening (0: no second opening)', whole, 600)
-  .option('--seconds <s>', 'length of the measured opening; the whole sale is eight times as long', positive, 3)
+  .option(
+    '--seconds <s>',
+    'length of the measured opening; the whole sale is eight times as long',
+    positive,
+    3,
+  )
   .option('--node <path>', 'the Node.js executable of the nodes (default: this one)', (path) => {
     versionOf(path);
     return path.includes('/') ? resolve(path) : path;
@@ -94,11 +102,23 @@ async function sell({ cluster, client }: Stage, runs: readonly RunKey[], seconds
   return { sold, perSecond, nodesUs: Math.round((sum(cpuUsOf(cluster.pids)) - beforeUs) / sold) };
 }
 
+/** Counts the scratch sales in the nodes' logs. @throws Error if a warm-up failed, or V8 rejected a flag. */
+function scratchSalesOf({ processes }: BenchCluster): number {
+  const logs = processes.nodes.map(({ id }) => readFileSync(processes.logPath(id), 'utf8')).join('');
+  const fault = /^.*(warm-up failed|unrecognized flag|illegal value for flag).*$/m.exec(logs);
+  if (fault !== null) throw new Error(`a node logged: ${fault[0]}`);
+  return sum([...logs.matchAll(/"sales":(\d+).*"warm-up finished"/g)].map(([, sales]) => Number(sales)));
+}
+
 /** Publishes a train on every line, and sells it from `opensMs` on. Just before that, the buyers practise on the other cluster. */
 async function opening(stage: Stage, practice: Stage, after: 'start' | 'pause', opensMs: number) {
   const { cluster, client } = stage;
   const { seconds } = flags;
-  const runs = await publishTrain(client, cluster.runs.map(({ line }) => line), after);
+  const runs = await publishTrain(
+    client,
+    cluster.runs.map(({ line }) => line),
+    after,
+  );
   await inParallel(runs, SETUP_CONCURRENCY, (run) => client.tickets.setSaleTimes(run, { opensMs }, PATIENT));
   await sleepUntil(opensMs - 1_500 * seconds);
   await sell(practice, practice.cluster.runs, seconds);
@@ -111,9 +131,12 @@ async function opening(stage: Stage, practice: Stage, after: 'start' | 'pause', 
   const sold = await soldOn(client, runs);
   if (sold !== answered) throw new Error(`${answered} sales were acknowledged, but ${sold} seats are sold`);
   const ratio = Number((first.perSecond / warm.perSecond).toFixed(2));
-  say(`after the ${after}: ${ratio} of the warm rate`);
-  say(`  first ${seconds} s: ${shown(first)}; warm: ${shown(warm)}; largest node before the sale: ${memoryMb} MB`);
-  return { after, ratio, first, warm, sold, memoryMb };
+  const scratchSales = scratchSalesOf(cluster);
+  say(`after the ${after}: ${ratio} of the warm rate (${scratchSales} scratch sales since the start)`);
+  say(
+    `  first ${seconds} s: ${shown(first)}; warm: ${shown(warm)}; largest node before the sale: ${memoryMb} MB`,
+  );
+  return { after, ratio, first, warm, sold, scratchSales, memoryMb };
 }
 
 try {

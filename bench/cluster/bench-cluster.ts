@@ -52,7 +52,10 @@ export class BenchCluster {
     dist: string,
     lines: number,
     ackQuorum: number,
-    { secure = false, ...options }: Pick<ClusterOptions, 'yaml' | 'executable' | 'environment'> & { readonly secure?: boolean } = {},
+    {
+      secure = false,
+      ...options
+    }: Pick<ClusterOptions, 'yaml' | 'executable' | 'environment'> & { readonly secure?: boolean } = {},
   ): Promise<BenchCluster> {
     const certificates = secure ? certificatesFor(directory, NODES, () => '127.0.0.1') : undefined;
     const tls = certificates?.client.tls;

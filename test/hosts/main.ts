@@ -77,7 +77,12 @@ async function runIsolated(): Promise<number> {
   if (missing !== undefined) command.error(`error: ${missing}`);
   const folder = mkdtempSync(join(tmpdir(), 'railkv-hosts-'));
   // The environment is new, so that no proxy or cluster of the caller's is used. The shell is process 1, and reaps the units' processes.
-  const env = { PATH, RAILKV_WARM_UP: process.env['RAILKV_WARM_UP'], LAB_FOLDER: folder, LAB_NO_PROGRAM: options.program ? '' : '1' };
+  const env = {
+    PATH,
+    RAILKV_WARM_UP: process.env['RAILKV_WARM_UP'],
+    LAB_FOLDER: folder,
+    LAB_NO_PROGRAM: options.program ? '' : '1',
+  };
   const shell = ['sh', '-c', 'umask 022; "$@"; exit $?', 'sh', process.execPath, ...process.argv.slice(1)];
   const child = spawn('setpriv', [...ISOLATED, ...shell], {
     env,

@@ -29,11 +29,16 @@ const asleep = (): boolean[] => cluster.live().map((node) => replicaOn(node).asl
 
 /** The trains that each node can sell without reading from disk. */
 const loaded = (): string[][] =>
-  cluster.live().map((node) =>
-    [G1, G3, G5]
-      .filter(({ line, train, date }) => replicaOn(node).machine.state.runs.peek(runBucket(line, train, date))?.table)
-      .map(({ train }) => train),
-  );
+  cluster
+    .live()
+    .map((node) =>
+      [G1, G3, G5]
+        .filter(
+          ({ line, train, date }) =>
+            replicaOn(node).machine.state.runs.peek(runBucket(line, train, date))?.table,
+        )
+        .map(({ train }) => train),
+    );
 
 function startPreloaders(): void {
   for (const node of cluster.live()) node.running.core.preloader.start();
@@ -48,7 +53,13 @@ const replicated = () =>
   cluster.live().map((node) => {
     const { machine, state, term, applied, raft } = replicaOn(node);
     machine.flush();
-    return { term, commit: raft.commit, applied: applied.index, digest: state.digest(), placement: node.running.core.view.revision };
+    return {
+      term,
+      commit: raft.commit,
+      applied: applied.index,
+      digest: state.digest(),
+      placement: node.running.core.view.revision,
+    };
   });
 
 describe('before a sale opens', () => {
@@ -76,7 +87,9 @@ describe('before a sale opens', () => {
     startPreloaders();
     await cluster.run(5_000);
     const laterMs = OPENS_MS + 90_000;
-    await cluster.finish(railway.tickets.setSaleTimes(G3, { opensMs: [OPENS_MS, laterMs, laterMs, laterMs] }));
+    await cluster.finish(
+      railway.tickets.setSaleTimes(G3, { opensMs: [OPENS_MS, laterMs, laterMs, laterMs] }),
+    );
     for (const opensMs of [OPENS_MS, laterMs]) {
       await emptyCachesAt(opensMs - 60_000);
       expect((await cluster.finish(railway.cluster.describe())).nextOpeningMs).toBe(opensMs);
@@ -89,7 +102,9 @@ describe('before a sale opens', () => {
     await start();
     startPreloaders();
     await cluster.finish(railway.operations.setSettings({ sales: salesToWire('paid') }));
-    await cluster.finish(railway.rooms.create({ id: 'spring', date: G1.date, opensMs: OPENS_MS, endsMs: OPENS_MS + 600_000 }));
+    await cluster.finish(
+      railway.rooms.create({ id: 'spring', date: G1.date, opensMs: OPENS_MS, endsMs: OPENS_MS + 600_000 }),
+    );
     await emptyCachesAt(OPENS_MS - 60_000);
     await runUntil(OPENS_MS);
     expect([loaded(), asleep()]).toEqual([onEach(['G1', 'G3']), onEach(false)]);
@@ -98,7 +113,8 @@ describe('before a sale opens', () => {
   it('stops loading when half of the cache is used', async () => {
     await start({ limits: { cacheBytesMax: 1_024 } });
     startPreloaders();
-    for (const run of [G1, G3, G5]) await cluster.finish(railway.tickets.setSaleTimes(run, { opensMs: OPENS_MS }));
+    for (const run of [G1, G3, G5])
+      await cluster.finish(railway.tickets.setSaleTimes(run, { opensMs: OPENS_MS }));
     await emptyCachesAt(OPENS_MS - 60_000);
     await runUntil(OPENS_MS);
     expect(loaded()).toEqual(onEach(['G1']));

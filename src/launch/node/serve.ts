@@ -119,9 +119,9 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
   const signals = listenForStop();
   let rail: RailNode | undefined;
   const started = runNode({ ...options, environment: process.env }, (parts) => {
-rail = new RailNode(parts);
-return rail;
-});
+    rail = new RailNode(parts);
+    return rail;
+  });
   const node = await exitOnSignalDuring(started, signals);
   const serving = serveUntilStopped(warmsUp && rail ? warmed(node, rail) : node, signals);
   onParentGone(() => serving.stop('the process that started this node is gone'));

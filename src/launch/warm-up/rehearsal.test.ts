@@ -6,7 +6,8 @@ import { type RehearsalPlan, rehearse } from './rehearsal.js';
 import { Scratch } from './scratch.js';
 import { startScratchCluster } from './scratch-cluster.js';
 
-const listeners = (): number => process.getActiveResourcesInfo().filter((kind) => kind === 'TCPServerWrap').length;
+const listeners = (): number =>
+  process.getActiveResourcesInfo().filter((kind) => kind === 'TCPServerWrap').length;
 const closedDownTo = (count: number): Promise<void> =>
   vi.waitFor(() => expect(listeners()).toBeLessThanOrEqual(count), { timeout: 60_000 });
 
@@ -15,14 +16,15 @@ function oneBurst(plan: RehearsalPlan, stop = new AbortController()): Promise<nu
 }
 
 describe('a rehearsal', () => {
-  it.each<RehearsalPlan>([{ at: 'nodes' }, { at: 'services', listenerHost: hostScratchListener }, { at: 'gateway' }])(
-    'sells at the $at, and closes its listeners',
-    async (plan) => {
-      const before = listeners();
-      expect(await oneBurst(plan)).toBeGreaterThan(0);
-      await closedDownTo(before);
-    },
-  );
+  it.each<RehearsalPlan>([
+    { at: 'nodes' },
+    { at: 'services', listenerHost: hostScratchListener },
+    { at: 'gateway' },
+  ])('sells at the $at, and closes its listeners', async (plan) => {
+    const before = listeners();
+    expect(await oneBurst(plan)).toBeGreaterThan(0);
+    await closedDownTo(before);
+  });
 
   it('closes its listeners if it is ended while it starts', async () => {
     const before = listeners();
@@ -36,7 +38,8 @@ describe('a rehearsal', () => {
   });
 
   it('fails if a listener cannot start', async () => {
-    const listenerHost: ListenerHost = (setup) => hostScratchListener({ ...setup, tls: { ...setup.tls, key: 'invalid' } });
+    const listenerHost: ListenerHost = (setup) =>
+      hostScratchListener({ ...setup, tls: { ...setup.tls, key: 'invalid' } });
     await expect(oneBurst({ at: 'nodes', listenerHost })).rejects.toThrow();
   });
 
@@ -56,6 +59,8 @@ describe('a rehearsal', () => {
     const own = await (await startScratchCluster(scratch, 1, 'open', hostScratchListener))('reader');
     const seeds = (await own.cluster.nodes()).map(({ clientAddress }) => clientAddress);
     const { ca } = scratch.tlsOf({ kind: 'node', cluster: 'other', node: 'n1' }).current;
-    await expect(connect({ seeds, caller: 'stranger', tls: { ca } })).rejects.toMatchObject({ reason: 'UNAUTHENTICATED' });
+    await expect(connect({ seeds, caller: 'stranger', tls: { ca } })).rejects.toMatchObject({
+      reason: 'UNAUTHENTICATED',
+    });
   });
 });

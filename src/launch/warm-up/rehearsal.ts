@@ -14,7 +14,7 @@ import { publishScratchRuns, type ScratchPurchase, scratchPurchase } from './scr
 export interface RehearsalPlan {
   /** Where the buyers order. At the services and the gateway they also pay, and are notified. */
   readonly at: 'nodes' | 'services' | 'gateway';
-  /** The listener thread of a node. With it the scratch cluster has three nodes instead of one, so that replication runs too. */
+  /** The listener thread of a node. With it the scratch cluster has two nodes instead of one, so that replication runs too. */
   readonly listenerHost?: ListenerHost;
 }
 
@@ -27,9 +27,9 @@ export interface Pacing {
 
 /** The number of buyers in total, in one burst, and at one time. The total bounds the CPU and memory that a rehearsal takes. */
 const BUYERS = {
-  nodes: { total: 12_000, burst: 400, concurrent: 64 },
-  services: { total: 1_500, burst: 50, concurrent: 16 },
-  gateway: { total: 800, burst: 25, concurrent: 8 },
+  nodes: { total: 10_000, burst: 400, concurrent: 64 },
+  services: { total: 1_000, burst: 50, concurrent: 16 },
+  gateway: { total: 500, burst: 25, concurrent: 8 },
 } as const;
 const REGISTRATION_POLL_MS = 100;
 const BUYERS_PER_SEARCH = 8;
@@ -44,10 +44,16 @@ export async function rehearse({ at, listenerHost }: RehearsalPlan, pacing: Paci
   let sold = 0;
   const sell = async (): Promise<void> => {
     const mode = at === 'nodes' ? 'open' : 'paid';
-    const connect = await startScratchCluster(scratch, listenerHost ? 3 : 1, mode, listenerHost ?? hostScratchListener);
+    const connect = await startScratchCluster(
+      scratch,
+      listenerHost ? 2 : 1,
+      mode,
+      listenerHost ?? hostScratchListener,
+    );
     const runs = await publishScratchRuns(await connect('railway'));
     const client = await connect('seller');
-    const buy: Buy = at === 'nodes' ? (wanted) => client.tickets.buy(wanted) : await paidSale(scratch, connect, client, at);
+    const buy: Buy =
+      at === 'nodes' ? (wanted) => client.tickets.buy(wanted) : await paidSale(scratch, connect, client, at);
     const visit = async (n: number): Promise<void> => {
       const wanted = scratchPurchase(runs, n);
       const { run, from, to } = wanted.offer;
@@ -62,7 +68,11 @@ export async function rehearse({ at, listenerHost }: RehearsalPlan, pacing: Paci
     };
     const { total, burst, concurrent } = BUYERS[at];
     for (let first = 0; first < total && !signal.aborted; first += burst) {
-      await inParallel(Array.from({ length: burst }, (_, n) => first + n), concurrent, visit);
+      await inParallel(
+        Array.from({ length: burst }, (_, n) => first + n),
+        concurrent,
+        visit,
+      );
       await pacing.rest();
     }
   };

@@ -59,7 +59,12 @@ export async function startScratchCluster(
     });
   const seeds = nodes.map(({ clientAddress }) => clientAddress);
   return async (role) => {
-    const { ca, cert, key } = scratch.tlsOf({ kind: 'caller', cluster: SCRATCH_NAME, role, caller: role }).current;
+    const { ca, cert, key } = scratch.tlsOf({
+      kind: 'caller',
+      cluster: SCRATCH_NAME,
+      role,
+      caller: role,
+    }).current;
     const client = await connect({ seeds, caller: role, tls: { ca, certificate: cert, key } });
     scratch.onClose(() => client.close());
     return client;
@@ -82,7 +87,11 @@ async function startNode(scratch: Scratch, mailbox: Mailbox, config: NodeConfig)
   });
   const options = { config, env, disk, transport, storeLimits: { reserveBytes: 0 } };
   const node = new RailNode(options);
-  serveRelayedCalls(mailbox, methodsOf(node.services, () => {}), env.log);
+  serveRelayedCalls(
+    mailbox,
+    methodsOf(node.services, () => {}),
+    env.log,
+  );
   await RailNode.init(options);
   try {
     await node.start();

@@ -38,7 +38,9 @@ export async function startScratchGateway(scratch: Scratch, connect: Connect): P
       });
       if (status < 300) return body;
       if (body.includes('SOLD_OUT')) throw new RailkvError('SOLD_OUT', 'the scratch train is sold out');
-      throw new Error(`the scratch gateway responded to /${path} with status ${status}: ${body.slice(0, 300)}`);
+      throw new Error(
+        `the scratch gateway responded to /${path} with status ${status}: ${body.slice(0, 300)}`,
+      );
     };
     const search = `from=${offer.from.station}&to=${offer.to.station}&date=${offer.run.date}`;
     await send(`en/trains?${search}`);

@@ -37,11 +37,12 @@ const TARIFF: Tariff = {
 /** Places an order. @returns The URL at which it is paid. */
 export type Checkout = (wanted: ScratchPurchase, buyer: string) => Promise<string>;
 
+/** Half of the buyers order and pay in one call, and half in two. */
 export const sdkCheckout =
   ({ orders }: RailkvClient): Checkout =>
   async (wanted, buyer) => {
-    const { order } = await orders.place({ ...wanted, buyer });
-    return (await orders.pay(order.reference, { buyer })).url;
+    const { order, payment } = await orders[Math.random() < 0.5 ? 'checkout' : 'place']({ ...wanted, buyer });
+    return (payment ?? (await orders.pay(order.reference, { buyer }))).url;
   };
 
 /** Starts the services. @returns A contact whose notifications are received and dropped. */

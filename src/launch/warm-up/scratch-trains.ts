@@ -28,9 +28,17 @@ export async function publishScratchRuns({ tickets }: RailkvClient): Promise<Run
   const dayStartMs = (Math.floor(Date.now() / DAY_MS) + 7) * DAY_MS;
   const date = new Date(dayStartMs).toISOString().slice(0, 10);
   await tickets.registerLines(
-    LINE_IDS.map((line) => ({ line, name: line, stations: stationsOf(line).map((code) => ({ code, name: code })) })),
+    LINE_IDS.map((line) => ({
+      line,
+      name: line,
+      stations: stationsOf(line).map((code) => ({ code, name: code })),
+    })),
   );
-  const runs = Array.from({ length: LINES * TRAINS }, (_, at) => ({ line: lineOf(at % LINES), train: `T${at}`, date }));
+  const runs = Array.from({ length: LINES * TRAINS }, (_, at) => ({
+    line: lineOf(at % LINES),
+    train: `T${at}`,
+    date,
+  }));
   await inParallel(runs.entries(), LINES, async ([at, run]) => {
     await tickets.publish({
       run,

@@ -6974,6 +6974,9 @@ export namespace railkv {
             /** GetClusterResponse leaderZones. */
             leaderZones: railkv.v1.LeaderZone[];
 
+            /** GetClusterResponse nextOpeningMs. */
+            nextOpeningMs: number;
+
             /**
              * Creates a new GetClusterResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -7038,6 +7041,9 @@ export namespace railkv {
 
                 /** GetClusterResponse leaderZones */
                 leaderZones?: (railkv.v1.LeaderZone.$Properties[]|null);
+
+                /** GetClusterResponse nextOpeningMs */
+                nextOpeningMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -36,7 +36,7 @@ export class NodePlacementService implements PlacementService {
         services,
         leaderZones: leaderZonesToWire(machine.view.leaderZones),
         rooms: machine.view.rooms.map(roomSettingsToWire),
-nextOpeningMs,
+        nextOpeningMs,
       };
     }
     // Until the first placement data has been pulled, return the configured nodes, so that a client can still find the others.
@@ -56,7 +56,7 @@ nextOpeningMs,
       sales: salesToWire(view.sales),
       services,
       rooms: view.rooms.map(roomSettingsToWire),
-nextOpeningMs,
+      nextOpeningMs,
     };
   }
 

@@ -19,8 +19,9 @@ export function tuneGarbageCollector(): void {
   keepCompiledCode();
 }
 
-/** Keeps V8 from discarding the code of a sale while no sale runs. The settings were measured with `npm run bench -- --opening`. */
+/** Keeps V8 from discarding the code of a sale while no sale runs. Call it once in each server process. */
 export function keepCompiledCode(): void {
   // V8 drops the bytecode and the type feedback of a function that has not run during several collections.
+  // `--no-memory-reducer` and `--min-semi-space-size` cannot be set here, because V8 reads them when it creates the heap.
   setFlagsFromString('--no-flush-bytecode');
 }

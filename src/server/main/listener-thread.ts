@@ -53,11 +53,11 @@ export class ListenerThread {
       ...given,
       credentials: credentials && { tls: credentials.client.current, tokenKeys: credentials.tokenKeys() },
       taken: nothingTaken(),
-scratch,
+      scratch,
     };
     const worker = new Worker(program, {
       workerData: setup,
-transferList: [scratch],
+      transferList: [scratch],
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MB },
     });
     worker.on('error', (error) => env.fatal('the client listener failed', error));

@@ -219,7 +219,13 @@ class NodeRun {
     if (certificate !== undefined) this.#warn(certificateProblem(this.own, certificate.toString()));
     const { env } = this;
     const removed = this.#removed;
-    return { env, addresses: { peer, client, http }, removed, listenerHost: this.#clients.host, stop: () => this.stop() };
+    return {
+      env,
+      addresses: { peer, client, http },
+      removed,
+      listenerHost: this.#clients.host,
+      stop: () => this.stop(),
+    };
   }
 
   /** Logs each distinct warning once. */

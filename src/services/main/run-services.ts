@@ -254,7 +254,12 @@ class ServicesRun {
     this.#updateServing();
     const services = SERVICE_NAMES.filter((name) => options.only.has(name)).join(', ');
     env.log.info({ cluster: clusterId, services, client, http, webhooks }, 'services listening');
-    return { env, addresses: { client, http, ...(webhooks && { webhooks }) }, nextOpeningMs: async () => (await railkv.cluster.describe()).nextOpeningMs, stop: () => this.stop() };
+    return {
+      env,
+      addresses: { client, http, ...(webhooks && { webhooks }) },
+      nextOpeningMs: async () => (await railkv.cluster.describe()).nextOpeningMs,
+      stop: () => this.stop(),
+    };
   }
 
   /**

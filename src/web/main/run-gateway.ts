@@ -153,7 +153,12 @@ class GatewayRun {
       metrics: `http://${http}/metrics`,
       ...(staff && { staff: `${staff.publicUrl}/` }),
     };
-    return { env, urls, nextOpeningMs: async () => (await this.#shopClient?.cluster.describe())?.nextOpeningMs, stop: () => this.stop() };
+    return {
+      env,
+      urls,
+      nextOpeningMs: async () => (await this.#shopClient?.cluster.describe())?.nextOpeningMs,
+      stop: () => this.stop(),
+    };
   }
 
   async #serve(

@@ -73,7 +73,12 @@ export async function runBank(options: BankOptions, env: Omit<Env, 'log'>): Prom
 }
 
 /** Runs a bank on a ledger that the caller has opened. */
-export async function serveBank(book: Book, journal: Journal, options: Omit<BankOptions, 'directory'>, env: Omit<Env, 'log'>): Promise<RunningBank> {
+export async function serveBank(
+  book: Book,
+  journal: Journal,
+  options: Omit<BankOptions, 'directory'>,
+  env: Omit<Env, 'log'>,
+): Promise<RunningBank> {
   const { host, secret, trouble = 0, seed = 1 } = options;
   const bank = new Bank(book, journal, env);
   const mood = trouble > 0 ? seededFaults(seededRandom(seed), trouble) : noFaults;
