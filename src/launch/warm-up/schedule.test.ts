@@ -20,8 +20,8 @@ function started(...openings: number[]) {
     async rehearse(pacing) {
       began.push(clock.monotonicMs());
       if (process.fails) throw new Error('no port');
+      pacing.signal.addEventListener('abort', () => ended.push(clock.monotonicMs()));
       for (; !pacing.signal.aborted; process.bursts += 1) await pacing.rest();
-      ended.push(clock.monotonicMs());
       return 0;
     },
     busyMs: () => (process.isBusy ? clock.monotonicMs() : 0),
@@ -76,7 +76,6 @@ describe('the warm-up', () => {
     const { clock, schedule, ended } = started();
     await clock.advance(15_000);
     schedule.stop();
-    await clock.advance(200);
     expect([ended.length, clock.timers]).toEqual([1, 0]);
   });
 

@@ -4,15 +4,17 @@ import type { Env, Timer } from '../../env/env.js';
 import type { Pacing } from './rehearsal.js';
 
 /** The first check comes this long after the start, so that elections and recovery go first. */
-const CHECK_MS = 10_000;
+const CHECK_MS = 8_000;
 /** A rehearsal begins between these two times before an opening, and is ended at `end`. */
 const AHEAD_MS = { earliest: 70_000, latest: 10_000, end: 3_000 } as const;
 const REHEARSAL_MS_MAX = 45_000;
 /** The least time between the starts of two rehearsals. */
 const INTERVAL_MS_MIN = 5 * 60_000;
-/** A rehearsal rests until other work keeps the thread busy for less than `BUSY` of a rest. */
-const REST_MS = 100;
-const BUSY = 0.5;
+/**
+ * A rehearsal begins, and continues after each burst, only if other work keeps the thread busy for less than `busyMs` of `withinMs`.
+ * Beginning is stricter, because a rehearsal that waits still holds its memory.
+ */
+const QUIET = { begin: { withinMs: 2_000, busyMs: 600 }, continue: { withinMs: 100, busyMs: 50 } } as const;
 /** A process with less spare memory does not rehearse. */
 const SPARE_BYTES_MIN = 256 * 2 ** 20;
 
@@ -50,11 +52,11 @@ export class WarmUpSchedule {
     const { clock } = this.parts.env;
     if (this.#lastMs !== undefined && clock.monotonicMs() - this.#lastMs < INTERVAL_MS_MIN) return;
     const opensMs = await this.parts.nextOpeningMs().catch(() => undefined); // a lost cluster is reported elsewhere
-    const aheadMs = (opensMs ?? Infinity) - clock.wallMs();
-    const isDue = this.#lastMs === undefined || aheadMs <= AHEAD_MS.earliest;
-    if (!isDue || aheadMs < AHEAD_MS.latest || (await this.#isBusy()) || this.#isStopped) return;
+    const aheadMs = (): number => (opensMs ?? Infinity) - clock.wallMs();
+    const isDue = this.#lastMs === undefined || aheadMs() <= AHEAD_MS.earliest;
+    if (!isDue || this.#isStopped || (await this.#isBusy('begin')) || aheadMs() < AHEAD_MS.latest) return;
     this.#lastMs = clock.monotonicMs();
-    await this.#rehearse(Math.min(REHEARSAL_MS_MAX, aheadMs - AHEAD_MS.end));
+    await this.#rehearse(Math.min(REHEARSAL_MS_MAX, aheadMs() - AHEAD_MS.end));
   }
 
   async #rehearse(limitMs: number): Promise<void> {
@@ -65,9 +67,10 @@ export class WarmUpSchedule {
     this.#running = running;
     const { signal } = running;
     const limit = clock.after(limitMs, () => running.abort());
+    signal.addEventListener('abort', () => limit.cancel());
     const beganMs = clock.monotonicMs();
     const rest = async (): Promise<void> => {
-      while (!signal.aborted) if (!(await this.#isBusy())) return;
+      while (!signal.aborted) if (!(await this.#isBusy('continue'))) return;
     };
     try {
       const sales = await this.parts.rehearse({ signal, rest });
@@ -76,15 +79,17 @@ export class WarmUpSchedule {
     } catch (error) {
       log.warn({ error: describe(error) }, 'warm-up failed: the first seconds of a sale may be slower');
     } finally {
-      limit.cancel();
       running.abort();
       this.#running = undefined;
     }
   }
 
-  async #isBusy(): Promise<boolean> {
+  async #isBusy(to: keyof typeof QUIET): Promise<boolean> {
+    const { withinMs, busyMs } = QUIET[to];
     const beforeMs = this.parts.busyMs();
-    await new Promise<void>((resolve) => this.parts.env.clock.after(REST_MS, resolve));
-    return this.parts.busyMs() - beforeMs >= BUSY * REST_MS;
+    await new Promise<void>((resolve) => {
+      this.#timer = this.parts.env.clock.after(withinMs, resolve);
+    });
+    return this.parts.busyMs() - beforeMs >= busyMs;
   }
 }
