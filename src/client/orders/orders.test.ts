@@ -106,6 +106,23 @@ describe('an order through the service', () => {
     await expect(client.run(orders().place(PURCHASE))).rejects.toMatchObject({ reason: 'PRICE_CHANGED' });
   });
 
+  it('is paid at the process that placed it, unless that process is down', async () => {
+    const { cluster, run } = client;
+    const at = (key: string) => `jinghu/G1/2026-12-01/${key}`;
+    const placedAt = new Map<string, string>();
+    cluster.answer(ORDERS.place, ({ key }, address) => {
+      placedAt.set(key, address);
+      return { ...HELD, order: { reference: at(key), state: 'held' } };
+    });
+    cluster.answer(PAYMENTS.begin, (_, address) => ({ url: address }));
+    for (const key of ['k1', 'k2', 'k3', 'k4']) await run(orders().place({ ...PURCHASE, key }));
+    expect(new Set(placedAt.values()).size).toBe(2);
+    for (const key of ['k2', 'k4', 'k1'])
+      expect((await run(orders().pay(at(key)))).url).toBe(placedAt.get(key));
+    cluster.down.add(placedAt.get('k3') ?? '');
+    expect((await run(orders().pay(at('k3')))).url).not.toBe(placedAt.get('k3'));
+  });
+
   it('returns the payment link', async () => {
     client.cluster.answer(PAYMENTS.begin, () => ({
       payment: 'p1',

@@ -54,9 +54,13 @@ import type { ServiceCalls } from './service-calls.js';
 
 /** The service's limit on journeys per Fares request. */
 const TRIPS_MAX = 256;
+/** For how many unpaid orders the client remembers the process that placed them. */
+const PLACED_MAX = 4_096;
 
 export class Orders implements OrdersApi {
   readonly #keys = new OrderKeys();
+  /** The process that placed each recent order, oldest first. It can begin the payment without reading the order. */
+  readonly #placedAt = new Map<string, string>();
   readonly #purchases: Purchases;
 
   constructor(
@@ -231,7 +235,11 @@ export class Orders implements OrdersApi {
       knowsRooms: true,
       ...(passes && { passes: Object.entries(passes).map(([room, pass]) => ({ room, pass })) }),
     };
-    const call = { ...request, timeoutMs: deadline.remainingMs };
+    let address = '';
+    const onAttempt = (next: string): void => {
+      address = next;
+    };
+    const call = { ...request, timeoutMs: deadline.remainingMs, onAttempt };
     let maybeDone = false;
     let maybeReceived = false;
     const failed = (error: RailkvError): void => {
@@ -243,6 +251,7 @@ export class Orders implements OrdersApi {
     try {
       const placed = placedFrom(await this.services.ask(ORDERS.place, message, call, failed));
       if (isGiven) this.#keys.settle(key);
+      if (placed.payByMs && !body.pay) this.#remember(placed.order.reference, address);
       return placed;
     } catch (error) {
       // An old service process rejects every request that lacks the field `purchase`. An earlier attempt at a newer process may
@@ -266,9 +275,18 @@ export class Orders implements OrdersApi {
     }
   }
 
+  #remember(reference: string, address: string): void {
+    this.#placedAt.set(reference, address);
+    if (this.#placedAt.size <= PLACED_MAX) return;
+    const [oldest = ''] = this.#placedAt.keys();
+    this.#placedAt.delete(oldest);
+  }
+
   async pay(reference: string, options: PayOptions = {}): Promise<PaymentLink> {
     const request = { ...orderRequest(reference, options), ...pageOf(options) };
-    return linkFrom(await this.services.ask(PAYMENTS.begin, request, options));
+    const preferred = this.#placedAt.get(reference);
+    this.#placedAt.delete(reference);
+    return linkFrom(await this.services.ask(PAYMENTS.begin, request, { ...options, preferred }));
   }
 
   async get(

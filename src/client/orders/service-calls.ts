@@ -37,6 +37,13 @@ const FINAL_REFUSALS: ReadonlyMap<string, Reason> = new Map([
   [ORDERS.refund.path, 'ALREADY_REFUNDED'],
 ]);
 
+export interface ServiceCallOptions extends CallOptions {
+  /** The process to try first, if it is healthy. */
+  readonly preferred?: string | undefined;
+  /** Called with the address of each attempt. */
+  readonly onAttempt?: (address: string) => void;
+}
+
 export class ServiceCalls {
   readonly #directory: ServiceDirectory;
   /** The shared stream to each address. */
@@ -58,7 +65,7 @@ export class ServiceCalls {
   ask<Q, DQ extends Q, R, DR extends R>(
     method: Method<Q, DQ, R, DR>,
     request: Q,
-    options: CallOptions,
+    options: ServiceCallOptions,
     failed: (error: RailkvError) => void = () => {},
     lastResort = request,
   ): Promise<DR> {
@@ -77,7 +84,8 @@ export class ServiceCalls {
     const result = callWithRetries<DR>(context, deadline, {
       attemptTimeoutMs: ATTEMPT_MS,
       choose: async (tried) => {
-        const address = await this.#directory.choose(path, tried, unsupported, deadline);
+        const address = await this.#directory.choose(path, tried, unsupported, deadline, options.preferred);
+        options.onAttempt?.(address);
         const hasOther = this.#directory.untried(path, tried).some((other) => other !== address);
         const message = hasOther ? request : lastResort;
         return {

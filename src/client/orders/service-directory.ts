@@ -56,6 +56,7 @@ export class ServiceDirectory {
    * @param path The method's path.
    * @param tried The addresses that were tried in this round.
    * @param rejectedBy The addresses that returned NOT_IMPLEMENTED for this call.
+   * @param preferred The process to choose if it is healthy and was not tried.
    * @throws RailkvError SERVICES_AWAY.
    */
   async choose(
@@ -63,6 +64,7 @@ export class ServiceDirectory {
     tried: ReadonlySet<string>,
     rejectedBy: ReadonlySet<string>,
     deadline: Deadline,
+    preferred?: string,
   ): Promise<string> {
     const { directory, env } = this.context;
     const isPromising = (address: string): boolean => !this.#isAvoided(address) || !this.#isGone(address);
@@ -72,6 +74,7 @@ export class ServiceDirectory {
     else if (env.clock.monotonicMs() >= this.#refreshDueMs) this.#refreshInBackground();
     const untried = this.untried(path, tried);
     const good = untried.filter((address) => !this.#isAvoided(address));
+    if (preferred !== undefined && good.includes(preferred)) return preferred;
     const best = good.length > 0 ? directory.proximity.nearest(path, good) : untried.filter(isPromising);
     const others = (): string[] => this.#addresses.filter((each) => !rejectedBy.has(each));
     const address =

@@ -117,6 +117,20 @@ it('concurrent orders share one stream, and each is answered and counted as its 
   expect(service.admission.stats().inFlight).toBe(0);
 });
 
+it('only a process that serves payments begins the payment of a checkout', async () => {
+  const orders = ordersWith(async (_, { pay }) => ({
+    order: { reference: 'o1', state: 'held' },
+    payByMs: 7,
+    payment: pay ? { url: 'in one call' } : null,
+  }));
+  const linkFrom = async (...processes: ServedHere[]) => {
+    const { railkv } = await clientOf(await Promise.all(processes.map((each) => serve(each))));
+    return (await railkv.orders.checkout(PURCHASE)).payment?.url;
+  };
+  expect(await linkFrom({ ...orders, ...PAYMENTS_ONLY })).toBe('in one call');
+  expect(await linkFrom(orders, PAYMENTS_ONLY)).toBe('https://bank.test/p1');
+});
+
 it('a client whose token may change makes unary calls', async () => {
   const { place, sent } = await clientOf([await serve(ORDERS_ONLY)], true);
   await place('alice');
