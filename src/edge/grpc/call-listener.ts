@@ -30,6 +30,8 @@ export interface CallListenerLimits extends ContextLimits {
 }
 
 export interface CallListenerParts {
+  /** False omits server reflection, whose setup blocks the thread for about 100 ms. */
+  readonly reflection?: boolean;
   readonly env: Pick<Env, 'clock' | 'log'>;
   readonly clusterId: string;
   readonly admission: Admission;
@@ -103,7 +105,7 @@ export class CallListener {
     };
     this.#health = new Health(names);
     this.#health.addTo(this.#listener.server);
-    addReflection(this.#listener.server, names);
+    if (parts.reflection !== false) addReflection(this.#listener.server, names);
   }
 
   /**

@@ -23,7 +23,7 @@ export async function startScratchGateway(scratch: Scratch, connect: Connect): P
       defaultBuyer: SCRATCH_NAME,
       oidc: undefined,
       sessionKeys: [randomBytes(32).toString('hex')],
-      processMetrics: false,
+      isScratch: true,
     },
     scratch.env,
   );

@@ -70,7 +70,7 @@ export async function startScratchServices(
       limits: SCRATCH_LIMITS,
       security: clientSecurity({ client, tokenKeys: () => [] }, SCRATCH_NAME, env),
       version: SCRATCH_NAME,
-      processMetrics: false,
+      isScratch: true,
     },
     factoriesOf({
       formerly: [],

@@ -16,12 +16,13 @@ export function tuneGarbageCollector(): void {
   // created later. Under a flood of requests, that thread allocates as many bytes of buffers in 200 ms as the rest of its heap
   // holds. Without this flag, V8 would run a full collection every 200 ms, which delays the rejection of excess requests.
   setFlagsFromString('--initial-old-space-size=72');
+  // Do not shrink an idle heap, because that also discards compiled code. This too affects only the listener thread.
+  setFlagsFromString('--no-memory-reducer');
   keepCompiledCode();
 }
 
 /** Keeps V8 from discarding the code of a sale while no sale runs. Call it once in each server process. */
 export function keepCompiledCode(): void {
   // V8 drops the bytecode and the type feedback of a function that has not run during several collections.
-  // `--no-memory-reducer` and `--min-semi-space-size` cannot be set here, because V8 reads them when it creates the heap.
   setFlagsFromString('--no-flush-bytecode');
 }

@@ -74,6 +74,7 @@ async function serve(setup: ScratchListenerSetup, mailbox: Mailbox): Promise<voi
     ended: (path, reason, elapsedMs) => calls.ended(path, reason, elapsedMs),
     refused() {},
     audit() {},
+    reflection: false,
     security: clientSecurity(credentials, clusterName, env),
   });
   const closed = once(port, 'close');

@@ -83,8 +83,8 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
   readonly certificateUntilMs?: (() => number) | undefined;
   /** The railkv version, for the log. */
   readonly version: string;
-  /** False omits the metrics of the Node.js process. A rehearsal sets it, because their collectors can never be stopped. */
-  readonly processMetrics?: boolean;
+  /** True in a rehearsal, which needs no reflection, and no metrics of the process, whose collectors can never be stopped. */
+  readonly isScratch?: boolean;
 }
 
 export interface RunningServices {
@@ -166,7 +166,7 @@ class ServicesRun {
     private readonly env: Env,
   ) {
     const { clock, random } = env;
-    this.#metrics = new ServicesMetrics(() => this.#figures(), options.processMetrics);
+    this.#metrics = new ServicesMetrics(() => this.#figures(), options.isScratch !== true);
     this.#admission = new Admission({
       limits: options.limits,
       nowMs: clock.monotonicMs,
@@ -232,6 +232,7 @@ class ServicesRun {
         },
         audit: (line) => auditLog.info({ ...line }, 'administrative action'),
         security: options.security,
+        reflection: options.isScratch !== true,
         faults: () => this.#faults(),
         refusal: (needs) => readiness.refusal(needs),
         certificateUntilMs: options.certificateUntilMs,

@@ -61,8 +61,8 @@ export interface GatewayOptions extends IdentitySettings {
   readonly brand?: Brand | undefined;
   readonly trustedProxies: readonly string[];
   readonly limits: ListenerLimits & IdentitySettings['limits'];
-  /** False omits the metrics of the Node.js process. A rehearsal sets it, because their collectors can never be stopped. */
-  readonly processMetrics?: boolean;
+  /** True in a rehearsal, which omits the metrics of the process, because their collectors can never be stopped. */
+  readonly isScratch?: boolean;
 }
 
 export interface RunningGateway {
@@ -115,7 +115,7 @@ class GatewayRun {
     private readonly options: GatewayOptions,
     private readonly env: Env,
   ) {
-    this.#metrics = new WebMetrics(options.processMetrics);
+    this.#metrics = new WebMetrics(options.isScratch !== true);
     this.#assets = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets(options.brand)) };
     const { registry } = this.#metrics;
     this.#metrics.watchCertificates(() => ({
