@@ -5,6 +5,7 @@ import { hostScratchListener, type ListenerHost } from '../../server/main/scratc
 import { type RehearsalPlan, rehearse } from './rehearsal.js';
 import { Scratch } from './scratch.js';
 import { startScratchCluster } from './scratch-cluster.js';
+import { startScratchServices } from './scratch-services.js';
 
 const listeners = (): number =>
   process.getActiveResourcesInfo().filter((kind) => kind === 'TCPServerWrap').length;
@@ -34,6 +35,20 @@ describe('a rehearsal', () => {
       stop.abort();
     };
     expect(await oneBurst({ at: 'nodes', listenerHost }, stop)).toBe(0);
+    await closedDownTo(before);
+  });
+
+  it('closes its listeners if it is ended while its services connect', async () => {
+    const before = listeners();
+    const scratch = new Scratch();
+    const connectAs = await startScratchCluster(scratch, 1, 'paid', hostScratchListener);
+    await new Promise<void>((resolve, reject) => {
+      startScratchServices(scratch, async (role) => {
+        const client = await connectAs(role);
+        setImmediate(() => resolve(scratch.close()));
+        return client;
+      }).catch(reject);
+    });
     await closedDownTo(before);
   });
 

@@ -60,32 +60,33 @@ export async function startScratchServices(
   scratch.onClose(() => receiver.close().closeAllConnections());
   const client = scratch.tlsOf({ kind: 'caller', cluster: SCRATCH_NAME, role: 'service', caller: 'service' });
   const railkv = await connect('service');
-  const services = await runServices(
-    {
-      connect: async () => railkv,
-      clusterId,
-      only: new Set(SERVICE_NAMES),
-      client: ANY_PORT,
-      http: ANY_PORT,
-      limits: SCRATCH_LIMITS,
-      security: clientSecurity({ client, tokenKeys: () => [] }, SCRATCH_NAME, env),
-      version: SCRATCH_NAME,
-      isScratch: true,
-    },
-    factoriesOf({
-      formerly: [],
-      tariff: () => TARIFF,
-      provider: 'sandbox',
-      bank: { address: bank.address, secret, webhooks: undefined, returnUrl: undefined },
-      providers: [],
-      notifications: {
-        webhookNetworks: [`${LOOPBACK}/32`],
-        templates: readTemplates(join(packageRoot(import.meta.filename), 'examples', 'messages')),
+  await scratch.start(() =>
+    runServices(
+      {
+        connect: async () => railkv,
+        clusterId,
+        only: new Set(SERVICE_NAMES),
+        client: ANY_PORT,
+        http: ANY_PORT,
+        limits: SCRATCH_LIMITS,
+        security: clientSecurity({ client, tokenKeys: () => [] }, SCRATCH_NAME, env),
+        version: SCRATCH_NAME,
+        isScratch: true,
       },
-    }),
-    env,
+      factoriesOf({
+        formerly: [],
+        tariff: () => TARIFF,
+        provider: 'sandbox',
+        bank: { address: bank.address, secret, webhooks: undefined, returnUrl: undefined },
+        providers: [],
+        notifications: {
+          webhookNetworks: [`${LOOPBACK}/32`],
+          templates: readTemplates(join(packageRoot(import.meta.filename), 'examples', 'messages')),
+        },
+      }),
+      env,
+    ),
   );
-  scratch.onClose(() => services.stop());
   return { webhook: `http://${LOOPBACK}:${(receiver.address() as AddressInfo).port}/`, secret };
 }
 
