@@ -50,7 +50,12 @@ export class ConnectionPool {
   exchange(url: URL, { method, headers, body }: Omit<HttpRequest, 'url'>): Promise<PooledResponse> {
     return new Promise((resolve, reject) => {
       this.#poolOf(url).dispatch(
-        { path: url.pathname + url.search, method: method as Dispatcher.HttpMethod, headers, body },
+        {
+          path: url.pathname + url.search,
+          method: method as Dispatcher.HttpMethod,
+          headers: withCredentials(url, headers),
+          body,
+        },
         new Exchange(this.options, resolve, reject),
       );
     });
@@ -76,6 +81,16 @@ export class ConnectionPool {
     this.#origins.set(origin, { pool, expiry });
     return pool;
   }
+}
+
+/** Sends a URL's user name and password with basic authentication, because undici ignores them. */
+function withCredentials(
+  { username, password }: URL,
+  headers: HttpRequest['headers'],
+): HttpRequest['headers'] {
+  if (username === '' && password === '') return headers;
+  const credentials = Buffer.from(decodeURIComponent(`${username}:${password}`)).toString('base64');
+  return { authorization: `Basic ${credentials}`, ...headers };
 }
 
 /** Receives the events of one request from undici. */
