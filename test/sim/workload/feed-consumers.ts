@@ -172,7 +172,7 @@ export class FeedConsumers {
     const { nodes } = this.world;
     return (
       nodes.some(({ lost }) => lost) &&
-      nodes.every(({ up, running }) => !up || running!.core.view.level < LEVEL_OF.revisions)
+      nodes.every((node) => !node.up || node.running!.core.view.level < LEVEL_OF.revisions)
     );
   }
 
