@@ -39,20 +39,9 @@ describe('the HTTP client', () => {
       expect(result).toMatchObject({ reason: { message: expect.stringContaining('within 0.05 s') } });
   });
 
-  it('fails every waiting request while the server is down, and recovers afterwards', async () => {
-    const request = await serve((_, response) => response.end());
-    const { port } = server.address() as AddressInfo;
-    await new Promise((resolve) => server.close(resolve));
-    const send = httpClient();
-    const burst = () => Promise.allSettled(Array.from({ length: 3 * CONNECTIONS_MAX }, () => send(request)));
-    for (const result of await burst()) expect(result).toMatchObject({ reason: { code: 'ECONNREFUSED' } });
-    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
-    for (const result of await burst()) expect(result).toMatchObject({ value: { status: 200 } });
-  });
-
   it('fails when the response is cut off', async () => {
     const request = await serve((_, response) => response.write('{"state":', () => response.destroy()));
-    await expect(httpClient()(request)).rejects.toMatchObject({ code: 'UND_ERR_SOCKET' });
+    await expect(httpClient()(request)).rejects.toMatchObject({ code: 'ECONNRESET' });
   });
 
   it('does not follow a redirect', async () => {

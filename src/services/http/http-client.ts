@@ -1,7 +1,9 @@
 /** The HTTP client for servers that the operator has configured: services call the bank with it, and the sandbox bank posts its
  *  webhooks with it. Addresses that buyers choose go through webhook-client.ts. */
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
 import type { HttpSend } from '../http-exchange.js';
-import { ConnectionPool } from './connection-pool.js';
+import { exchange, IDLE_MS_MAX } from './exchange.js';
 
 const TIMEOUT_MS = 10_000;
 /**
@@ -13,13 +15,15 @@ export const CONNECTIONS_MAX = 64;
 const RESPONSE_BYTES_MAX = 16 * 2 ** 20;
 
 export function httpClient(timeoutMs = TIMEOUT_MS): HttpSend {
-  const pool = new ConnectionPool({
+  const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxSockets: CONNECTIONS_MAX };
+  const pool = {
+    plain: new HttpAgent(options),
+    secure: new HttpsAgent(options),
     timeoutMs,
     responseBytesMax: RESPONSE_BYTES_MAX,
-    connectionsMax: CONNECTIONS_MAX,
-  });
+  };
   return async (request) => {
-    const { status, headers, body } = await pool.exchange(new URL(request.url), request);
+    const { status, headers, body } = await exchange(pool, new URL(request.url), request);
     if (body === undefined) throw new Error(`the response has more than ${RESPONSE_BYTES_MAX} bytes`);
     return { status, headers, body: body.toString() };
   };

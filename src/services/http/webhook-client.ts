@@ -8,10 +8,12 @@
 import type { LookupAddress } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import type { HttpSend } from '../http-exchange.js';
 import { hostOf, type WebhookAddresses } from '../webhook-addresses.js';
-import { ConnectionPool } from './connection-pool.js';
+import { exchange, IDLE_MS_MAX } from './exchange.js';
 
 /** The time limit from the DNS lookup to the end of the response. Standard Webhooks recommends 15 to 30 seconds. */
 export const WEBHOOK_MS_MAX = 15_000;
@@ -27,19 +29,21 @@ export function webhookSend(
   hostsFile = HOSTS_FILE,
 ): HttpSend {
   const resolve: Resolve = (host) => resolveHost(host, resolver, hostsFile);
-  const pool = new ConnectionPool({
+  const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxFreeSockets: 64 };
+  const pool = {
+    secure: new HttpsAgent({ ...options, lookup: checkedLookup(addresses, 'https:', resolve) }),
+    plain: new HttpAgent({ ...options, lookup: checkedLookup(addresses, 'http:', resolve) }),
     timeoutMs,
     responseBytesMax: ANSWER_BYTES_MAX,
     statusSuffices: true,
-    lookupFor: (protocol) => checkedLookup(addresses, protocol, resolve),
-  });
+  };
   return async (request) => {
     const url = new URL(request.url);
     const host = hostOf(url);
     const refusal = isIP(host) === 0 ? undefined : addresses.refusal(host, url.protocol);
     if (refusal !== undefined) throw new Error(refusal);
     try {
-      const { status, headers } = await pool.exchange(url, request);
+      const { status, headers } = await exchange(pool, url, request);
       const pause = headers['retry-after'];
       return { status, headers: pause === undefined ? {} : { 'retry-after': pause }, body: '' };
     } catch (error) {
@@ -105,8 +109,6 @@ async function resolveHost(
 const SOCKET_ERRORS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nobody listens there',
   ECONNRESET: 'it closed the connection without an answer',
-  UND_ERR_SOCKET: 'it closed the connection without an answer',
-  UND_ERR_CONNECT_TIMEOUT: 'it cannot be reached',
   EHOSTUNREACH: 'there is no way to it',
   ENETUNREACH: 'there is no way to it',
   ETIMEDOUT: 'it cannot be reached',

@@ -1,8 +1,9 @@
 /** Runs two gateways, and sends the buyers' HTTP requests to them as a load balancer does. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { Agent } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ConnectionPool } from '../../../src/services/http/connection-pool.js';
+import { type ConnectionPool, exchange, IDLE_MS_MAX } from '../../../src/services/http/exchange.js';
 import { freePorts, mainOf } from '../node-processes.js';
 import { Beside } from '../orders/beside.js';
 import type { Stage } from '../orders/stage.js';
@@ -38,7 +39,8 @@ const pools = new Map<string, ConnectionPool>();
 function poolFor(what: string): ConnectionPool {
   const known = pools.get(what);
   if (known !== undefined) return known;
-  const pool = new ConnectionPool({ connectionsMax: 64, timeoutMs: 60_000, responseBytesMax: 1 << 20 });
+  const agent = new Agent({ keepAlive: true, maxSockets: 64, timeout: IDLE_MS_MAX });
+  const pool = { plain: agent, secure: agent, timeoutMs: 60_000, responseBytesMax: 1 << 20 };
   pools.set(what, pool);
   return pool;
 }
@@ -105,9 +107,7 @@ export class Gateways {
     const request = { method: body ? 'POST' : 'GET', headers, body: body ? JSON.stringify(body) : '' };
     for (let broken = 0; ; ) {
       const url = new URL(`http://${this.addresses[(gateway + broken) % this.addresses.length]}/v1${path}`);
-      const response = await poolFor(what)
-        .exchange(url, request)
-        .catch(() => undefined);
+      const response = await exchange(poolFor(what), url, request).catch(() => undefined);
       if (response === undefined) {
         this.crowd.refused(what, 'broken connection');
         broken += 1;
@@ -127,10 +127,6 @@ export class Gateways {
 /** Submits a good card on the page of the sandbox bank. A repeated submission is harmless. */
 export async function payAtBank(url: string): Promise<void> {
   const request = { method: 'POST', headers: { accept: 'application/json' }, body: 'card=good' };
-  while (
-    !(await poolFor('bank')
-      .exchange(new URL(url), request)
-      .catch(() => undefined))
-  )
+  while (!(await exchange(poolFor('bank'), new URL(url), request).catch(() => undefined)))
     await sleep(RETRY_MS);
 }
