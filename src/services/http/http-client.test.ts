@@ -44,6 +44,11 @@ describe('the HTTP client', () => {
     await expect(httpClient()(request)).rejects.toMatchObject({ code: 'ECONNRESET' });
   });
 
+  it('ignores an unrequested 100 Continue, which some servers send', async () => {
+    const request = await serve((_, response) => response.writeContinue(() => response.end('ok')));
+    expect(await httpClient()(request)).toMatchObject({ status: 200, body: 'ok' });
+  });
+
   it('does not follow a redirect', async () => {
     const request = await serve((_, response) => response.writeHead(307, { location: '/other' }).end());
     expect((await httpClient()(request)).status).toBe(307);

@@ -200,7 +200,7 @@ describe('an order', () => {
     const { id, order } = await place();
     await sim.sales.order(ALICE, id);
     await sim.sales.pay(ALICE, id);
-    const look = vi.spyOn(sim.services.payments, 'look');
+    const look = vi.spyOn(sim.services.payments, 'checkPayment');
     await Promise.all([1, 2, 3].map(() => sim.sales.order(ALICE, id)));
     expect(look).toHaveBeenCalledTimes(1);
     await sim.cluster.run(3_000);
