@@ -17,7 +17,8 @@ type DiskErrorCode = DiskError['code'];
 
 /**
  * Schedules an error on the disk of a running node, and does so again if the process ends before the error occurs. After the
- * error, the process must exit without doing anything else.
+ * error, the process must exit without doing anything else. A process that is still starting may close its databases first, but must
+ * never reach the network.
  */
 function failing(context: FaultContext, arm: (node: SimNode, turn: number) => ArmedError): Undo | undefined {
   const { cluster, keeper, forMs } = context;
@@ -35,9 +36,13 @@ function failing(context: FaultContext, arm: (node: SimNode, turn: number) => Ar
       struck: ({ kind, target }) => {
         struck = true;
         context.tell(`${node.id}: ${code}, ${kind} of ${target}`, node);
-        cluster.time.soon(() => {
-          if (node.up && node.life === life) context.fail('EndsAtFailedWrite', `node ${node.id} goes on`);
-        });
+        const isStarting = node.transport?.live !== true;
+        const check = (): void => {
+          if (!node.up || node.life !== life) return;
+          if (isStarting && node.transport?.live !== true) cluster.time.at(cluster.time.nowMs + 1, check);
+          else context.fail('EndsAtFailedWrite', `node ${node.id} goes on`);
+        };
+        cluster.time.soon(check);
       },
     });
     cluster.time.at(cluster.time.nowMs + forMs, () => {
