@@ -57,6 +57,8 @@ export interface GroupStateParts {
 
 /** The estimated memory overhead of one row in the overlay. */
 const ROW_BYTES = 64;
+/** The same for one bucket. It exceeds the rows of a run that was just published. */
+const BUCKET_BYTES = 2_048;
 
 export class GroupState implements PagedStore {
   readonly #loaded = new Map<BucketId, LoadedBucket>();
@@ -161,6 +163,7 @@ export class GroupState implements PagedStore {
     if (overlay === undefined) {
       assertBucket(bucket);
       overlay = new LoadedBucket(bucket, false);
+      this.#dirty += BUCKET_BYTES;
       this.#loaded.set(bucket, overlay);
     }
     return overlay;

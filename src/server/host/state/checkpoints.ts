@@ -29,6 +29,8 @@ const LOG_AGE_MS = LOG_KEPT_MS_MAX / 4;
  * second.
  */
 const AGED_LOGS_MAX = 64;
+/** The limit for the changed rows of all groups, however large the cache is. Most of them never change again, so waiting saves no write. */
+const DIRTY_BYTES_MAX = 16 * 2 ** 20;
 
 export class Checkpoints {
   readonly #running = new Map<HostedReplica, Promise<LogIndex>>();
@@ -74,7 +76,7 @@ export class Checkpoints {
    */
   limitDirtyRows(): void {
     const { cacheBytesMax, checkpointLogBytes } = this.node.config.limits;
-    let excess = -Math.max(cacheBytesMax / 2, checkpointLogBytes);
+    let excess = -Math.max(Math.min(cacheBytesMax / 2, DIRTY_BYTES_MAX), checkpointLogBytes);
     const dirty: HostedReplica[] = [];
     for (const replica of this.node.host.replicas()) {
       if (replica.state.dirtyBytes === 0 || this.#running.has(replica)) continue;
