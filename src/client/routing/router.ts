@@ -198,13 +198,17 @@ export class Router {
 
   /**
    * Looks up routes at any node, and then looks up the missing keys at a node that hosts the placement driver, because other
-   * nodes may not know a new line yet.
+   * nodes may not know a new line yet. That node confirms only a response without any route, so only such a response proves that
+   * a line is unknown.
    */
   async #lookUp(lookups: readonly Lookup[]): Promise<void> {
-    const missing = await this.#resolveFound(lookups);
-    if (missing.length === 0) return;
-    const unknown = await this.#resolveFound(missing, this.context.directory.placementNodes());
-    for (const lookup of unknown) lookup.resolve(false);
+    let missing = await this.#resolveFound(lookups);
+    while (missing.length > 0) {
+      const unknown = await this.#resolveFound(missing, this.context.directory.placementNodes());
+      if (unknown.length === missing.length) break;
+      missing = unknown;
+    }
+    for (const lookup of missing) lookup.resolve(false);
   }
 
   /** Resolves the lookups for which a route is found, and returns the others. */

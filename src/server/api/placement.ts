@@ -4,7 +4,7 @@
  * changes.
  */
 import { RailkvError } from '../../proto/errors.js';
-import type { pb } from '../../proto/index.js';
+import { pb } from '../../proto/index.js';
 import { leaderZonesToWire } from '../../proto/leader-zones.js';
 import { salesToWire } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
@@ -60,12 +60,26 @@ export class NodePlacementService implements PlacementService {
     };
   }
 
+  /**
+   * A node with a replica of group 0 reports that none of the keys has a route only after a linearizable read. Its copy may be old, as
+   * after a restart, and the services conclude from an unknown line that its orders do not exist.
+   */
   async getRoutes(
     _: Caller,
     request: pb.GetRoutesRequest.$Properties,
+    deadlineMs: number,
   ): Promise<pb.GetRoutesResponse.$Properties> {
-    const { view, host } = this.node.core;
-    return view.routes(request, (group) => host.get(group)?.leader ?? 0);
+    const { core } = this.node;
+    const { view, host, placement } = core;
+    const leaderOf = (group: number): number => host.get(group)?.leader ?? 0;
+    const known = view.routes(request, leaderOf);
+    if (placement === undefined || known.routes?.length || !request.keys?.length) return known;
+    const level = pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
+    const { value } = await readAt(core, placement, { level }, deadlineMs, () => ({
+      missing: () => placement.machine.missing(NOTHING),
+      read: () => placement.machine.view.routes(request, leaderOf),
+    }));
+    return value;
   }
 
   async registerLines(

@@ -1,0 +1,28 @@
+/** Tests that a node reports a line as unknown only if group 0 confirms that. */
+import { expect, it, onTestFinished } from 'vitest';
+import { fromLatin1 } from '../../src/store/latin1.js';
+import { runBucket } from '../../src/store/tickets/buckets.js';
+import { Cluster } from '../sim/cluster.js';
+import { OPERATOR } from '../sim/operators.js';
+import { lineEntry } from '../sim/sample-commands.js';
+
+it('a node that lags behind group 0 never denies a registered line, and still serves the routes that it knows', async () => {
+  const cluster = await Cluster.start({ seed: 1 });
+  onTestFinished(() => cluster.shutDown());
+  await cluster.registerLines([lineEntry('known')]);
+  await cluster.run(1_000);
+  const leader = cluster.leaderOf(0)!;
+  const behind = cluster.live().find((node) => node !== leader)!;
+  cluster.network.isolate(behind.id, cluster.nodes.map(({ id }) => id));
+  await cluster.finish(leader.services.placement.registerLines(OPERATOR, { lines: [lineEntry('new')] }, Infinity));
+  const routesOf = async (line: string) => {
+    const keys = [fromLatin1(runBucket(line, 'G1', '2026-12-20'))];
+    const asked = behind.services.placement.getRoutes(OPERATOR, { keys }, behind.clock.wallMs() + 10_000);
+    return (await cluster.finish(asked)).routes;
+  };
+  await expect(routesOf('new')).rejects.toMatchObject({ reason: 'NO_LEADER' });
+  expect(await routesOf('known')).toHaveLength(1);
+  cluster.network.heal();
+  expect(await routesOf('new')).toHaveLength(1);
+  expect(await routesOf('absent')).toEqual([]);
+});
