@@ -13,8 +13,13 @@ it('a node that lags behind group 0 never denies a registered line, and still se
   await cluster.run(1_000);
   const leader = cluster.leaderOf(0)!;
   const behind = cluster.live().find((node) => node !== leader)!;
-  cluster.network.isolate(behind.id, cluster.nodes.map(({ id }) => id));
-  await cluster.finish(leader.services.placement.registerLines(OPERATOR, { lines: [lineEntry('new')] }, Infinity));
+  cluster.network.isolate(
+    behind.id,
+    cluster.nodes.map(({ id }) => id),
+  );
+  await cluster.finish(
+    leader.services.placement.registerLines(OPERATOR, { lines: [lineEntry('new')] }, Infinity),
+  );
   const routesOf = async (line: string) => {
     const keys = [fromLatin1(runBucket(line, 'G1', '2026-12-20'))];
     const asked = behind.services.placement.getRoutes(OPERATOR, { keys }, behind.clock.wallMs() + 10_000);
