@@ -13,6 +13,7 @@ function stray() {
     off: false,
     damaged: false,
     rests: true,
+    zone: 'north',
   };
   const transfers: number[] = [];
   const replica = {
@@ -54,7 +55,13 @@ function stray() {
       isSlow: () => false,
       incarnation: () => 1,
     },
-    view: { group: () => ({ replicas: [{ node: 'n2' }] }), node: () => ({ state: 'active' }) },
+    view: {
+      group: () => ({ replicas: [{ node: 'n2' }] }),
+      node: () => ({ state: 'active' }),
+      get leaderZones() {
+        return new Map([['', parts.zone]]);
+      },
+    },
     driving: {
       driver: {
         get isOperating() {
@@ -95,6 +102,15 @@ it('the backoff grows if the leadership returns after every transfer', () => {
     parts.term += 2;
   }
   expect(asked).toEqual([1, 60, 120, 240, 480]);
+});
+
+it('a new preferred zone does not wait for the backoff of earlier transfers', () => {
+  const { parts, spreadUntil } = stray();
+  spreadUntil(1_000);
+  parts.term = 6;
+  expect(spreadUntil(10_000)).toEqual([]);
+  parts.zone = 'east';
+  expect(spreadUntil(11_000)).toEqual([11_000]);
 });
 
 it('a group that always has commands in flight is still transferred after a while', () => {

@@ -6,6 +6,7 @@
  *
  * Transfers are best effort. A failed transfer leaves the current leader in place.
  */
+import { leaderZonesToWire } from '../../../proto/leader-zones.js';
 import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
@@ -58,6 +59,8 @@ export class Leadership {
   readonly #lastTransfers = new Map<GroupId, LastTransfer>();
   /** The groups led here whose preferred leader is another node, with the time when that was first noticed. */
   #misplaced = new Map<GroupId, number>();
+  /** The preferred zones under which the last transfers were made, as JSON. */
+  #zones = '';
 
   constructor(private readonly node: LeadingNode) {}
 
@@ -89,6 +92,7 @@ export class Leadership {
    */
   spread(): boolean {
     const { env, config, liveness, driving } = this.node;
+    this.#resetBackoffsIfZonesChanged();
     const nowMs = env.clock.monotonicMs();
     const misplaced = new Map<GroupId, number>();
     let asked = 0;
@@ -116,6 +120,13 @@ export class Leadership {
     }
     this.#misplaced = misplaced;
     return misplaced.size > 0;
+  }
+
+  /** An administrator's new preference must not wait for up to an hour because of earlier failures or preferences. */
+  #resetBackoffsIfZonesChanged(): void {
+    const zones = JSON.stringify(leaderZonesToWire(this.node.view.leaderZones));
+    if (zones !== this.#zones) this.#lastTransfers.clear();
+    this.#zones = zones;
   }
 
   /** Returns the node of the first replica in the group's descriptor, or undefined if that node is not active. */
