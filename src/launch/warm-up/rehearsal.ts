@@ -21,8 +21,8 @@ export interface RehearsalPlan {
 export interface Pacing {
   /** Ends the rehearsal early. */
   readonly signal: AbortSignal;
-  /** Called after each burst of buyers. The next burst waits for it. */
-  rest(): Promise<void>;
+  /** Called after each burst of buyers, with the completed fraction of all bursts. The next burst waits for it. */
+  rest(progress: number): Promise<void>;
 }
 
 /** The number of buyers in total, in one burst, and at one time. The total bounds the CPU and memory that a rehearsal takes. */
@@ -73,7 +73,7 @@ export async function rehearse({ at, listenerHost }: RehearsalPlan, pacing: Paci
         concurrent,
         visit,
       );
-      await pacing.rest();
+      await pacing.rest((first + burst) / total);
     }
   };
   try {

@@ -11,7 +11,7 @@ function started(...openings: number[]) {
   const clock = new VirtualClock();
   const startMs = clock.wallMs();
   const log = { ...silentLogger, warn: vi.fn() };
-  const process = { isBusy: false, spareBytes: 2 ** 30, fails: false, bursts: 0 };
+  const process = { isBusy: false, spareBytes: 2 ** 30, fails: false, bursts: 0, burstFraction: 0 };
   const began: number[] = [];
   const ended: number[] = [];
   const schedule = new WarmUpSchedule({
@@ -21,7 +21,8 @@ function started(...openings: number[]) {
       began.push(clock.monotonicMs());
       if (process.fails) throw new Error('no port');
       pacing.signal.addEventListener('abort', () => ended.push(clock.monotonicMs()));
-      for (; !pacing.signal.aborted; process.bursts += 1) await pacing.rest();
+      for (; !pacing.signal.aborted; process.bursts += 1)
+        await pacing.rest(process.bursts * process.burstFraction);
       return 0;
     },
     busyMs: () => (process.isBusy ? clock.monotonicMs() : 0),
@@ -36,6 +37,21 @@ describe('the warm-up', () => {
     const { clock, began } = started(20 * MINUTE, 22 * MINUTE, 40 * MINUTE);
     await clock.advance(60 * MINUTE);
     expect(began.map((ms) => Math.round(ms / MINUTE))).toEqual([0, 19, 39]);
+  });
+
+  it('rehearses again for an opening a few minutes after the start', async () => {
+    const { clock, began } = started(3 * MINUTE);
+    await clock.advance(10 * MINUTE);
+    expect(began.map((ms) => Math.round(ms / MINUTE))).toEqual([0, 2]);
+  });
+
+  it('spreads its bursts until shortly before the opening, so that the process is never idle for long', async () => {
+    const { clock, process } = started(74_000);
+    process.burstFraction = 0.1;
+    await clock.advance(41_000);
+    expect(process.bursts).toBe(6);
+    await clock.advance(29_500);
+    expect(process.bursts).toBe(11);
   });
 
   it('ends before the sale opens', async () => {

@@ -5,10 +5,14 @@ import type { Pacing } from './rehearsal.js';
 
 /** The first check comes this long after the start, so that elections and recovery go first. */
 const CHECK_MS = 8_000;
-/** A rehearsal begins between these two times before an opening, and is ended at `end`. */
-const AHEAD_MS = { earliest: 70_000, latest: 10_000, end: 3_000 } as const;
+/**
+ * A rehearsal begins between `earliest` and `latest` before an opening, and is aborted at `end`. Its bursts are spread until `done`,
+ * because V8 shrinks the heap of an idle process, and then discards the compiled code that refers to collected objects.
+ */
+const AHEAD_MS = { earliest: 70_000, latest: 10_000, done: 4_000, end: 3_000 } as const;
+/** The time limit of the rehearsal after a start, unless an opening is near. */
 const REHEARSAL_MS_MAX = 45_000;
-/** The least time between the starts of two rehearsals. */
+/** The least time between the starts of two rehearsals for openings. */
 const INTERVAL_MS_MIN = 5 * 60_000;
 /**
  * A rehearsal begins, and continues after each burst, only if other work keeps the thread busy for less than `busyMs` of `withinMs`.
@@ -32,7 +36,9 @@ export interface ScheduleParts {
 export class WarmUpSchedule {
   #timer: Timer | undefined;
   #running: AbortController | undefined;
-  #lastMs: number | undefined;
+  #hasRehearsed = false;
+  /** When the last rehearsal for an opening began. */
+  #lastMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
   constructor(private readonly parts: ScheduleParts) {}
@@ -50,16 +56,19 @@ export class WarmUpSchedule {
 
   async #check(): Promise<void> {
     const { clock } = this.parts.env;
-    if (this.#lastMs !== undefined && clock.monotonicMs() - this.#lastMs < INTERVAL_MS_MIN) return;
+    if (clock.monotonicMs() - this.#lastMs < INTERVAL_MS_MIN) return;
     const opensMs = await this.parts.nextOpeningMs().catch(() => undefined); // a lost cluster is reported elsewhere
     const aheadMs = (): number => (opensMs ?? Infinity) - clock.wallMs();
-    const isDue = this.#lastMs === undefined || aheadMs() <= AHEAD_MS.earliest;
+    const isDue = !this.#hasRehearsed || aheadMs() <= AHEAD_MS.earliest;
     if (!isDue || this.#isStopped || (await this.#isBusy('begin')) || aheadMs() < AHEAD_MS.latest) return;
+    this.#hasRehearsed = true;
+    if (aheadMs() > AHEAD_MS.earliest) return await this.#rehearse(REHEARSAL_MS_MAX, 0);
     this.#lastMs = clock.monotonicMs();
-    await this.#rehearse(Math.min(REHEARSAL_MS_MAX, aheadMs() - AHEAD_MS.end));
+    await this.#rehearse(aheadMs() - AHEAD_MS.end, aheadMs() - AHEAD_MS.done);
   }
 
-  async #rehearse(limitMs: number): Promise<void> {
+  /** @param spreadMs The time over which the bursts are spread. */
+  async #rehearse(limitMs: number, spreadMs: number): Promise<void> {
     const { clock, log } = this.parts.env;
     const spareBytes = this.parts.spareBytes();
     if (spareBytes < SPARE_BYTES_MIN) return log.info({ spareBytes }, 'warm-up skipped: too little memory');
@@ -69,8 +78,9 @@ export class WarmUpSchedule {
     const limit = clock.after(limitMs, () => running.abort());
     signal.addEventListener('abort', () => limit.cancel());
     const beganMs = clock.monotonicMs();
-    const rest = async (): Promise<void> => {
-      while (!signal.aborted) if (!(await this.#isBusy('continue'))) return;
+    const rest = async (progress: number): Promise<void> => {
+      const nextMs = beganMs + progress * spreadMs;
+      while (!signal.aborted) if (!(await this.#isBusy('continue')) && clock.monotonicMs() >= nextMs) return;
     };
     try {
       const sales = await this.parts.rehearse({ signal, rest });
