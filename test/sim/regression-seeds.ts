@@ -14,6 +14,8 @@ export interface RegressionSeed {
   readonly services?: boolean;
   /** Whether clients use transactions, locks and the change feed. By default they do not. */
   readonly keys?: boolean;
+  /** Whether clients book linked orders. By default they do not. */
+  readonly links?: boolean;
   readonly found: string;
 }
 
@@ -268,5 +270,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 1798337439,
     found:
       'in the simulator: no machine was added for a group that came to want five replicas after a node was lost',
+  },
+  {
+    seed: 1798800342,
+    keys: true,
+    links: true,
+    found: 'in a checker: the books did not record the request ids of seat blocks',
   },
 ];

@@ -118,7 +118,7 @@ export class Books implements CanonListener {
     const { command, answer } = sent;
     const reason = answer.refusal?.reason ?? '';
     if (command === undefined || answer.unrecorded === true) return;
-    const ref = runOf(command);
+    const ref = runOf(command) ?? command.setBlock?.run ?? undefined;
     if (ref === undefined) return;
     const name = runName(ref);
     // Waiters also change without a command, so their runs are left to `Waitlists` and `LinkedBookings`.
