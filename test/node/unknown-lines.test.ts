@@ -5,6 +5,7 @@ import { runBucket } from '../../src/store/tickets/buckets.js';
 import { Cluster } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { lineEntry } from '../sim/sample-commands.js';
+import { connect } from '../sim/split-world.js';
 
 it('a node that lags behind group 0 never denies a registered line, and still serves the routes that it knows', async () => {
   const cluster = await Cluster.start({ seed: 1 });
@@ -30,4 +31,20 @@ it('a node that lags behind group 0 never denies a registered line, and still se
   cluster.network.heal();
   expect(await routesOf('new')).toHaveLength(1);
   expect(await routesOf('absent')).toEqual([]);
+});
+
+it('the SDK does not take a line for unknown while only a restarted node without group 0 responds', async () => {
+  const cluster = await Cluster.start({ seed: 1, nodes: 4, replicas: 3, withoutPlacement: 1 });
+  onTestFinished(() => cluster.shutDown());
+  await cluster.registerLines([lineEntry('known')]);
+  const { tickets } = await connect(cluster, 'buyer');
+  const reasonFor = (line: string) =>
+    cluster.finish(tickets.run({ line, train: 'G1', date: '2026-12-20' }).catch((error) => error.reason));
+  for (const node of cluster.nodes) node.kill();
+  await cluster.finish(cluster.nodes[3]!.start());
+  expect(await reasonFor('known')).toMatch(/NOT_PLACEMENT|UNREACHABLE|DEADLINE_EXCEEDED/);
+  await cluster.finish(Promise.all(cluster.nodes.slice(0, 3).map((node) => node.start())));
+  await cluster.run(10_000);
+  expect(await reasonFor('known')).toBe('RUN_NOT_FOUND');
+  expect(await reasonFor('absent')).toBe('LINE_NOT_FOUND');
 });

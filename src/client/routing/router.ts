@@ -3,6 +3,7 @@
  * request, and lookups of the same key are deduplicated.
  */
 import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
 import { decodeKey, inRange, SPACE_LINES } from '../../proto/keys.js';
 import { PLACEMENT } from '../../proto/services.js';
 import type { ClientContext } from '../context.js';
@@ -145,7 +146,7 @@ export class Router {
     const { directory, leaders } = this.context;
     const others = directory.addressesOf(replicas).filter((other) => other !== address);
     await this.#fetchRoutes(
-      [range.start],
+      { keys: [range.start] },
       this.context.readDeadline({ timeoutMs: LEADER_CHECK_TIMEOUT_MS }),
       others,
     );
@@ -202,9 +203,9 @@ export class Router {
    * a line is unknown.
    */
   async #lookUp(lookups: readonly Lookup[]): Promise<void> {
-    let missing = await this.#resolveFound(lookups);
+    let missing = await this.#resolveFound(lookups, false);
     while (missing.length > 0) {
-      const unknown = await this.#resolveFound(missing, this.context.directory.placementNodes());
+      const unknown = await this.#resolveFound(missing, true);
       if (unknown.length === missing.length) break;
       missing = unknown;
     }
@@ -212,10 +213,11 @@ export class Router {
   }
 
   /** Resolves the lookups for which a route is found, and returns the others. */
-  async #resolveFound(lookups: readonly Lookup[], among?: readonly string[]): Promise<readonly Lookup[]> {
+  async #resolveFound(lookups: readonly Lookup[], confirmMissing: boolean): Promise<readonly Lookup[]> {
     const deadline = this.context.readDeadline({ timeoutMs: LOOKUP_MS });
     const keys = lookups.map(({ key }) => key);
-    const routes = await this.#fetchRoutes(keys, deadline, among);
+    const among = confirmMissing ? this.context.directory.placementNodes() : [];
+    const routes = await this.#fetchRoutes({ keys, confirmMissing }, deadline, among);
     const missing: Lookup[] = [];
     for (const lookup of lookups) {
       if (routes.some(({ range }) => inRange(lookup.key, range.start, range.end))) lookup.resolve(true);
@@ -225,11 +227,11 @@ export class Router {
   }
 
   async #fetchRoutes(
-    keys: readonly Uint8Array[],
+    request: pb.GetRoutesRequest.$Properties,
     deadline: Deadline,
-    among?: readonly string[],
+    among: readonly string[],
   ): Promise<readonly Route[]> {
-    const response = await this.placement.read(PLACEMENT.getRoutes, { keys: [...keys] }, deadline, among);
+    const response = await this.placement.read(PLACEMENT.getRoutes, request, deadline, among);
     const routes = response.routes.map(routeFrom);
     this.insert(routes);
     return routes;

@@ -7090,6 +7090,9 @@ export namespace railkv {
             /** GetRoutesRequest groups. */
             groups: number[];
 
+            /** GetRoutesRequest confirmMissing. */
+            confirmMissing: boolean;
+
             /**
              * Creates a new GetRoutesRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -7139,6 +7142,9 @@ export namespace railkv {
 
                 /** GetRoutesRequest groups */
                 groups?: (number[]|null);
+
+                /** GetRoutesRequest confirmMissing */
+                confirmMissing?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -70,10 +70,12 @@ export class NodePlacementService implements PlacementService {
     deadlineMs: number,
   ): Promise<pb.GetRoutesResponse.$Properties> {
     const { core } = this.node;
-    const { view, host, placement } = core;
+    const { view, host } = core;
     const leaderOf = (group: number): number => host.get(group)?.leader ?? 0;
     const known = view.routes(request, leaderOf);
-    if (placement === undefined || known.routes?.length || !request.keys?.length) return known;
+    if (known.routes?.length || !request.keys?.length) return known;
+    const placement = request.confirmMissing ? placementHere(core) : core.placement;
+    if (placement === undefined) return known;
     const level = pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
     const { value } = await readAt(core, placement, { level }, deadlineMs, () => ({
       missing: () => placement.machine.missing(NOTHING),
