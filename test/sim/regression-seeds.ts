@@ -277,4 +277,9 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     links: true,
     found: 'in a checker: the books did not record the request ids of seat blocks',
   },
+  {
+    seed: 1798900019,
+    services: true,
+    found: 'in the simulator: the fault `island` kept removing a replica after the fault phase had ended',
+  },
 ];

@@ -120,7 +120,7 @@ export const island: Begin = (context) => {
   context.tell(`${leader.id} leads group ${now.group}, alone, and is told to remove all others`);
   let over = false;
   const ask = (): void => {
-    if (over || leader.life !== life || !leader.up || leader.paused) return;
+    if (over || context.keeper.over || leader.life !== life || !leader.up || leader.paused) return;
     const nodeId = random.pick(now.voters.filter((id) => id !== leader.id));
     leader.services.admin
       .changeGroup(
