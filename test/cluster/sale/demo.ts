@@ -64,10 +64,7 @@ const values = developmentCommand('demo')
     '--lose-disks',
     'then deletes all directories but one and looks for every answered sale on the last',
   )
-  .option(
-    '--unsynced',
-    'nodes that sync no write: a power cut must then lose sales, and the audit must say so',
-  )
+  .option('--unsynced', 'nodes that sync no write: a power cut must then make the demo fail')
   .addOption(cacheOption())
   .option('--keep', 'keeps the data and logs of the cluster')
   .parse()
