@@ -32,6 +32,8 @@ export class Refusal extends Error {
 }
 
 const RETRY_MS = 1_000;
+/** Polls need far more connections than other calls. At 700 polls a second, 64 connections build a queue in this process above 90 ms of latency. */
+const CONNECTIONS = { poll: 512, other: 64 } as const;
 
 const pools = new Map<string, ConnectionPool>();
 
@@ -39,7 +41,8 @@ const pools = new Map<string, ConnectionPool>();
 function poolFor(what: string): ConnectionPool {
   const known = pools.get(what);
   if (known !== undefined) return known;
-  const agent = new Agent({ keepAlive: true, maxSockets: 64, timeout: IDLE_MS_MAX });
+  const maxSockets = what === 'poll' ? CONNECTIONS.poll : CONNECTIONS.other;
+  const agent = new Agent({ keepAlive: true, maxSockets, timeout: IDLE_MS_MAX });
   const pool = { plain: agent, secure: agent, timeoutMs: 60_000, responseBytesMax: 1 << 20 };
   pools.set(what, pool);
   return pool;
