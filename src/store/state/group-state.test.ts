@@ -16,6 +16,7 @@ import {
   text,
   value,
 } from '../testing/world.js';
+import { plusRow } from './bucket-digest.js';
 import { addDigest, type Digest, rowHash, ZERO_DIGEST } from './digest.js';
 import type { GroupState } from './group-state.js';
 import { rowKey } from './physical-key.js';
@@ -42,6 +43,21 @@ const rows = async (state: GroupState, bucket: string) =>
   Object.fromEntries([...(await state.load(bucket))].map(([row, bytes]) => [row, text(bytes)]));
 
 describe('the rows of a group', () => {
+  test('count a run as new only until its first checkpoint', async () => {
+    const { state } = await world();
+    const bucket = run('jinghu');
+    const add = (row: string) => {
+      const before = state.digestOf(bucket);
+      state.write(bucket, row, value(row), before, plusRow(before, rowHash(rowKey(bucket, row), value(row))));
+    };
+    add('p');
+    add('i1');
+    expect(state.newBuckets).toBe(1);
+    await state.checkpoint({ index: 5, term: 1 }, {});
+    add('i2');
+    expect(state.newBuckets).toBe(0);
+  });
+
   test('match the last checkpoint and its applied index after a crash', async () => {
     const { disk, state } = await world();
     expect(await rows(state, run('jinghu'))).toEqual({});

@@ -68,6 +68,7 @@ export class GroupState implements PagedStore {
   #sum: Digest;
   #dirty = 0;
   #writing = 0;
+  #created = 0;
   #checkpointing = false;
   #written: Promise<unknown> = Promise.resolve();
   /** The buckets whose changes the running checkpoint is writing. */
@@ -206,6 +207,7 @@ export class GroupState implements PagedStore {
     after: BucketDigest,
   ): void {
     if (!isPaged(bucket)) fail('only a paged bucket is written without being loaded');
+    if (before.rows === 0 && !this.#loaded.has(bucket)) this.#created += 1;
     this.#overlayOf(bucket, row, value).write(row, value, after);
     this.#sum = addDigest(subtractDigest(this.#sum, before.digest), after.digest);
   }
@@ -230,6 +232,11 @@ export class GroupState implements PagedStore {
   /** The size of the changes that are not yet on disk, including those of a running checkpoint. */
   get dirtyBytes(): number {
     return this.#dirty + this.#writing;
+  }
+
+  /** The number of paged buckets, such as runs, that got their first row since the last checkpoint began. */
+  get newBuckets(): number {
+    return this.#created;
   }
 
   /** A point-in-time view of these buckets that does not load them. Call the state machine's `flush()` first, and close the view. */
@@ -303,6 +310,7 @@ export class GroupState implements PagedStore {
         `group ${this.group}: a checkpoint at ${applied.index} after one at ${this.#current.applied.index}`,
       );
     this.#checkpointing = true;
+    this.#created = 0;
     for (const bucket of this.#loaded.values())
       if (bucket.hasChanges) {
         bucket.beginCheckpoint(digestKey(bucket.id, this.#current.range), ops);

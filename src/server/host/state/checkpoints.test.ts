@@ -4,12 +4,12 @@ import { Checkpoints } from './checkpoints.js';
 
 const MIB = 2 ** 20;
 
-/** Returns the groups whose checkpoint starts, when group n has `dirtyMib[n]` of changed rows. */
-function checkpointed(cacheMib: number, dirtyMib: number[]): number[] {
+/** Returns the groups whose checkpoint starts, when group n has `dirtyMib[n]` of changed rows and `newBuckets[n]`. */
+function checkpointed(cacheMib: number, dirtyMib: number[], newBuckets: number[] = []): number[] {
   const started: number[] = [];
   const replicas = dirtyMib.map((mib, group) => ({
     group,
-    state: { dirtyBytes: mib * MIB },
+    state: { dirtyBytes: mib * MIB, newBuckets: newBuckets[group] ?? 0 },
     machine: {},
     checkpoint: () => new Promise(() => started.push(group)),
   }));
@@ -20,14 +20,18 @@ function checkpointed(cacheMib: number, dirtyMib: number[]): number[] {
 }
 
 describe('the changed rows of a node', () => {
-  it('are limited to 16 MiB however large the cache is, and the largest groups are written first', () => {
-    expect(checkpointed(1_024, [3, 3, 3, 3, 3, 1])).toEqual([]);
-    expect(checkpointed(1_024, [3, 3, 3.25, 3, 3.5, 3, 2])).toEqual([4, 2]);
+  it('are limited to half of the cache, and the largest groups are written first', () => {
+    expect(checkpointed(32, [3, 3, 3, 3, 3, 1])).toEqual([]);
+    expect(checkpointed(32, [3, 3, 3.25, 3, 3.5, 3, 2])).toEqual([4, 2]);
   });
 
-  it('are limited to half of a small cache', () => {
-    expect(checkpointed(12, [1, 3, 2])).toEqual([]);
-    expect(checkpointed(12, [2, 3, 2])).toEqual([1]);
+  it('are not written early during a sale over many lines', () => {
+    expect(checkpointed(1_024, Array<number>(40).fill(3))).toEqual([]);
+  });
+
+  it('are written early during an import, however large the cache is', () => {
+    expect(checkpointed(1_024, [3, 2, 2, 2], [0, 600, 800, 648])).toEqual([]);
+    expect(checkpointed(1_024, [3, 2, 2, 2], [0, 600, 800, 649])).toEqual([2]);
   });
 
   it('may reach the size of one checkpoint even without a cache', () => {

@@ -29,8 +29,11 @@ const LOG_AGE_MS = LOG_KEPT_MS_MAX / 4;
  * second.
  */
 const AGED_LOGS_MAX = 64;
-/** The limit for the changed rows of all groups, however large the cache is. Most of them never change again, so waiting saves no write. */
-const DIRTY_BYTES_MAX = 16 * 2 ** 20;
+/**
+ * The most new buckets of all groups that wait for a checkpoint, however large the cache is. An import creates one for each run, and
+ * they rarely change again soon, so waiting saves no write. The rows of a sale may wait longer, because its indexes change many times.
+ */
+const NEW_BUCKETS_MAX = 2_048;
 
 export class Checkpoints {
   readonly #running = new Map<HostedReplica, Promise<LogIndex>>();
@@ -72,23 +75,29 @@ export class Checkpoints {
 
   /**
    * Called at each tick. Limits the memory used by changed rows that are not on disk yet. Cache eviction cannot free these rows, only a
-   * checkpoint can. If their total over all groups exceeds the limit, the groups with the most dirty bytes are checkpointed first.
+   * checkpoint can.
    */
   limitDirtyRows(): void {
     const { cacheBytesMax, checkpointLogBytes } = this.node.config.limits;
-    let excess = -Math.max(Math.min(cacheBytesMax / 2, DIRTY_BYTES_MAX), checkpointLogBytes);
+    this.#limit((replica) => replica.state.dirtyBytes, Math.max(cacheBytesMax / 2, checkpointLogBytes));
+    this.#limit((replica) => replica.state.newBuckets, NEW_BUCKETS_MAX);
+  }
+
+  /** Checkpoints the largest replicas first, until the sizes of the others add up to at most `total`. */
+  #limit(sizeOf: (replica: HostedReplica) => number, total: number): void {
+    let excess = -total;
     const dirty: HostedReplica[] = [];
     for (const replica of this.node.host.replicas()) {
-      if (replica.state.dirtyBytes === 0 || this.#running.has(replica)) continue;
-      excess += replica.state.dirtyBytes;
+      if (sizeOf(replica) === 0 || this.#running.has(replica)) continue;
+      excess += sizeOf(replica);
       dirty.push(replica);
     }
     if (excess <= 0) return;
-    dirty.sort((a, b) => b.state.dirtyBytes - a.state.dirtyBytes || a.group - b.group);
+    dirty.sort((a, b) => sizeOf(b) - sizeOf(a) || a.group - b.group);
     const urgent = new Set<HostedReplica>();
     for (const replica of dirty) {
       if (excess <= 0) break;
-      excess -= replica.state.dirtyBytes;
+      excess -= sizeOf(replica);
       urgent.add(replica);
     }
     this.#due = [...this.#due.filter((replica) => !urgent.has(replica)), ...[...urgent].reverse()];
