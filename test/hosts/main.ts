@@ -98,7 +98,10 @@ async function runIsolated(): Promise<number> {
   const [code] = (await once(child, 'exit')) as [number | null];
   if (options.keep || (code !== 0 && interruption === undefined))
     console.log(`The hosts' files and logs are in ${folder}`);
-  else rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  else {
+    console.error("Removing the hosts' files, which can take minutes.");
+    rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  }
   return interruption ?? code ?? 1;
 }
 
