@@ -282,4 +282,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     services: true,
     found: 'in the simulator: the fault `island` kept removing a replica after the fault phase had ended',
   },
+  {
+    seed: 1799100512,
+    services: true,
+    keys: true,
+    links: true,
+    found: 'in a workload: it gave up a transfer at a leader that had not yet learned the cluster level',
+  },
 ];
