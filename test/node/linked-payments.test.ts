@@ -1,5 +1,6 @@
 /** Tests itineraries, changes and waitlist requests against the real store and every payment provider, through each failure. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { RailkvError } from '../../src/proto/errors.js';
 import { RIGS } from '../../src/services/payments/testing/fakes/provider-rigs.js';
 import { FARES, type Line, MINUTE_MS, PAY_MS, type Sale, World } from './linked-sale.js';
 
@@ -94,6 +95,23 @@ const SALES: readonly Scenario[] = [
 ];
 
 const FAILURES: readonly Scenario[] = [
+  [
+    'a change ends the old ticket once its leader has learned the cluster level',
+    'sold refunded none: 50000',
+    async (sale) => {
+      await sale.hold('b');
+      await sale.pay('b');
+      await sale.settled();
+      const transfer = vi
+        .spyOn(sale.world.store.ledger, 'transfer')
+        .mockRejectedValue(new RailkvError('VERSION_TOO_OLD', 'the cluster is at level 13'));
+      await sale.change('b', 'a');
+      await expect(sale.pay()).rejects.toMatchObject({ reason: 'VERSION_TOO_OLD' }); // its webhook fails
+      await sale.pass(5_000);
+      expect(await sale.states()).toBe('sold sold none');
+      transfer.mockRestore();
+    },
+  ],
   [
     'a sold-out leg releases the others',
     'cancelled expired none: 0',
