@@ -289,4 +289,9 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     links: true,
     found: 'in a workload: it gave up a transfer at a leader that had not yet learned the cluster level',
   },
+  {
+    seed: 1799100880,
+    services: true,
+    found: 'the placement driver removed a surplus replica after an administrator had removed another one',
+  },
 ];

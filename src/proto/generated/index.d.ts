@@ -13645,6 +13645,9 @@ export namespace railkv {
             /** StepOrder cancelled. */
             cancelled: boolean;
 
+            /** StepOrder confVersion. */
+            confVersion: number;
+
             /**
              * Creates a new StepOrder instance using the specified properties.
              * @param [properties] Properties to set
@@ -13692,6 +13695,9 @@ export namespace railkv {
                 /** StepOrder cancelled */
                 cancelled?: (boolean|null);
 
+                /** StepOrder confVersion */
+                confVersion?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -13703,6 +13709,7 @@ export namespace railkv {
               step?: number|null;
               what?: railkv.v1.OperatorStep.$Shape|null;
               cancelled?: boolean|null;
+              confVersion?: number|null;
               $unknowns?: Uint8Array[];
             };
         }

@@ -275,7 +275,8 @@ export class PlacementDriver {
     const fresh = last === undefined || last.step !== step || last.node !== node;
     if (node === '' || what === undefined || (!fresh && nowMs - last.atMs < ORDER_AGAIN_MS)) return;
     this.#ordered.set(operator.id, { step, node, atMs: nowMs });
-    const order = { operatorId: operator.id, group: operator.group, step, what: stepToWire(what), cancelled };
+    const { id: operatorId, group, confVersion } = operator;
+    const order = { operatorId, group, confVersion, step, what: stepToWire(what), cancelled };
     orders.set(node, [...(orders.get(node) ?? []), order]);
   }
 }

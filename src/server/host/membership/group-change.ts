@@ -15,7 +15,13 @@ export type GroupChange =
       readonly learner: boolean;
       readonly ackQuorum: number;
     }
-  | { readonly kind: 'removeReplica'; readonly node: string; readonly ackQuorum: number }
+  | {
+      readonly kind: 'removeReplica';
+      readonly node: string;
+      readonly ackQuorum: number;
+      /** If set and not 0, the removal is refused once the group has a newer configuration. */
+      readonly confVersion?: number;
+    }
   | { readonly kind: 'moveReplica'; readonly from: string; readonly to: string; readonly ackQuorum: number }
   | { readonly kind: 'transferLeader'; readonly node: string }
   /** Waits until the replica on a node has caught up, and changes nothing. Only the placement driver requests it. */
@@ -53,8 +59,15 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
   );
 }
 
-/** Converts a step of the placement driver. @returns undefined if this version does not know the step, or if it names no node */
-export function changeOrdered(step: pb.OperatorStep.$Properties): GroupChange | undefined {
+/**
+ * Converts a step of the placement driver.
+ * @param confVersion the version on which the driver planned. It fences removals, which are always the first membership change of a plan.
+ * @returns undefined if this version does not know the step, or if it names no node
+ */
+export function changeOrdered(
+  step: pb.OperatorStep.$Properties,
+  confVersion: number,
+): GroupChange | undefined {
   const { addLearner, catchUp, joint, transferLeader, remove, split, setAckQuorum } = step;
   const ackQuorum = 0;
   if (addLearner) return { kind: 'addReplica', node: addLearner.nodeId ?? '', learner: true, ackQuorum };
@@ -62,12 +75,13 @@ export function changeOrdered(step: pb.OperatorStep.$Properties): GroupChange | 
   if (joint) {
     const to = joint.addNodeId ?? '';
     const from = joint.removeNodeId ?? '';
-    if (to === '') return from === '' ? undefined : { kind: 'removeReplica', node: from, ackQuorum };
+    if (to === '')
+      return from === '' ? undefined : { kind: 'removeReplica', node: from, ackQuorum, confVersion };
     if (from === '') return { kind: 'addReplica', node: to, learner: false, ackQuorum };
     return { kind: 'moveReplica', from, to, ackQuorum };
   }
   if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId ?? '' };
-  if (remove) return { kind: 'removeReplica', node: remove.nodeId ?? '', ackQuorum };
+  if (remove) return { kind: 'removeReplica', node: remove.nodeId ?? '', ackQuorum, confVersion };
   if (split) return splitAt(split.key, split.childGroup);
   if (setAckQuorum) return { kind: 'setAckQuorum', ackQuorum: setAckQuorum.ackQuorum ?? 0 };
   return undefined;

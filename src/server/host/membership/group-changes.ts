@@ -378,6 +378,7 @@ export class GroupChanges {
       group,
       leader: replica.id,
       configuration: meta.configuration,
+      confVersion: meta.epoch.confVersion,
       members: meta.members,
       lastIndex: raft.lastIndex,
       progress: new Map(progress),

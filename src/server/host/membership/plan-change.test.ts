@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../store/state/group-meta.js';
-import type { GroupChange } from './group-change.js';
+import { changeOrdered, type GroupChange } from './group-change.js';
 import { type LeaderView, planChange } from './plan-change.js';
 
 const LAST = 1_000;
@@ -34,6 +34,7 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
       ackQuorumOutgoing: 0,
       autoLeave: false,
     },
+    confVersion: 6,
     members,
     lastIndex: LAST,
     progress: new Map(
@@ -57,6 +58,26 @@ it('a removed node cannot get a replica, but its replica can be removed', () => 
   const add: GroupChange = { kind: 'addReplica', node: 'n4', learner: true, ackQuorum: 0 };
   expect(planChange(group, add)).toMatchObject({ reason: 'NODE_REMOVED' });
   expect(planChange(group, remove('n3'))).toMatchObject({ kind: 'propose' });
+});
+
+describe.each([
+  ['a surplus voter', { joint: { removeNodeId: 'n3' } }],
+  ['a stray learner', { remove: { nodeId: 'n3' } }],
+])("the placement driver's removal of %s", (_name, step) => {
+  const group = picture(2, SOUND, SOUND, SOUND);
+
+  it('is refused if the group has changed since it was planned', () => {
+    expect(planChange(group, changeOrdered(step, 4)!)).toMatchObject({ reason: 'EPOCH_STALE' });
+  });
+
+  it('proceeds on the planned version, and for an older driver that sends none', () => {
+    for (const confVersion of [6, 0])
+      expect(planChange(group, changeOrdered(step, confVersion)!)).toMatchObject({ kind: 'propose' });
+  });
+
+  it('is done once the replica is gone, although that has raised the version', () => {
+    expect(planChange(picture(2, SOUND, SOUND), changeOrdered(step, 4)!)).toEqual({ kind: 'done' });
+  });
 });
 
 describe('a voter is removed', () => {

@@ -22,6 +22,7 @@ export interface LeaderView {
   readonly group: number;
   readonly leader: ReplicaId;
   readonly configuration: Configuration;
+  readonly confVersion: number;
   readonly members: readonly Member[];
   readonly lastIndex: LogIndex;
   /** The replication progress of the members. A member is absent while nothing is known about it. */
@@ -311,9 +312,15 @@ function promotion(
 }
 
 function remove(picture: LeaderView, change: Extract<GroupChange, { kind: 'removeReplica' }>): Step {
-  const { node, ackQuorum } = change;
+  const { node, ackQuorum, confVersion = 0 } = change;
   const member = memberOn(picture, node);
   if (member === undefined) return { kind: 'done' };
+  // The replica may no longer be surplus, because an administrator may have removed another one or promoted this one.
+  if (confVersion !== 0 && confVersion < picture.confVersion)
+    return refuse(
+      'EPOCH_STALE',
+      `group ${picture.group} has changed since the removal of its replica on ${node} was planned: the placement driver plans again`,
+    );
   const decision: Decision = {
     changes: [{ type: 'remove', replica: member.replica }],
     added: [],

@@ -33,6 +33,8 @@ interface Taken {
   readonly operatorId: number;
   readonly step: number;
   readonly what: pb.OperatorStep.$Properties;
+  /** Undefined if this node cannot run the step. */
+  readonly change: GroupChange | undefined;
   answer: StepAnswer;
 }
 
@@ -75,7 +77,9 @@ export class StepOrders {
       }
       this.node.changes.drop(group); // cancel the change of an earlier order
       const answer = { operatorId, step, done: false, doing: '', refused: '', refusedReason: '' };
-      this.#taken.set(group, { operatorId, step, what: order.what ?? {}, answer });
+      const what = order.what ?? {};
+      const change = changeOrdered(what, order.confVersion ?? 0);
+      this.#taken.set(group, { operatorId, step, what, change, answer });
       this.#advance(group);
     }
   }
@@ -92,8 +96,7 @@ export class StepOrders {
   overrule(group: GroupId, person: GroupChange): void {
     const taken = this.#taken.get(group);
     if (taken === undefined || taken.answer.refused !== '') return;
-    const ordered = changeOrdered(taken.what);
-    if (ordered === undefined || !contradicts(person, ordered)) return;
+    if (taken.change === undefined || !contradicts(person, taken.change)) return;
     taken.answer = {
       ...taken.answer,
       done: false,
@@ -118,7 +121,7 @@ export class StepOrders {
     }
     if (!replica.isCurrentLeader || taken.answer.done || taken.answer.refused !== '') return;
     const { operatorId, step } = taken;
-    const { done, doing, refused, refusedReason } = this.#carryOut(replica, taken.what);
+    const { done, doing, refused, refusedReason } = this.#carryOut(replica, taken);
     const before = taken.answer;
     taken.answer = { operatorId, step, done, doing, refused, refusedReason };
     if (done !== before.done || doing !== before.doing || refused !== before.refused)
@@ -127,24 +130,23 @@ export class StepOrders {
 
   #carryOut(
     replica: HostedReplica,
-    what: pb.OperatorStep.$Properties,
+    taken: Taken,
   ): Pick<StepAnswer, 'done' | 'doing' | 'refused' | 'refusedReason'> {
     try {
-      const { done, doing } = this.#ask(replica, what);
+      const { done, doing } = this.#ask(replica, taken);
       return { done, doing, refused: '', refusedReason: '' };
     } catch (error) {
       if (!(error instanceof RailkvError)) throw error;
-      if (isTransient(error, what))
+      if (isTransient(error, taken.what))
         return { done: false, doing: error.message, refused: '', refusedReason: '' };
       return { done: false, doing: '', refused: error.message, refusedReason: error.reason };
     }
   }
 
-  #ask(replica: HostedReplica, what: pb.OperatorStep.$Properties): Pick<ChangeProgress, 'done' | 'doing'> {
+  #ask(replica: HostedReplica, { what, change }: Taken): Pick<ChangeProgress, 'done' | 'doing'> {
     const { changes } = this.node;
     const node = what.addLearner?.nodeId ?? '';
     if (what.addLearner && hasMemberOn(replica, node)) return { done: true, doing: '' }; // it may be a voter by now
-    const change = changeOrdered(what);
     if (change !== undefined) return changes.ask(replica, change, { dryRun: false, by: 'placement' });
     throw new RailkvError(
       'INVALID_REQUEST',
