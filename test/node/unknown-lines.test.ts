@@ -2,6 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { fromLatin1 } from '../../src/store/latin1.js';
 import { runBucket } from '../../src/store/tickets/buckets.js';
+import { changeGroup, move } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { lineEntry } from '../sim/sample-commands.js';
@@ -47,4 +48,14 @@ it('the SDK does not take a line for unknown while only a restarted node without
   await cluster.run(10_000);
   expect(await reasonFor('known')).toBe('RUN_NOT_FOUND');
   expect(await reasonFor('absent')).toBe('LINE_NOT_FOUND');
+});
+
+it('the SDK reports an unknown line after group 0 has left the nodes on which the SDK knew it', async () => {
+  const cluster = await Cluster.start({ seed: 1, nodes: 2, replicas: 1, ackQuorum: 1, withoutPlacement: 1 });
+  onTestFinished(() => cluster.shutDown());
+  const { tickets } = await connect(cluster, 'buyer');
+  await changeGroup(cluster, 0, move('n1', 'n2'));
+  await cluster.run(1_000);
+  const read = tickets.run({ line: 'absent', train: 'G1', date: '2026-12-20' });
+  expect(await cluster.finish(read.catch((error) => error.reason))).toBe('LINE_NOT_FOUND');
 });

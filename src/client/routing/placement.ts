@@ -58,11 +58,14 @@ export class Placement {
     const { directory, queries } = this.context;
     const { path } = method;
     const isLookup = path === PLACEMENT.findStations.path;
+    let candidates = among;
     return callWithRetries<DR>(this.context, deadline, {
       attemptTimeoutMs: READ_ATTEMPT_MS,
       choose: async (tried) => {
         const first =
-          isLookup && tried.size === 0 ? directory.nearest(path, directory.placementNodes(), tried) : among;
+          isLookup && tried.size === 0
+            ? directory.nearest(path, directory.placementNodes(), tried)
+            : candidates;
         const address = directory.pickAmong(first, tried);
         return {
           address,
@@ -72,7 +75,13 @@ export class Placement {
             this.#checkRevision(response.revision, revision);
             return response;
           },
-          learn: () => false,
+          learn: async ({ reason }) => {
+            if (reason === 'NOT_PLACEMENT' && candidates.includes(address)) {
+              await this.cluster(deadline); // group 0 has left this node
+              candidates = directory.placementNodes();
+            }
+            return false;
+          },
         };
       },
     });
