@@ -7,6 +7,7 @@
  * The caller proposes the commands of a turn, passes each result to `answered`, and only then starts the next turn.
  */
 
+import { FIRST_EPOCH } from '../../proto/epoch.js';
 import type { pb } from '../../proto/index.js';
 import { type OperatorStep, stepToWire } from '../../proto/operator-steps.js';
 import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
@@ -275,7 +276,9 @@ export class PlacementDriver {
     const fresh = last === undefined || last.step !== step || last.node !== node;
     if (node === '' || what === undefined || (!fresh && nowMs - last.atMs < ORDER_AGAIN_MS)) return;
     this.#ordered.set(operator.id, { step, node, atMs: nowMs });
-    const { id: operatorId, group, confVersion } = operator;
+    const { id: operatorId, group } = operator;
+    // The child of a split is recorded with version 0 until its first report, and a leader does not check version 0.
+    const confVersion = Math.max(FIRST_EPOCH.confVersion, operator.confVersion);
     const order = { operatorId, group, confVersion, step, what: stepToWire(what), cancelled };
     orders.set(node, [...(orders.get(node) ?? []), order]);
   }

@@ -6,8 +6,9 @@ import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 
+/** A change with a `confVersion` above 0 is refused once the group has a newer configuration. */
 export type GroupChange =
-  | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number }
+  | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number; readonly confVersion?: number }
   /** In this and the following changes, an `ackQuorum` of 0 leaves the ack quorum unchanged. */
   | {
       readonly kind: 'addReplica';
@@ -19,7 +20,6 @@ export type GroupChange =
       readonly kind: 'removeReplica';
       readonly node: string;
       readonly ackQuorum: number;
-      /** If set and not 0, the removal is refused once the group has a newer configuration. */
       readonly confVersion?: number;
     }
   | { readonly kind: 'moveReplica'; readonly from: string; readonly to: string; readonly ackQuorum: number }
@@ -61,7 +61,8 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
 
 /**
  * Converts a step of the placement driver.
- * @param confVersion the version on which the driver planned. It fences removals, which are always the first membership change of a plan.
+ * @param confVersion the version on which the driver planned. It fences the steps that can weaken a group, each of which is the first
+ *   configuration change of its plan.
  * @returns undefined if this version does not know the step, or if it names no node
  */
 export function changeOrdered(
@@ -83,7 +84,7 @@ export function changeOrdered(
   if (transferLeader) return { kind: 'transferLeader', node: transferLeader.nodeId ?? '' };
   if (remove) return { kind: 'removeReplica', node: remove.nodeId ?? '', ackQuorum, confVersion };
   if (split) return splitAt(split.key, split.childGroup);
-  if (setAckQuorum) return { kind: 'setAckQuorum', ackQuorum: setAckQuorum.ackQuorum ?? 0 };
+  if (setAckQuorum) return { kind: 'setAckQuorum', ackQuorum: setAckQuorum.ackQuorum ?? 0, confVersion };
   return undefined;
 }
 

@@ -23,7 +23,14 @@ import { encodeSplitEntry } from '../replica/split-order.js';
 import type { Step } from './change-step.js';
 import { CompletedChanges } from './completed-changes.js';
 import { type GroupChange, namedNodes, targetNode } from './group-change.js';
-import { byMajority, type LeaderView, planChange, type Votes, votesAfter } from './plan-change.js';
+import {
+  addsOrRemovesVoter,
+  byMajority,
+  type LeaderView,
+  planChange,
+  type Votes,
+  votesAfter,
+} from './plan-change.js';
 import type { SplitView } from './plan-split.js';
 
 export interface ChangingNode extends NodeView {
@@ -56,6 +63,8 @@ interface ActiveChange {
   readonly by: ChangeBy;
   readonly change: GroupChange;
   readonly key: string;
+  /** Whether the resulting number of voters becomes the group's target. */
+  readonly setsWanted: boolean;
   readonly sinceMs: number;
   /** The `asker` ids of the requests that wait for this change. */
   readonly askers: Set<string>;
@@ -134,11 +143,10 @@ export class GroupChanges {
     return wanted;
   }
 
-  #ended(replica: HostedReplica, { by, change, askers }: ActiveChange): void {
+  #ended(replica: HostedReplica, { setsWanted, askers }: ActiveChange): void {
     this.#open.delete(replica.group);
     this.#carriedOut.note(replica.group, askers);
-    const counted = change.kind === 'removeReplica' || (change.kind === 'addReplica' && !change.learner);
-    if (by === 'person' && counted) this.#wanted.set(replica.group, replica.meta.configuration.voters.length);
+    if (setsWanted) this.#wanted.set(replica.group, replica.meta.configuration.voters.length);
   }
 
   /**
@@ -196,6 +204,7 @@ export class GroupChanges {
         by,
         change,
         key,
+        setsWanted: by === 'person' && addsOrRemovesVoter(picture, change),
         sinceMs,
         askers,
         term: replica.term,

@@ -227,3 +227,14 @@ describe('a corrupt replica on a live node', () => {
     });
   });
 });
+
+it('the placement driver does not restore an ack quorum that was changed after it planned that', () => {
+  const restore = (ackQuorum: number, confVersion: number) =>
+    planChange(
+      picture(ackQuorum, SOUND, SOUND, SOUND),
+      changeOrdered({ setAckQuorum: { ackQuorum: 2 } }, confVersion)!,
+    );
+  expect(restore(1, 6)).toMatchObject({ kind: 'propose', ackQuorum: 2 });
+  expect(restore(3, 4)).toMatchObject({ reason: 'EPOCH_STALE' });
+  expect(restore(2, 4)).toEqual({ kind: 'done' });
+});

@@ -70,11 +70,15 @@ export function planChange(picture: LeaderView, change: GroupChange): Step {
   if (configuration.votersOutgoing.length > 0) return wait(describeJoint(picture));
   switch (change.kind) {
     case 'setAckQuorum':
-      return decide(picture, { changes: [], added: [], ackQuorum: change.ackQuorum, doing: '' });
+      return unlessStale(
+        picture,
+        decide(picture, { changes: [], added: [], ackQuorum: change.ackQuorum, doing: '' }),
+        change.confVersion,
+      );
     case 'addReplica':
       return add(picture, change);
     case 'removeReplica':
-      return remove(picture, change);
+      return unlessStale(picture, remove(picture, change), change.confVersion);
     case 'moveReplica':
       return move(picture, change);
     case 'transferLeader':
@@ -85,6 +89,18 @@ export function planChange(picture: LeaderView, change: GroupChange): Step {
       if (picture.split === undefined) fail("planning a split requires the view of the group's range");
       return planSplit(picture.group, picture.split, change.key, change.child, GROUPS_MAX);
   }
+}
+
+/**
+ * Refuses a step that was planned on an older configuration. For example, a replica is no longer surplus once an administrator has
+ * removed another one.
+ */
+function unlessStale({ group, confVersion }: LeaderView, step: Step, plannedOn = 0): Step {
+  if (step.kind === 'done' || plannedOn === 0 || plannedOn >= confVersion) return step;
+  return refuse(
+    'EPOCH_STALE',
+    `group ${group} has changed since this step was planned: the placement driver plans again`,
+  );
 }
 
 function describeJoint({ configuration, members, heard }: LeaderView): string {
@@ -139,6 +155,12 @@ export function byMajority(picture: LeaderView, change: GroupChange): GroupChang
       `the placement driver always decides by a majority, here ${majority} of ${voters} voters: omit the ack quorum`,
     );
   return { ...change, ackQuorum: majority };
+}
+
+export function addsOrRemovesVoter(picture: LeaderView, change: GroupChange): boolean {
+  if (change.kind === 'addReplica') return !change.learner;
+  if (change.kind !== 'removeReplica') return false;
+  return !picture.configuration.learners.includes(memberOn(picture, change.node)?.replica ?? 0);
 }
 
 const memberOn = (picture: LeaderView, node: string): Member | undefined =>
@@ -312,15 +334,9 @@ function promotion(
 }
 
 function remove(picture: LeaderView, change: Extract<GroupChange, { kind: 'removeReplica' }>): Step {
-  const { node, ackQuorum, confVersion = 0 } = change;
+  const { node, ackQuorum } = change;
   const member = memberOn(picture, node);
   if (member === undefined) return { kind: 'done' };
-  // The replica may no longer be surplus, because an administrator may have removed another one or promoted this one.
-  if (confVersion !== 0 && confVersion < picture.confVersion)
-    return refuse(
-      'EPOCH_STALE',
-      `group ${picture.group} has changed since the removal of its replica on ${node} was planned: the placement driver plans again`,
-    );
   const decision: Decision = {
     changes: [{ type: 'remove', replica: member.replica }],
     added: [],
