@@ -92,7 +92,7 @@ export function planChange(picture: LeaderView, change: GroupChange): Step {
 }
 
 /**
- * Refuses a step that was planned on an older configuration. For example, a replica is no longer surplus once an administrator has
+ * Refuses a step that was planned on an older configuration. For example, a surplus replica is needed once an administrator has
  * removed another one.
  */
 function unlessStale({ group, confVersion }: LeaderView, step: Step, plannedOn = 0): Step {
