@@ -423,13 +423,14 @@ export interface ClusterApi {
   /**
    * Changes a group's members, ack quorum or leader, or splits it, and waits until the change is in effect. The call is idempotent,
    * so another process can repeat it after a crash. The default timeout is ten minutes, because a new replica may be large.
-   * @param options.wait If false, returns as soon as the leader has started the change. The change continues as long as that replica
-   *   remains the leader.
+   * @param options.wait If false, returns as soon as the request is recorded. It then survives the death of this process and of
+   *   every leader. A split is not recorded, and continues only as long as the same replica leads.
    * @param options.dryRun Only reports what the change would do, or why it would be rejected.
    * @param options.onProgress Called whenever the status text of the change (`doing`) differs from that of the previous poll.
    * @param options.route The group's route, if known. It saves a lookup and may be out of date.
    * @throws RailkvError CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NOT_A_MEMBER, ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID,
    *   GROUP_NOT_FOUND or INVALID_REQUEST. After DEADLINE_EXCEEDED the change is still in progress: repeat the call to keep waiting.
+   *   CHANGE_SUPERSEDED means that the request was recorded and then cancelled, superseded or timed out.
    */
   changeGroup(
     group: number,

@@ -73,6 +73,8 @@ export const ERRORS = {
   PERMISSION_DENIED: { grpc: PERMISSION_DENIED, retry: 'never' },
   // --- group changes ---
   CHANGE_PENDING: { grpc: ABORTED, retry: 'later' },
+  CHANGE_SUPERSEDED: { grpc: FAILED_PRECONDITION, retry: 'never' },
+  WOULD_STOP_SALES: { grpc: FAILED_PRECONDITION, retry: 'never' },
   NODE_AWAY: { grpc: UNAVAILABLE, retry: 'later' },
   NODE_NOT_FOUND: { grpc: NOT_FOUND, retry: 'never' },
   NOT_A_MEMBER: { grpc: FAILED_PRECONDITION, retry: 'never' },

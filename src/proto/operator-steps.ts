@@ -8,8 +8,11 @@ export type OperatorStep =
   | { readonly kind: 'addLearner'; readonly node: string }
   /** Waits until the learner on `node` has caught up. */
   | { readonly kind: 'catchUp'; readonly node: string }
-  /** One joint configuration change: the learner on `add` becomes a voter, and the voter on `remove` leaves. Either may be ''. */
-  | { readonly kind: 'joint'; readonly add: string; readonly remove: string }
+  /**
+   * One joint configuration change: the learner on `add` becomes a voter, and the voter on `remove` leaves. Either may be ''. The
+   * change also sets `ackQuorum`, if that is present.
+   */
+  | { readonly kind: 'joint'; readonly add: string; readonly remove: string; readonly ackQuorum?: number }
   | { readonly kind: 'transferLeader'; readonly node: string }
   /** Removes the learner on `node`. */
   | { readonly kind: 'remove'; readonly node: string }
@@ -49,7 +52,7 @@ export function stepToWire(step: OperatorStep): pb.OperatorStep.$Properties {
     case 'catchUp':
       return { catchUp: { nodeId: step.node } };
     case 'joint':
-      return { joint: { addNodeId: step.add, removeNodeId: step.remove } };
+      return { joint: { addNodeId: step.add, removeNodeId: step.remove, ackQuorum: step.ackQuorum ?? 0 } };
     case 'transferLeader':
       return { transferLeader: { nodeId: step.node } };
     case 'remove':
@@ -65,8 +68,15 @@ export function stepToWire(step: OperatorStep): pb.OperatorStep.$Properties {
 export function stepFromWire(wire: pb.OperatorStep.$Properties): OperatorStep | undefined {
   if (wire.addLearner) return { kind: 'addLearner', node: wire.addLearner.nodeId ?? '' };
   if (wire.catchUp) return { kind: 'catchUp', node: wire.catchUp.nodeId ?? '' };
-  if (wire.joint)
-    return { kind: 'joint', add: wire.joint.addNodeId ?? '', remove: wire.joint.removeNodeId ?? '' };
+  if (wire.joint) {
+    const { addNodeId, removeNodeId, ackQuorum } = wire.joint;
+    return {
+      kind: 'joint',
+      add: addNodeId ?? '',
+      remove: removeNodeId ?? '',
+      ...(ackQuorum && { ackQuorum }),
+    };
+  }
   if (wire.transferLeader) return { kind: 'transferLeader', node: wire.transferLeader.nodeId ?? '' };
   if (wire.remove) return { kind: 'remove', node: wire.remove.nodeId ?? '' };
   if (wire.split)

@@ -39,6 +39,10 @@ export const OPERATOR_KINDS = [
 ] as const;
 export type OperatorKind = (typeof OPERATOR_KINDS)[number];
 
+/** Whether a request that adds or removes a voter keeps the wanted number of voters (`repair`) or changes it (`resize`). */
+export const REQUEST_KINDS = ['other', 'repair', 'resize'] as const;
+export type RequestKind = (typeof REQUEST_KINDS)[number];
+
 export const OPERATOR_RESULTS = [
   'running',
   'done',

@@ -297,6 +297,10 @@ export const PLACEMENT_OPERATIONS = {
     roles: OPERATORS,
     audited: true,
   }),
+  setReplication: unary('Placement/SetReplication', pb.SetReplicationRequest, pb.SetReplicationResponse, {
+    roles: OPERATORS,
+    audited: true,
+  }),
   explainGroup: unary('Placement/ExplainGroup', pb.ExplainGroupRequest, pb.ExplainGroupResponse, {
     roles: WATCHERS,
   }),

@@ -69,8 +69,9 @@ export const ENTRY_FORMAT_MAX = 15;
  * - 7: waiting rooms.
  * - 8: the cities, spellings and coordinates of stations.
  * - 9: preferred zones for leaders.
+ * - 10: the wanted state of groups, requests of administrators, and changes of the default replication.
  */
-export const PLACEMENT_FORMAT = 9;
+export const PLACEMENT_FORMAT = 10;
 
 // --- stored data ---
 
@@ -165,6 +166,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 14, placement: 8 },
   { entry: 15, placement: 8 },
   { entry: 15, placement: 9 },
+  { entry: 15, placement: 10 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -192,6 +194,7 @@ export const LEVEL_OF = {
   cities: 19,
   links: 20,
   leaderZones: 21,
+  intents: 22,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -11,6 +11,7 @@ import { compareEnds, isEmptyRange, overlaps } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
 import type { LatestReports } from './driver/reports.js';
+import { inheritedIntent } from './intent.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
@@ -95,7 +96,9 @@ export function adopted(
     placementLearners: (holder?.placementLearners ?? []).filter((node) =>
       replicas.some((replica) => replica.node === node && replica.learner),
     ),
-    ...((report.keptAckQuorum ?? 0) > 0 && { keptAckQuorum: report.keptAckQuorum ?? 0 }),
+    ...(holder?.intent
+      ? { intent: inheritedIntent(holder.intent) }
+      : (report.keptAckQuorum ?? 0) > 0 && { keptAckQuorum: report.keptAckQuorum ?? 0 }),
   };
   if (holder === undefined) return [found];
   const { split: _forgotten, ...rest } = holder;

@@ -12,6 +12,7 @@ import { NODE_HEALTHS, NODE_STATES, type NodeHealth, type NodeState } from '../p
 import type { KeyRange } from '../proto/range-map.js';
 import { levelFromWire, levelToWire } from '../proto/versions.js';
 import { type GroupId, type ReplicaId, replicaId, type Term } from '../raft/ids.js';
+import { type GroupIntent, intentFromWire, intentToWire, type WantedState, wantedState } from './intent.js';
 
 /** The group that the bootstrap creates for all plain keys, which are the keys of the general key-value API. */
 export const PLAIN_GROUP: GroupId = 1;
@@ -46,6 +47,8 @@ export interface PlacedNode {
    * raised.
    */
   readonly level: number;
+  /** True if an administrator declared the node's disk lost. */
+  readonly lost: boolean;
 }
 
 export interface PlacedReplica {
@@ -76,7 +79,9 @@ export interface PlacedGroup {
   readonly createdAtMs: number;
   /** The last reported leader. Its replica id is 0 if none has been reported. */
   readonly leader: PlacedLeader;
-  /** The desired number of voters, or 0 for the cluster's default. */
+  /** Absent until the cluster has `LEVEL_OF.intents` and the group's leader has reported. Read it through `wantedOf`. */
+  readonly intent?: GroupIntent;
+  /** For a group without an intent: the desired number of voters, or 0 for the cluster's default. */
   readonly wantedReplicas: number;
   /**
    * The nodes on which the placement driver has added a learner that is not promoted yet. The driver removes an unneeded learner
@@ -84,8 +89,8 @@ export interface PlacedGroup {
    */
   readonly placementLearners: readonly string[];
   /**
-   * The ack quorum that the group had before it was recovered from a lost quorum. It is present only while it is higher than
-   * `ackQuorum` and still has to be restored.
+   * For a group without an intent: the ack quorum that it had before it was recovered from a lost quorum. It is present only while
+   * it is higher than `ackQuorum` and still has to be restored.
    */
   readonly keptAckQuorum?: number;
   readonly split?: SplitReservation;
@@ -97,6 +102,19 @@ export interface PlacedLeader {
 }
 
 const NO_LEADER: PlacedLeader = { replica: 0, term: 0 };
+
+/** Returns the group's wanted state. For a group without an intent, it is derived from the fields that older versions wrote. */
+export const wantedOf = (group: PlacedGroup, defaultReplicas: number): WantedState =>
+  group.intent?.wanted ??
+  wantedState(group.wantedReplicas || defaultReplicas, Math.max(group.ackQuorum, group.keptAckQuorum ?? 0));
+
+/** Sets the group's intent. The released field `wantedReplicas` mirrors it, because older clients read that field. */
+export function withIntent(
+  { keptAckQuorum: _replaced, ...group }: PlacedGroup,
+  intent: GroupIntent,
+): PlacedGroup {
+  return { ...group, intent, wantedReplicas: intent.wanted.voters };
+}
 
 /** Returns the descriptor of a new group. Replica ids count from 1 in the order of `nodes`. */
 export function newGroup(
@@ -141,6 +159,7 @@ export function nodeToWire(node: PlacedNode): pb.NodeDescriptor.$Properties {
     healthSinceMs: node.healthSinceMs,
     stateSinceMs: node.stateSinceMs,
     level: levelToWire(node.level),
+    lost: node.lost,
   };
 }
 
@@ -160,6 +179,7 @@ export function nodeFromWire(wire: pb.NodeDescriptor.$Properties): PlacedNode {
     healthSinceMs: wire.healthSinceMs ?? 0,
     stateSinceMs: wire.stateSinceMs ?? 0,
     level: levelFromWire(wire.level),
+    lost: wire.lost ?? false,
   };
 }
 
@@ -177,6 +197,7 @@ export function groupToWire(group: PlacedGroup): pb.GroupDescriptor.$Properties 
     wantedReplicas: group.wantedReplicas,
     placementLearners: [...group.placementLearners],
     ...(group.keptAckQuorum !== undefined && { keptAckQuorum: group.keptAckQuorum }),
+    ...(group.intent && { intent: intentToWire(group.intent) }),
     split: group.split === undefined ? null : { ...group.split },
   };
 }
@@ -198,6 +219,7 @@ export function groupFromWire(wire: pb.GroupDescriptor.$Properties): PlacedGroup
     wantedReplicas: wire.wantedReplicas ?? 0,
     placementLearners: [...(wire.placementLearners ?? [])],
     ...((wire.keptAckQuorum ?? 0) > 0 && { keptAckQuorum: wire.keptAckQuorum ?? 0 }),
+    ...(wire.intent && { intent: intentFromWire(wire.intent) }),
     ...(split && { split }),
   };
 }

@@ -1,7 +1,7 @@
 /**
  * Updates a group's descriptor in group 0 from a report of the group's leader. The group's own log is the source of truth. A
  * report with a higher confVersion replaces the members and the ack quorum, one with a higher term replaces the leader, and an
- * older report overrides neither. All functions are pure.
+ * older report overrides neither. A report never changes a group's intent. All functions are pure.
  */
 
 import type { Epoch } from '../proto/epoch.js';
@@ -9,6 +9,7 @@ import type { pb } from '../proto/index.js';
 import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId, ReplicaId, Term } from '../raft/ids.js';
 import { type PlacedGroup, type PlacedReplica, replicasFromWire } from './descriptor.js';
+import { type GroupRequest, requestToWire } from './intent.js';
 import { keptAfter } from './kept-ack-quorum.js';
 import { GROUPS_MAX, REPLICAS_MAX } from './placement-check.js';
 import type { PlacementView } from './placement-view.js';
@@ -25,10 +26,14 @@ export interface LeaderReport {
   readonly ackQuorum: number;
   readonly leader: ReplicaId;
   readonly term: Term;
-  /** The replica that an administrator has asked to be the leader, or 0 if there is no such request. */
+  /** For a group without an intent: the replica that an administrator has asked to be the leader, or 0. */
   readonly preferred: ReplicaId;
-  /** The number of voters that an administrator wants after adding or removing some, or 0 if there is no such request. */
+  /** For a group without an intent: the number of voters that an administrator wants after adding or removing some, or 0. */
   readonly wanted: number;
+  /** True if the group can get its first intent, because the cluster level allows it and no change is in progress. */
+  readonly migrate: boolean;
+  /** A request in the group's own log that group 0 has yet to adopt. */
+  readonly direct: GroupRequest | undefined;
   readonly range: KeyRange;
   /** The group's most recent split. */
   readonly born: pb.SplitBirth.$Properties | undefined;
@@ -41,6 +46,8 @@ export function hasChanges(held: PlacedGroup, led: LeaderReport): boolean {
   return (
     held.epoch.confVersion < led.epoch.confVersion ||
     held.leader.term < led.term ||
+    led.migrate ||
+    led.direct !== undefined ||
     (led.preferred !== 0 && held.replicas[0]?.replica !== led.preferred) ||
     (led.wanted !== 0 && held.wantedReplicas !== led.wanted) ||
     held.epoch.rangeVersion < led.epoch.rangeVersion ||
@@ -65,6 +72,8 @@ export function reportToWire(led: LeaderReport, held: PlacedGroup | undefined): 
     leaderTerm: led.term,
     preferredReplicaId: led.preferred,
     wantedReplicas: led.wanted,
+    ...(led.migrate && { migrate: true }),
+    ...(led.direct && { direct: requestToWire(led.direct) }),
     ...((led.born !== undefined || held === undefined) && { range: { ...led.range } }),
     ...(led.born !== undefined && { born: led.born }),
     ...(led.splitKey !== undefined && { splitKey: led.splitKey }),
@@ -122,10 +131,12 @@ function groupAfterReport(
   }
   const term = report.leaderTerm ?? 0;
   if (term > held.leader.term) after = { ...after, leader: { replica: report.leaderReplicaId ?? 0, term } };
-  const preferred = report.preferredReplicaId ?? 0;
+  // Only a group without an intent takes an administrator's choices from its leader's report.
+  const choices = held.intent === undefined ? report : {};
+  const preferred = choices.preferredReplicaId ?? 0;
   if (preferred !== 0 && term >= held.leader.term)
     after = { ...after, replicas: preferring(after.replicas, preferred) };
-  const wanted = report.wantedReplicas ?? 0;
+  const wanted = choices.wantedReplicas ?? 0;
   if (wanted !== 0 && wanted <= REPLICAS_MAX && wanted !== held.wantedReplicas && term >= held.leader.term)
     after = { ...after, wantedReplicas: wanted };
   return after === held || sameGroup(after, held) ? undefined : after;

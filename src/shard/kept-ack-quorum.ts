@@ -1,5 +1,6 @@
 /**
- * Remembers the ack quorum that a group had before it was recovered from a lost quorum, so that it can be restored later.
+ * Remembers the ack quorum that a group had before it was recovered from a lost quorum, so that it can be restored later. Only a
+ * group without an intent (intent.ts) needs this, because a recovery does not change an intent.
  *
  * A recovered group restarts with one voter and an ack quorum of one. The leader of group 0 detects the recovery from the group's
  * first report, because each replica id encodes its recovery epoch. The old ack quorum stays in group 0's state until the group
@@ -22,6 +23,7 @@ export function ackQuorumToKeep(
   report: pb.GroupReport.$Properties,
   defaultAckQuorum: number,
 ): number {
+  if (held?.intent !== undefined) return 0;
   if ((report.group ?? 0) === PLACEMENT_GROUP) return 0; // group 0 always uses a majority of its voters
   const begun = Math.min(...(report.replicas ?? []).map(({ replicaId }) => recoveryEpochOf(replicaId ?? 0)));
   const before = Math.max(0, ...(held?.replicas ?? []).map(({ replica }) => recoveryEpochOf(replica)));
@@ -35,11 +37,11 @@ export function ackQuorumToKeep(
  * group has reached that value, or an administrator has set a different ack quorum.
  */
 export function keptAfter(
-  { ackQuorum, keptAckQuorum = 0 }: PlacedGroup,
+  { ackQuorum, keptAckQuorum = 0, intent }: PlacedGroup,
   report: pb.GroupReport.$Properties,
 ): Pick<PlacedGroup, 'keptAckQuorum'> {
   const now = report.ackQuorum ?? 0;
   const said = report.keptAckQuorum ?? 0;
   const kept = said > 0 ? said : now === ackQuorum ? keptAckQuorum : 0;
-  return kept > now ? { keptAckQuorum: kept } : {};
+  return kept > now && intent === undefined ? { keptAckQuorum: kept } : {};
 }

@@ -10,8 +10,9 @@ import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { NODE_HEALTHS, NODE_STATES, type NodeState } from '../proto/placement-names.js';
+import { LEVEL_OF } from '../proto/versions.js';
 import { checkJoinLevel, keptVersion } from './cluster-level.js';
-import { nodeFromWire, type PlacedGroup, type PlacedNode } from './descriptor.js';
+import { nodeFromWire, type PlacedGroup, type PlacedNode, withIntent } from './descriptor.js';
 import { nodesOf, type PlacedOperator } from './operator.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import {
@@ -69,6 +70,7 @@ export function joinNode(
   const node: PlacedNode = {
     ...fresh,
     placement: false,
+    lost: false,
     state: 'active',
     health: 'disconnected', // until its first report, because it may not have started yet
     healthSinceMs: timeMs,
@@ -152,6 +154,11 @@ export function checkNodeState(
     );
   const from = (asked.from ?? []).flatMap((wire) => NODE_STATES[wire] ?? []);
   if (held.state === wanted) return { kind: 'fits', held, wanted };
+  if (held.lost)
+    return refuse(
+      'NODE_STATE_CONFLICT',
+      `node ${held.node} was declared lost, so its decommission cannot be cancelled: once it is removed, join the machine with a new id and an empty data directory`,
+    );
   if (!ALLOWED_FROM[wanted].includes(held.state) || (from.length > 0 && !from.includes(held.state)))
     return refuse('NODE_STATE_CONFLICT', conflict(held));
   const gone = asked.lost === true && asked.withoutSpare === true; // its disk is lost, so a refusal saves no replica
@@ -167,10 +174,12 @@ export function setNodeState(
   const checked = checkNodeState(state, asked);
   if (checked.kind === 'refused') return checked;
   const { wanted } = checked;
-  const gone = asked.lost === true && wanted === 'decommissioning' && checked.held.health !== 'down';
-  const held: PlacedNode = gone ? { ...checked.held, health: 'down', healthSinceMs: timeMs } : checked.held;
+  const isLost = asked.lost === true && wanted === 'decommissioning';
+  const held = isLost ? declaredLost(checked.held, state.head.level, timeMs) : checked.held;
   if (held.state === wanted)
-    return gone ? changed(state, held, state.operators.ofNode(held.node)) : unchanged(state, held);
+    return held === checked.held
+      ? unchanged(state, held)
+      : changed(state, held, state.operators.ofNode(held.node));
   const before = state.operators.ofNode(held.node);
   const end = (operator: PlacedOperator, why: string): PlacedOperator | undefined =>
     state.operators.end(operator.id, wanted === 'active' ? 'cancelled' : 'replaced', why, timeMs);
@@ -195,6 +204,12 @@ export function setNodeState(
     total: leftToMove(state.view.groups(), held.node, wanted),
   });
   return changed(state, { ...held, state: wanted, stateSinceMs: timeMs }, operator);
+}
+
+/** Returns the same object if the node is already recorded as lost. Below `LEVEL_OF.intents`, only its health records that. */
+function declaredLost(held: PlacedNode, level: number, timeMs: number): PlacedNode {
+  const down: PlacedNode = held.health === 'down' ? held : { ...held, health: 'down', healthSinceMs: timeMs };
+  return level < LEVEL_OF.intents || down.lost ? down : { ...down, lost: true };
 }
 
 function conflict({ node, state }: PlacedNode): string {
@@ -234,7 +249,7 @@ function checkEnough(
   if (staying >= wanted) return undefined;
   return refuse(
     'NOT_ENOUGH_NODES',
-    `groups need ${wanted} replicas on different nodes, and without ${leaving} only ${staying} ${staying === 1 ? 'node remains' : 'nodes remain'}: add ${wanted - staying} first${health === 'up' ? '' : `, or if its disk is permanently lost, run railkv node decommission ${leaving} --lost`}`,
+    `groups need ${wanted} replicas on different nodes, and without ${leaving} only ${staying} ${staying === 1 ? 'node remains' : 'nodes remain'}: add ${wanted - staying} first, or lower the number (railkv replication set ${Math.max(1, staying)} --all)${health === 'up' ? '' : `, or if its disk is permanently lost, run railkv node decommission ${leaving} --lost`}`,
   );
 }
 
@@ -258,6 +273,12 @@ export function removeNode(
         ? `node ${node} is ${held.state}: run railkv node decommission ${node} to empty it first`
         : `node ${node} still has ${carried} replicas: it is removed automatically once they have moved`,
     );
+  for (const { intent, ...group } of view.groups()) {
+    if (intent?.wanted.learners.includes(node) !== true) continue;
+    const wanted = { ...intent.wanted, learners: intent.wanted.learners.filter((each) => each !== node) };
+    const after = withIntent(group, { ...intent, wanted, version: intent.version + 1 });
+    state.putGroup({ ...after, revision: state.touch() });
+  }
   const operator = operators.ofNode(node);
   const ended = operator && operators.end(operator.id, 'done', 'the node is removed', timeMs);
   return changed(state, { ...held, state: 'removed', stateSinceMs: timeMs }, ended);

@@ -59,15 +59,8 @@ describe('operators', () => {
     expect(machine.revision).toBe(revision);
   });
 
-  it('of administrators replace those of the placement driver', () => {
-    const machine = bootstrapped();
-    start(machine, plan(1, 'balance-replica', move('n2', 'n4')));
-    expect(start(machine, plan(1, 'admin', move('n2', 'n3')))).toMatchObject([{ id: 2 }]);
-    expect(machine.operators.get(1)).toMatchObject({ result: 'replaced' });
-    expect(start(machine, plan(1, 'admin', move('n2', 'n4')))).toMatchObject([{ reason: 'CHANGE_PENDING' }]);
-  });
-
   it.each([
+    ['the kind of a request', plan(1, 'admin', move('n2', 'n4')), 'INVALID_REQUEST'],
     ['a group that is not', plan(77, 'repair', move('n2', 'n4')), 'GROUP_NOT_FOUND'],
     ['a node that is not', plan(1, 'repair', move('n9', 'n4')), 'NODE_NOT_FOUND'],
     ['an older picture', plan(1, 'repair', move('n2', 'n4'), { confVersion: 7 }), 'CHANGE_PENDING'],
@@ -221,7 +214,7 @@ describe('operators', () => {
 });
 
 describe('maintenance', () => {
-  it('allows only operators that an administrator requested', () => {
+  it('lets the placement driver only move the leaders of a draining node', () => {
     const machine = bootstrapped();
     settings(machine, { maintenance: { on: true, reason: 'new switches' } });
     expect(machine.settings.maintenance).toMatchObject({
@@ -234,7 +227,6 @@ describe('maintenance', () => {
     expect(start(machine, plan(1, 'drain', [{ transferLeader: { nodeId: 'n2' } }]))).toMatchObject([
       { id: 1 },
     ]);
-    expect(start(machine, plan(1, 'admin', move('n2', 'n4')))).toMatchObject([{ id: 2 }]);
   });
 
   it('allows repairs if they were enabled', () => {

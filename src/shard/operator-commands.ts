@@ -3,18 +3,24 @@
  * plan (a proposed operator) is validated again when it is applied, because the state may have changed since it was made. All
  * functions are deterministic and accept any input.
  *
- * The text of `describeStep` and the message passed to `operators.end` for a replaced operator are stored in replicated rows. Do
- * not reword them, because replicas that run different versions compare the digests of their rows.
+ * The text of `describeStep` is stored in replicated rows. Do not reword it, because replicas that run different versions compare
+ * the digests of their rows.
  */
 
 import type { pb } from '../proto/index.js';
 import { compareKeys } from '../proto/keys.js';
 import { describeStep, type OperatorStep, stepFromWire } from '../proto/operator-steps.js';
-import { OPERATOR_KINDS, OPERATOR_RESULTS, type OperatorKind } from '../proto/placement-names.js';
-import type { PlacedGroup } from './descriptor.js';
+import {
+  OPERATOR_KINDS,
+  OPERATOR_RESULTS,
+  type OperatorKind,
+  type OperatorResult,
+} from '../proto/placement-names.js';
+import { type PlacedGroup, withIntent } from './descriptor.js';
 import { preferring } from './group-report.js';
+import { afterRequest, runningRequest } from './intent.js';
 import type { EntryEnvelope } from './node-commands.js';
-import { arrivals, nodesOf, type PlacedOperator } from './operator.js';
+import { arrivals, nodesOf, type PlacedOperator, type Plan } from './operator.js';
 import type { EndedOperator, PlacementAnswer } from './placement-answer.js';
 import { GROUPS_MAX, isText, type PlacementRefusal, refuse } from './placement-check.js';
 import { changedSettings } from './placement-settings.js';
@@ -22,8 +28,8 @@ import type { PlacementState } from './placement-state.js';
 import { checkSalesMode } from './room-commands.js';
 
 const PLANS_PER_ENTRY_MAX = 1_024;
-const STEPS_MAX = 8;
-const TEXT_BYTES_MAX = 1_024;
+export const STEPS_MAX = 8;
+export const TEXT_BYTES_MAX = 1_024;
 
 export function setSettings(
   state: PlacementState,
@@ -62,8 +68,11 @@ function start(
   const kind = OPERATOR_KINDS[plan.kind ?? 0];
   const known = (plan.steps ?? []).map(stepFromWire);
   const steps = known.filter((step) => step !== undefined);
-  if (kind === undefined || kind === 'unspecified' || kind.startsWith('node-'))
-    return refuse('INVALID_REQUEST', 'the kind of the operator is missing, unknown or only valid for nodes');
+  if (kind === undefined || kind === 'unspecified' || kind === 'admin' || kind.startsWith('node-'))
+    return refuse(
+      'INVALID_REQUEST',
+      'the kind of the operator is missing, unknown or only valid for requests',
+    );
   if (steps.length !== known.length || steps.length < 1 || steps.length > STEPS_MAX)
     return refuse(
       'INVALID_REQUEST',
@@ -79,31 +88,30 @@ function start(
     checkNodes(state, steps) ??
     checkSplit(state, group, steps);
   if (refusal !== undefined) return refusal;
+  const { confVersion } = group.epoch;
+  const checked = { kind, steps, confVersion, reason: plan.reason ?? '', deadlineMs: plan.deadlineMs ?? 0 };
+  return beginOperator(state, group, checked, { timeMs, caller });
+}
 
-  const running = state.operators.ofGroup(group.group);
-  if (running !== undefined)
-    state.operators.end(
-      running.id,
-      'replaced',
-      'an operator of the cluster asked for another change',
-      timeMs,
-    );
-  const learners = new Set([...group.placementLearners, ...arrivals(steps)]);
+/** Starts an operator for a group that has none. */
+export function beginOperator(
+  state: PlacementState,
+  group: PlacedGroup,
+  plan: Omit<Plan, 'group'>,
+  { timeMs, caller }: EntryEnvelope,
+): PlacedOperator {
+  const learners = new Set([...group.placementLearners, ...arrivals(plan.steps)]);
   if (learners.size > group.placementLearners.length)
     state.putGroup({ ...group, placementLearners: [...learners] });
-  const [first] = steps;
+  const [first] = plan.steps;
   if (first !== undefined) prefer(state, group.group, first);
   return state.operators.start({
+    ...plan,
     group: group.group,
     node: '',
-    kind,
-    steps,
     doing: first === undefined ? '' : describeStep(first),
-    reason: plan.reason ?? '',
     caller,
     startedMs: timeMs,
-    deadlineMs: plan.deadlineMs ?? 0,
-    confVersion: group.epoch.confVersion,
     total: 0,
   });
 }
@@ -128,7 +136,7 @@ function checkConflicts(
       'the cluster is in maintenance, so nothing is moved: to end it, run railkv maintenance off',
     );
   const running = state.operators.ofGroup(group.group);
-  if (running !== undefined && (kind !== 'admin' || running.kind === 'admin'))
+  if (running !== undefined)
     return refuse(
       'CHANGE_PENDING',
       `operator ${running.id} is changing group ${group.group} (${running.doing}): wait for it, or run railkv operator cancel ${running.id}`,
@@ -137,8 +145,7 @@ function checkConflicts(
 }
 
 /**
- * Whether an operator (a scheduled change) may run in maintenance mode. Three kinds may:
- * - changes that an administrator requested,
+ * Whether an operator (a scheduled change) may run in maintenance mode. An administrator's requests always may, and so do:
  * - leadership transfers off a draining node,
  * - repairs, if the maintenance setting `repairs` is on.
  */
@@ -147,12 +154,14 @@ export function isAllowedInMaintenance(
   steps: readonly OperatorStep[],
   repairs: boolean,
 ): boolean {
-  if (kind === 'admin') return true;
   if (kind === 'repair') return repairs;
   return kind === 'drain' && steps.every((step) => step.kind === 'transferLeader');
 }
 
-function checkNodes(state: PlacementState, steps: readonly OperatorStep[]): PlacementRefusal | undefined {
+export function checkNodes(
+  state: PlacementState,
+  steps: readonly OperatorStep[],
+): PlacementRefusal | undefined {
   for (const name of nodesOf(steps)) {
     const node = state.view.node(name);
     if (node === undefined) return refuse('NODE_NOT_FOUND', `the cluster has no node ${name}`);
@@ -246,6 +255,31 @@ function endOne(
       'INVALID_REQUEST',
       'ending an operator requires a final result and a short, printable message',
     );
-  const ended = state.operators.end(id, result, message, timeMs);
+  const ended = endOperator(state, id, result, message, timeMs);
   return { kind: 'operator', operator: ended ?? held, changed: ended !== undefined };
+}
+
+/**
+ * Ends an operator. If it carries out an administrator's request, the group's intent records the result.
+ * @returns undefined if the operator was not running
+ */
+export function endOperator(
+  state: PlacementState,
+  id: number,
+  result: Exclude<OperatorResult, 'running'>,
+  message: string,
+  timeMs: number,
+): PlacedOperator | undefined {
+  const ended = state.operators.end(id, result, message, timeMs);
+  if (ended?.kind !== 'admin') return ended;
+  // The target of a transfer may have become a voter in the descriptor only after the operator started.
+  if (result === 'done') for (const step of ended.steps) prefer(state, ended.group, step);
+  const group = state.view.group(ended.group);
+  const request = runningRequest(group?.intent);
+  if (group?.intent !== undefined && request?.operatorId === id)
+    state.putGroup({
+      ...withIntent(group, afterRequest(group.intent, request, ended)),
+      revision: state.touch(),
+    });
+  return ended;
 }

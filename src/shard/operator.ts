@@ -56,6 +56,27 @@ export interface Plan {
   readonly deadlineMs: number;
 }
 
+/** The minutes that each kind of step adds to an operator's deadline. They are stored, so a change needs a new PLACEMENT_FORMAT. */
+const MINUTES: Readonly<Record<OperatorStep['kind'], number>> = {
+  addLearner: 5,
+  catchUp: 60,
+  joint: 5,
+  transferLeader: 2,
+  remove: 5,
+  split: 10,
+  setAckQuorum: 5,
+};
+
+export const deadlineOf = (steps: readonly OperatorStep[], startedMs: number): number =>
+  steps.reduce((sumMs, { kind }) => sumMs + MINUTES[kind] * 60_000, startedMs);
+
+/** Returns the nodes that must respond for the steps to finish, because they get a replica, a vote or the leadership. */
+export const targets = (steps: readonly OperatorStep[]): string[] =>
+  steps.flatMap((step) => {
+    if (step.kind === 'joint') return step.add === '' ? [] : [step.add];
+    return step.kind === 'remove' ? [] : named(step);
+  });
+
 /** Returns the nodes on which the steps add a replica. */
 export const arrivals = (steps: readonly OperatorStep[]): string[] =>
   steps.flatMap((step) => (step.kind === 'addLearner' ? [step.node] : []));

@@ -1,7 +1,9 @@
 /** The result that group 0's state machine returns for each kind of command. */
 import type { pb } from '../proto/index.js';
 import type { RoomSettings } from '../proto/rooms.js';
+import type { GroupId } from '../raft/ids.js';
 import type { PlacedNode } from './descriptor.js';
+import type { WantedState } from './intent.js';
 import type { PlacedOperator } from './operator.js';
 import type { PlacementRefusal } from './placement-check.js';
 import type { PlacementSettings } from './placement-settings.js';
@@ -33,7 +35,18 @@ export type PlacementAnswer =
   | { readonly kind: 'updated' }
   /** There is one result for each operator, in the order of the command. */
   | { readonly kind: 'ended'; readonly results: readonly (EndedOperator | PlacementRefusal)[] }
+  | ReplicationPlan
   | PlacementRefusal;
+
+/** The effect of a SetReplication command. */
+export interface ReplicationPlan {
+  readonly kind: 'replication';
+  readonly replicas: number;
+  readonly ackQuorum: number;
+  readonly changed: boolean;
+  /** The groups whose wanted state changes, with their new one. */
+  readonly groups: ReadonlyMap<GroupId, WantedState>;
+}
 
 /** The result of ending an operator. `changed` is false if it had already ended. */
 export interface EndedOperator {

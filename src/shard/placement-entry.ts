@@ -15,6 +15,9 @@ export function placementFormatOf(
   recoveryEpoch = 0,
 ): number {
   if (command === undefined) return 1;
+  if (command.changeGroup != null || command.setReplication != null) return 10;
+  if (command.reportGroups?.reports?.some(({ direct, migrate }) => direct != null || migrate === true))
+    return 10;
   if (command.setLeaderZone != null) return 9;
   if (command.changeRoom != null) return 7;
   if (command.recordFares != null) return 6;

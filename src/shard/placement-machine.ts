@@ -26,9 +26,19 @@ import {
   PLAIN_GROUP,
   type PlacedGroup,
   placementGroup,
+  wantedOf,
+  withIntent,
 } from './descriptor.js';
 import { changedFareRecord, faresOfLine } from './fare-record.js';
 import { afterReport } from './group-report.js';
+import { firstIntent, type GroupRequest } from './intent.js';
+import {
+  adoptFromReport,
+  changeGroup,
+  checkRequest,
+  planReplication,
+  setReplication,
+} from './intent-commands.js';
 import { setLeaderZone } from './leader-zone-command.js';
 import {
   checkNodeState,
@@ -122,6 +132,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.noteRecoveries != null) return noteRecoveries(state, command.noteRecoveries, entry);
     if (command.recordFares != null) return this.#recordFares(command.recordFares);
     if (command.setLeaderZone != null) return setLeaderZone(state, command.setLeaderZone);
+    if (command.changeGroup != null) return changeGroup(state, command.changeGroup, entry);
+    if (command.setReplication != null) return setReplication(state, command.setReplication, entry);
     if (command.changeRoom != null) return changeRoom(state, command.changeRoom, entry.timeMs);
     return refuse('INVALID_REQUEST', 'the entry contains no command that this version knows');
   }
@@ -169,6 +181,16 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   /** Validates a drain, decommission or reactivation of a node against the current state, without applying it. */
   checkNodeState(asked: pb.SetNodeState.$Properties): ReturnType<typeof checkNodeState> {
     return checkNodeState(this.#state, asked);
+  }
+
+  /** Validates an administrator's request for one group against the current state, without applying it. */
+  checkRequest(request: GroupRequest): PlacementRefusal | undefined {
+    return checkRequest(this.#state, request);
+  }
+
+  /** Validates new replication numbers and computes their effect, without applying them. */
+  planReplication(asked: pb.SetReplicationRequest.$Properties): ReturnType<typeof planReplication> {
+    return planReplication(this.#state, asked);
   }
 
   /** The latest recovery of group 0 (its recovery epoch) after which all nodes have reported their groups, or 0 if there is none. */
@@ -235,8 +257,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const placement = placementGroup(nodes, timeMs);
     const loads = new Loads(nodes, [placement]);
     const made = { ackQuorum, revision, createdAtMs: timeMs };
-    this.#state.putGroup(placement);
-    this.#state.putGroup(placeGroup(PLAIN_GROUP, PLAIN_KEYS, defaultReplicas, loads, made));
+    for (const group of [placement, placeGroup(PLAIN_GROUP, PLAIN_KEYS, defaultReplicas, loads, made)])
+      this.#state.putGroup(withFirstIntent(group, { defaultReplicas, level }));
     const nextGroup = FIRST_LINE_GROUP;
     const defaults = { defaultReplicas, defaultAckQuorum: ackQuorum };
     const never = { recoveries: [], reconciledEpoch: 0 };
@@ -264,7 +286,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     let changed = false;
     for (const { line, name, stations } of linesOf(asked)) {
       if (view.groupForLine(line) === undefined) {
-        this.#state.putGroup(placeGroup(nextGroup, lineRange(line), head.defaultReplicas, loads, made));
+        const group = placeGroup(nextGroup, lineRange(line), head.defaultReplicas, loads, made);
+        this.#state.putGroup(withFirstIntent(group, head));
         nextGroup += 1;
       }
       changed = this.#state.enterLine(line, name, stations) || changed;
@@ -295,6 +318,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const revision = this.#state.nextRevision;
     let nextGroup = nextGroupId(head.nextGroup, recoveryEpoch);
     let changed = false;
+    const children = new Map<number, number[]>();
     for (const report of asked.reports ?? []) {
       const held = view.group(report.group ?? 0);
       if (held === undefined) {
@@ -306,6 +330,10 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       const after = afterReport(held, report, view, nextGroup);
       if (after === undefined) continue;
       nextGroup = after.nextGroup;
+      children.set(
+        held.group,
+        after.groups.slice(1).map(({ group }) => group),
+      );
       this.#state.putGroups(
         after.groups.map((group) => ({
           ...group,
@@ -317,6 +345,8 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       changed = true;
     }
     if (changed) this.#state.setHead({ ...head, nextGroup, revision });
+    for (const report of asked.reports ?? [])
+      adoptFromReport(this.#state, report, children.get(report.group ?? 0) ?? [], timeMs);
     return { kind: 'reported', revision: this.revision };
   }
 
@@ -374,6 +404,14 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const fares = faresOfLine(this.#state.fares, line);
     return { line, name, group: group.group, ...(fares && { fares }) };
   }
+}
+
+/** Gives a new group its intent, unless older nodes must still be able to write the same row. */
+function withFirstIntent(
+  group: PlacedGroup,
+  { defaultReplicas, level }: { readonly defaultReplicas: number; readonly level: number },
+): PlacedGroup {
+  return level < LEVEL_OF.intents ? group : withIntent(group, firstIntent(wantedOf(group, defaultReplicas)));
 }
 
 function linesOf(

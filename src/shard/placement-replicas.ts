@@ -19,6 +19,10 @@ export function placementReplicaCount(asked: number, staying: number): number {
   return staying >= MOST ? MOST : LEAST_ODD;
 }
 
+/** Returns the size to which group 0 grows when all groups get this many replicas. */
+export const placementReplicasFor = (replicas: number): number =>
+  replicas >= MOST ? MOST : replicas >= LEAST_ODD ? LEAST_ODD : 1;
+
 export const stays = (state: NodeState): boolean => state === 'active' || state === 'draining';
 
 export const stayingNodes = (nodes: readonly Pick<PlacedNode, 'state'>[]): number =>

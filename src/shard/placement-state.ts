@@ -188,9 +188,7 @@ export class PlacementState {
    * Records a change by advancing the revision, and optionally sets other fields of the head.
    * @returns the new revision
    */
-  touch(
-    also: Partial<Pick<PlacementHead, 'nextGroup' | 'level' | 'recoveries' | 'reconciledEpoch'>> = {},
-  ): number {
+  touch(also: Partial<Omit<PlacementHead, 'clusterId' | 'revision'>> = {}): number {
     const revision = this.nextRevision;
     this.setHead({ ...this.#head, ...also, revision });
     return revision;

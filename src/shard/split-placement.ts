@@ -8,6 +8,7 @@ import { compareKeys, PLACEMENT_GROUP } from '../proto/keys.js';
 import { compareEnds, isEmptyRange, type KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, replicasFromWire } from './descriptor.js';
+import { inheritedIntent } from './intent.js';
 
 /** The child that a group's most recent split created. */
 export interface SplitBirth {
@@ -91,6 +92,7 @@ export function afterSplit(
     createdAtMs: held.createdAtMs,
     leader: { replica: 0, term: 0 },
     wantedReplicas: held.wantedReplicas,
+    ...(held.intent && { intent: inheritedIntent(held.intent) }),
     // The child inherits the learners that the placement driver added to the parent. The driver cleans up only the learners in this
     // list, so without it they would stay forever.
     placementLearners: held.placementLearners.filter((node) =>

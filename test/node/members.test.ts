@@ -306,11 +306,7 @@ describe('a change', () => {
     const [out = '', other = ''] = sale.others();
     await cluster.waitForLeader(group);
     const leader = cluster.leaderOf(group)!;
-    await leader.services.admin.changeGroup(
-      { id: 'one', role: 'operator' },
-      { group, ...move(a, out) },
-      Number.POSITIVE_INFINITY,
-    );
+    await askChange(cluster, group, move(a, out));
     await expect(
       leader.services.admin.changeGroup(
         { id: 'two', role: 'operator' },

@@ -104,7 +104,7 @@ it('leaderships that must move go to a fast node, not to a slow one', async () =
   starve(slow!, 1_500, 1_800);
   await cluster.until(() => ledBy(slow!).length === 0 && allLed(), 'others lead');
   await cluster.run(10_000);
-  leaving!.running.core.leadership.shed();
+  void leaving!.running.handOver();
   await cluster.run(500);
   expect(ledBy(quick!)).toEqual(GROUPS);
 });

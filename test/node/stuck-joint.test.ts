@@ -17,7 +17,7 @@ it('a stuck joint configuration is left once the lost node counts as down, and i
   await ask(cluster, (operations, caller) => operations.setSettings(caller, { settings }, 1e15));
   await sale.buy(2);
   const leader = await cluster.waitForLeader(group);
-  const gone = sale.carriers().find((node) => node !== leader)!;
+  const gone = sale.carriers().find((node) => node !== leader && node !== cluster.leaderOf(0))!;
   lose(gone);
   await askChange(cluster, group, { setAckQuorum: { ackQuorum: 3 } });
   await cluster.run(3_000);

@@ -14,7 +14,7 @@ export const move = (fromNodeId: string, toNodeId: string): WireChange => ({
   moveReplica: { fromNodeId, toNodeId },
 });
 
-const PASSING = ['NOT_LEADER', 'NO_LEADER', 'GROUP_NOT_FOUND', 'SHUTTING_DOWN', 'CHANGE_PENDING'];
+const PASSING = ['NOT_LEADER', 'NO_LEADER', 'GROUP_NOT_FOUND', 'SHUTTING_DOWN', 'CHANGE_PENDING', 'UNKNOWN'];
 
 /**
  * Sends the change to the group's leader once.
@@ -29,10 +29,9 @@ export async function askChange(
   const leader = cluster.leaderOf(group);
   if (leader === undefined) return undefined;
   try {
-    return await leader.services.admin.changeGroup(
-      { id: 'operator', role: 'operator' },
-      { ...change, group },
-      Number.POSITIVE_INFINITY,
+    const caller = { id: 'operator', role: 'operator' } as const;
+    return await cluster.finish(
+      leader.services.admin.changeGroup(caller, { ...change, group }, Number.POSITIVE_INFINITY),
     );
   } catch (error) {
     if (error instanceof RailkvError && PASSING.includes(error.reason)) return undefined;

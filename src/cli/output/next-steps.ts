@@ -61,6 +61,10 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
   ADDRESS_IN_USE:
     'find the node that has the address: railkv node list; choose other addresses (--peer, --client), or remove that node if it is lost: railkv node decommission NODE --lost',
   NODE_NOT_EMPTY: 'list the replicas that it still hosts: railkv node show NODE',
+  CHANGE_SUPERSEDED:
+    'check the wanted state and the latest requests: railkv group show GROUP; then repeat the command if it is still needed',
+  WOULD_STOP_SALES:
+    'start or undrain the other nodes first (railkv status), or accept the outage with --allow-outage',
   NODE_STATE_CONFLICT: "check the node's state: railkv node show NODE",
   NOT_ENOUGH_NODES:
     'add a machine: railkv serve --join HOST:PORT --data DIR --peer HOST:PORT --client HOST:PORT; for a restart, railkv node drain NODE is enough',

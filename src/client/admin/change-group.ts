@@ -1,11 +1,12 @@
 /**
  * Asks a Raft group's leader to change the group (its members, ack quorum or leader, or a split), and polls until the change is done,
- * across leader changes. The leader does the work. Repeating the request joins the change in progress, or resumes one that an earlier
- * leader left unfinished.
+ * across leader changes. The cluster does the work. Repeating the request joins the change in progress.
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { REQUEST_KINDS } from '../../proto/placement-names.js';
 import { ADMIN } from '../../proto/services.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import type { ClientContext } from '../context.js';
 import { makeRandomId } from '../delivery/request-id.js';
 import type { Deadline } from '../retry/deadline.js';
@@ -38,8 +39,24 @@ export async function changeGroup(
 ): Promise<GroupChangeProgress> {
   const { group, deadline, dryRun = false } = request;
   context.routes.learnLeader(request.route ?? (await placement.routeOf(group, deadline)));
+  const wantedVoters = 'voters' in request.change ? request.change.voters : undefined;
+  if (wantedVoters !== undefined) {
+    if (!Number.isInteger(wantedVoters) || wantedVoters < 1 || wantedVoters > 2 ** 31)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `voters is ${wantedVoters}: give a whole number of at least 1`,
+      );
+    // An older leader would ignore the number.
+    await placement.requireLevel(LEVEL_OF.intents, 'this states the wanted number of voters', deadline);
+  }
   const askingId = makeRandomId(context.env.random);
-  const message = { ...changeToWire(request.change), group, dryRun, askingId };
+  const message = {
+    ...changeToWire(request.change),
+    group,
+    dryRun,
+    askingId,
+    ...(wantedVoters && { wantedVoters }),
+  };
   let lastStatus = '';
   for (;;) {
     const isLast = deadline.remainingMs <= LEADERLESS_MS;
@@ -113,6 +130,14 @@ const progressFrom = (response: pb.ChangeGroupResponse): GroupChangeProgress => 
   now: votesFrom(response.now),
   after: votesFrom(response.after),
   route: routeFrom(response.route ?? {}),
+  ...(response.wanted && {
+    request: {
+      wanted: votesFrom(response.wanted),
+      kind: REQUEST_KINDS[response.kind] ?? 'other',
+      operatorId: response.operatorId,
+      direct: response.direct,
+    },
+  }),
   ...(response.child && { child: routeFrom(response.child) }),
 });
 

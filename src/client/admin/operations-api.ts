@@ -36,6 +36,8 @@ export interface NodeChangeOptions extends CallOptions {
    * node is reachable.
    */
   readonly lost?: boolean;
+  /** For a drain: proceeds even if stopping the node would stop the sales of some groups. */
+  readonly allowOutage?: boolean;
 }
 
 /**
@@ -80,7 +82,8 @@ export interface OperationsApi {
   /**
    * Prepares a node for a restart: transfers its leaderships away and assigns it nothing new. The call is idempotent and returns
    * once the drain is recorded. Poll `operator` with the result's `operatorId` for progress.
-   * @throws RailkvError NODE_NOT_FOUND, NODE_REMOVED, NODE_STATE_CONFLICT or NOT_ENOUGH_NODES.
+   * @throws RailkvError NODE_NOT_FOUND, NODE_REMOVED, NODE_STATE_CONFLICT or NOT_ENOUGH_NODES. WOULD_STOP_SALES if some
+   *   group cannot sell without the node, unless `allowOutage` is set.
    */
   drain(node: string, options?: NodeChangeOptions): Promise<pb.ChangeNodeResponse>;
 
@@ -161,6 +164,20 @@ export interface OperationsApi {
     settings: pb.PlacementSettings.$Properties,
     options?: CallOptions,
   ): Promise<pb.PlacementSettings.$Properties>;
+
+  /**
+   * Sets the number of replicas and the ack quorum of new groups. It returns once the numbers are stored, and `nodes` reports the
+   * progress of the groups in its field `replication`.
+   * @param replication.replicas The number of voters, from 1 to 7. Defaults to the current default.
+   * @param replication.ackQuorum Defaults to a majority of the replicas.
+   * @param replication.all Also applies the numbers to every existing group.
+   * @param options.dryRun Only validates the numbers, and counts the groups that would change.
+   * @throws RailkvError NOT_ENOUGH_NODES, ACK_QUORUM_INVALID, INVALID_REQUEST or VERSION_TOO_OLD.
+   */
+  setReplication(
+    replication: { readonly replicas?: number; readonly ackQuorum?: number; readonly all?: boolean },
+    options?: CallOptions & { readonly dryRun?: boolean },
+  ): Promise<pb.SetReplicationResponse>;
 
   /**
    * Explains a group's placement by returning the result of each check that the placement driver runs on the group.

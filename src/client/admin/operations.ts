@@ -117,6 +117,27 @@ export class Operations implements OperationsApi {
     return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
   }
 
+  async setReplication(
+    { replicas = 0, ackQuorum = 0, all = false }: Parameters<OperationsApi['setReplication']>[0],
+    options: CallOptions & { readonly dryRun?: boolean } = {},
+  ): Promise<pb.SetReplicationResponse> {
+    if (replicas === 0 && ackQuorum === 0)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        'neither replicas nor ackQuorum is given: give at least one of them',
+      );
+    for (const [name, value] of Object.entries({ replicas, ackQuorum }))
+      if (!Number.isInteger(value) || value < 0 || value > 2 ** 31)
+        throw new RailkvError(
+          'INVALID_REQUEST',
+          `${name} is ${value}: give a whole number of replicas, such as 3`,
+        );
+    const deadline = this.context.readDeadline(options);
+    await this.placement.requireLevel(LEVEL_OF.intents, 'this changes the default replication', deadline);
+    const request = { replicas, ackQuorum, all, dryRun: options.dryRun ?? false };
+    return this.placement.ask(PLACEMENT.setReplication, request, deadline);
+  }
+
   explainGroup(group: number, options: CallOptions = {}): Promise<pb.ExplainGroupResponse> {
     return this.#call(PLACEMENT.explainGroup, { group }, options);
   }
@@ -126,8 +147,8 @@ export class Operations implements OperationsApi {
     nodeId: string,
     options: NodeChangeOptions,
   ): Promise<pb.ChangeNodeResponse> {
-    const { dryRun = false, reason = '', lost = false } = options;
-    return this.#call(method, { nodeId, dryRun, reason, lost }, options);
+    const { dryRun = false, reason = '', lost = false, allowOutage = false } = options;
+    return this.#call(method, { nodeId, dryRun, reason, lost, allowOutage }, options);
   }
 
   #call<Q, DQ extends Q, R, DR extends R>(

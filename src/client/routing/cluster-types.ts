@@ -380,6 +380,9 @@ export type RecoveryOrder = RecoveryRequest;
 /**
  * A change to one group. When a replica is added, removed or moved, `ackQuorum` optionally sets a new ack quorum in the same
  * change.
+ *
+ * Removing a voter that is unreachable, or adding one beside it, is a repair and keeps the wanted number of voters. Otherwise adding
+ * or removing a voter is a resize, which sets that number. `voters` states the wanted number explicitly.
  */
 export type GroupChange =
   | { readonly kind: 'setAckQuorum'; readonly ackQuorum: number }
@@ -392,8 +395,14 @@ export type GroupChange =
       readonly node: string;
       readonly learner?: boolean;
       readonly ackQuorum?: number;
+      readonly voters?: number;
     }
-  | { readonly kind: 'removeReplica'; readonly node: string; readonly ackQuorum?: number }
+  | {
+      readonly kind: 'removeReplica';
+      readonly node: string;
+      readonly ackQuorum?: number;
+      readonly voters?: number;
+    }
   | {
       readonly kind: 'moveReplica';
       readonly from: string;
@@ -419,6 +428,17 @@ export interface GroupChangeProgress {
   readonly now: VoteCounts;
   /** The number of voters and ack quorum after the change. */
   readonly after: VoteCounts;
+  /** How the change is recorded. Absent for a split, and while some node runs a version before 0.5. */
+  readonly request?: {
+    /** The number of voters and the ack quorum that the cluster maintains from now on. */
+    readonly wanted: VoteCounts;
+    /** A `repair` adds or removes a voter and keeps the wanted number. A `resize` changes that number. */
+    readonly kind: 'repair' | 'resize' | 'other';
+    /** The placement operator that carries out the change, or 0 if it has none yet. */
+    readonly operatorId: number;
+    /** True if the request is recorded in the group's own log, because the placement driver has no leader. */
+    readonly direct: boolean;
+  };
   /** The group's current route. */
   readonly route: Route;
   /** After a completed split, the route of the new group, which starts at the split key. */

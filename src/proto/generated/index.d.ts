@@ -720,6 +720,9 @@ export namespace railkv {
             /** ChangeGroupRequest askingId. */
             askingId: string;
 
+            /** ChangeGroupRequest wantedVoters. */
+            wantedVoters: number;
+
             /** ChangeGroupRequest change. */
             change?: ("setAckQuorum"|"addReplica"|"removeReplica"|"moveReplica"|"transferLeader"|"splitGroup");
 
@@ -785,6 +788,9 @@ export namespace railkv {
                 /** ChangeGroupRequest askingId */
                 askingId?: (string|null);
 
+                /** ChangeGroupRequest wantedVoters */
+                wantedVoters?: (number|null);
+
                 /** ChangeGroupRequest change */
                 change?: ("setAckQuorum"|"addReplica"|"removeReplica"|"moveReplica"|"transferLeader"|"splitGroup");
 
@@ -804,6 +810,7 @@ export namespace railkv {
               ackQuorum?: number|null;
               dryRun?: boolean|null;
               askingId?: string|null;
+              wantedVoters?: number|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ change?: undefined; setAckQuorum?: null; addReplica?: null; removeReplica?: null; moveReplica?: null; transferLeader?: null; splitGroup?: null }|{ change?: "setAckQuorum"; setAckQuorum: railkv.v1.SetAckQuorum.$Shape; addReplica?: null; removeReplica?: null; moveReplica?: null; transferLeader?: null; splitGroup?: null }|{ change?: "addReplica"; setAckQuorum?: null; addReplica: railkv.v1.AddReplica.$Shape; removeReplica?: null; moveReplica?: null; transferLeader?: null; splitGroup?: null }|{ change?: "removeReplica"; setAckQuorum?: null; addReplica?: null; removeReplica: railkv.v1.RemoveReplica.$Shape; moveReplica?: null; transferLeader?: null; splitGroup?: null }|{ change?: "moveReplica"; setAckQuorum?: null; addReplica?: null; removeReplica?: null; moveReplica: railkv.v1.MoveReplica.$Shape; transferLeader?: null; splitGroup?: null }|{ change?: "transferLeader"; setAckQuorum?: null; addReplica?: null; removeReplica?: null; moveReplica?: null; transferLeader: railkv.v1.TransferLeader.$Shape; splitGroup?: null }|{ change?: "splitGroup"; setAckQuorum?: null; addReplica?: null; removeReplica?: null; moveReplica?: null; transferLeader?: null; splitGroup: railkv.v1.SplitGroup.$Shape })
@@ -921,6 +928,18 @@ export namespace railkv {
             /** ChangeGroupResponse child. */
             child?: (railkv.v1.Route|null);
 
+            /** ChangeGroupResponse wanted. */
+            wanted?: (railkv.v1.Voters|null);
+
+            /** ChangeGroupResponse kind. */
+            kind: railkv.v1.RequestKind;
+
+            /** ChangeGroupResponse operatorId. */
+            operatorId: number;
+
+            /** ChangeGroupResponse direct. */
+            direct: boolean;
+
             /**
              * Creates a new ChangeGroupResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -973,6 +992,18 @@ export namespace railkv {
 
                 /** ChangeGroupResponse child */
                 child?: (railkv.v1.Route.$Properties|null);
+
+                /** ChangeGroupResponse wanted */
+                wanted?: (railkv.v1.Voters.$Properties|null);
+
+                /** ChangeGroupResponse kind */
+                kind?: (railkv.v1.RequestKind|null);
+
+                /** ChangeGroupResponse operatorId */
+                operatorId?: (number|null);
+
+                /** ChangeGroupResponse direct */
+                direct?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3671,6 +3702,18 @@ export namespace railkv {
             /** NodeHeartbeat quick. */
             quick: boolean;
 
+            /** NodeHeartbeat lowOnDisk. */
+            lowOnDisk: boolean;
+
+            /** NodeHeartbeat impaired. */
+            impaired: boolean;
+
+            /** NodeHeartbeat stopping. */
+            stopping: boolean;
+
+            /** NodeHeartbeat leadsPlacement. */
+            leadsPlacement: boolean;
+
             /**
              * Creates a new NodeHeartbeat instance using the specified properties.
              * @param [properties] Properties to set
@@ -3729,6 +3772,18 @@ export namespace railkv {
 
                 /** NodeHeartbeat quick */
                 quick?: (boolean|null);
+
+                /** NodeHeartbeat lowOnDisk */
+                lowOnDisk?: (boolean|null);
+
+                /** NodeHeartbeat impaired */
+                impaired?: (boolean|null);
+
+                /** NodeHeartbeat stopping */
+                stopping?: (boolean|null);
+
+                /** NodeHeartbeat leadsPlacement */
+                leadsPlacement?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -3941,6 +3996,9 @@ export namespace railkv {
             /** PeerFrame forwardedResults. */
             forwardedResults: railkv.v1.ForwardedResult[];
 
+            /** PeerFrame requests. */
+            requests: railkv.v1.GroupRequest[];
+
             /**
              * Creates a new PeerFrame instance using the specified properties.
              * @param [properties] Properties to set
@@ -4009,6 +4067,9 @@ export namespace railkv {
                 /** PeerFrame forwardedResults */
                 forwardedResults?: (railkv.v1.ForwardedResult.$Properties[]|null);
 
+                /** PeerFrame requests */
+                requests?: (railkv.v1.GroupRequest.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -4027,6 +4088,7 @@ export namespace railkv {
               orders?: railkv.v1.StepOrder.$Shape[]|null;
               forwardedCalls?: railkv.v1.ForwardedCall.$Shape[]|null;
               forwardedResults?: railkv.v1.ForwardedResult.$Shape[]|null;
+              requests?: railkv.v1.GroupRequest.$Shape[]|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -4740,7 +4802,18 @@ export namespace railkv {
             }
 
             /** Shape of a PlacementDelta. */
-            type $Shape = railkv.v1.PlacementDelta.$Properties;
+            type $Shape = {
+              revision?: number|null;
+              groups?: railkv.v1.GroupDescriptor.$Shape[]|null;
+              nodes?: railkv.v1.NodeDescriptor.$Shape[]|null;
+              level?: number|null;
+              whole?: boolean|null;
+              recoveries?: railkv.v1.RecoveryRecord.$Shape[]|null;
+              sales?: railkv.v1.SalesMode|null;
+              rooms?: railkv.v1.RoomSettings.$Shape[]|null;
+              leaderZones?: railkv.v1.LeaderZone.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
         }
 
         /**
@@ -5858,6 +5931,9 @@ export namespace railkv {
             /** NodeDescriptor level. */
             level: number;
 
+            /** NodeDescriptor lost. */
+            lost: boolean;
+
             /**
              * Creates a new NodeDescriptor instance using the specified properties.
              * @param [properties] Properties to set
@@ -5928,6 +6004,9 @@ export namespace railkv {
 
                 /** NodeDescriptor level */
                 level?: (number|null);
+
+                /** NodeDescriptor lost */
+                lost?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6021,6 +6100,9 @@ export namespace railkv {
             /** GroupDescriptor keptAckQuorum. */
             keptAckQuorum: number;
 
+            /** GroupDescriptor intent. */
+            intent?: (railkv.v1.GroupIntent|null);
+
             /** GroupDescriptor split. */
             split?: (railkv.v1.SplitReservation|null);
 
@@ -6092,6 +6174,9 @@ export namespace railkv {
                 /** GroupDescriptor keptAckQuorum */
                 keptAckQuorum?: (number|null);
 
+                /** GroupDescriptor intent */
+                intent?: (railkv.v1.GroupIntent.$Properties|null);
+
                 /** GroupDescriptor split */
                 split?: (railkv.v1.SplitReservation.$Properties|null);
 
@@ -6100,7 +6185,388 @@ export namespace railkv {
             }
 
             /** Shape of a GroupDescriptor. */
-            type $Shape = railkv.v1.GroupDescriptor.$Properties;
+            type $Shape = {
+              group?: number|null;
+              range?: railkv.v1.KeyRange.$Shape|null;
+              epoch?: railkv.v1.Epoch.$Shape|null;
+              replicas?: railkv.v1.Replica.$Shape[]|null;
+              ackQuorum?: number|null;
+              revision?: number|null;
+              createdAtMs?: number|null;
+              leaderReplicaId?: number|null;
+              leaderTerm?: number|null;
+              wantedReplicas?: number|null;
+              placementLearners?: string[]|null;
+              keptAckQuorum?: number|null;
+              intent?: railkv.v1.GroupIntent.$Shape|null;
+              split?: railkv.v1.SplitReservation.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a WantedState.
+         * @deprecated Use railkv.v1.WantedState.$Properties instead.
+         */
+        interface IWantedState extends railkv.v1.WantedState.$Properties {
+        }
+
+        /** Represents a WantedState. */
+        class WantedState {
+
+            /**
+             * Constructs a new WantedState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.WantedState.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WantedState voters. */
+            voters: number;
+
+            /** WantedState ackQuorum. */
+            ackQuorum: number;
+
+            /** WantedState learners. */
+            learners: string[];
+
+            /** WantedState mayLower. */
+            mayLower: boolean;
+
+            /**
+             * Creates a new WantedState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns WantedState instance
+             */
+            static create(properties: railkv.v1.WantedState.$Shape): railkv.v1.WantedState & railkv.v1.WantedState.$Shape;
+            static create(properties?: railkv.v1.WantedState.$Properties): railkv.v1.WantedState;
+
+            /**
+             * Encodes the specified WantedState message. Does not implicitly {@link railkv.v1.WantedState.verify|verify} messages.
+             * @param message WantedState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.WantedState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WantedState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.WantedState & railkv.v1.WantedState.$Shape} WantedState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.WantedState & railkv.v1.WantedState.$Shape;
+        }
+
+        namespace WantedState {
+
+            /** Properties of a WantedState. */
+            interface $Properties {
+
+                /** WantedState voters */
+                voters?: (number|null);
+
+                /** WantedState ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** WantedState learners */
+                learners?: (string[]|null);
+
+                /** WantedState mayLower */
+                mayLower?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WantedState. */
+            type $Shape = railkv.v1.WantedState.$Properties;
+        }
+
+        /**
+         * Properties of a GroupIntent.
+         * @deprecated Use railkv.v1.GroupIntent.$Properties instead.
+         */
+        interface IGroupIntent extends railkv.v1.GroupIntent.$Properties {
+        }
+
+        /** Represents a GroupIntent. */
+        class GroupIntent {
+
+            /**
+             * Constructs a new GroupIntent.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupIntent.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupIntent wanted. */
+            wanted?: (railkv.v1.WantedState|null);
+
+            /** GroupIntent version. */
+            version: number;
+
+            /** GroupIntent requests. */
+            requests: railkv.v1.GroupRequest[];
+
+            /** GroupIntent pinnedUntilMs. */
+            pinnedUntilMs: number;
+
+            /** GroupIntent adoptedConfVersion. */
+            adoptedConfVersion: number;
+
+            /**
+             * Creates a new GroupIntent instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupIntent instance
+             */
+            static create(properties: railkv.v1.GroupIntent.$Shape): railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape;
+            static create(properties?: railkv.v1.GroupIntent.$Properties): railkv.v1.GroupIntent;
+
+            /**
+             * Encodes the specified GroupIntent message. Does not implicitly {@link railkv.v1.GroupIntent.verify|verify} messages.
+             * @param message GroupIntent message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupIntent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupIntent message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape} GroupIntent
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupIntent & railkv.v1.GroupIntent.$Shape;
+        }
+
+        namespace GroupIntent {
+
+            /** Properties of a GroupIntent. */
+            interface $Properties {
+
+                /** GroupIntent wanted */
+                wanted?: (railkv.v1.WantedState.$Properties|null);
+
+                /** GroupIntent version */
+                version?: (number|null);
+
+                /** GroupIntent requests */
+                requests?: (railkv.v1.GroupRequest.$Properties[]|null);
+
+                /** GroupIntent pinnedUntilMs */
+                pinnedUntilMs?: (number|null);
+
+                /** GroupIntent adoptedConfVersion */
+                adoptedConfVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupIntent. */
+            type $Shape = {
+              wanted?: railkv.v1.WantedState.$Shape|null;
+              version?: number|null;
+              requests?: railkv.v1.GroupRequest.$Shape[]|null;
+              pinnedUntilMs?: number|null;
+              adoptedConfVersion?: number|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /** RequestKind enum. */
+        enum RequestKind {
+
+            /** REQUEST_KIND_OTHER value */
+            REQUEST_KIND_OTHER = 0,
+
+            /** REQUEST_KIND_REPAIR value */
+            REQUEST_KIND_REPAIR = 1,
+
+            /** REQUEST_KIND_RESIZE value */
+            REQUEST_KIND_RESIZE = 2
+        }
+
+        /**
+         * Properties of a GroupRequest.
+         * @deprecated Use railkv.v1.GroupRequest.$Properties instead.
+         */
+        interface IGroupRequest extends railkv.v1.GroupRequest.$Properties {
+        }
+
+        /** Represents a GroupRequest. */
+        class GroupRequest {
+
+            /**
+             * Constructs a new GroupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupRequest id. */
+            id: string;
+
+            /** GroupRequest group. */
+            group: number;
+
+            /** GroupRequest caller. */
+            caller: string;
+
+            /** GroupRequest text. */
+            text: string;
+
+            /** GroupRequest kind. */
+            kind: railkv.v1.RequestKind;
+
+            /** GroupRequest steps. */
+            steps: railkv.v1.OperatorStep[];
+
+            /** GroupRequest wanted. */
+            wanted?: (railkv.v1.WantedState|null);
+
+            /** GroupRequest before. */
+            before?: (railkv.v1.WantedState|null);
+
+            /** GroupRequest intentVersion. */
+            intentVersion: number;
+
+            /** GroupRequest epoch. */
+            epoch?: (railkv.v1.Epoch|null);
+
+            /** GroupRequest direct. */
+            direct: boolean;
+
+            /** GroupRequest operatorId. */
+            operatorId: number;
+
+            /** GroupRequest result. */
+            result: railkv.v1.OperatorResult;
+
+            /** GroupRequest message. */
+            message: string;
+
+            /** GroupRequest timeMs. */
+            timeMs: number;
+
+            /** GroupRequest earlier. */
+            earlier: railkv.v1.GroupRequest[];
+
+            /**
+             * Creates a new GroupRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupRequest instance
+             */
+            static create(properties: railkv.v1.GroupRequest.$Shape): railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape;
+            static create(properties?: railkv.v1.GroupRequest.$Properties): railkv.v1.GroupRequest;
+
+            /**
+             * Encodes the specified GroupRequest message. Does not implicitly {@link railkv.v1.GroupRequest.verify|verify} messages.
+             * @param message GroupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape} GroupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupRequest & railkv.v1.GroupRequest.$Shape;
+        }
+
+        namespace GroupRequest {
+
+            /** Properties of a GroupRequest. */
+            interface $Properties {
+
+                /** GroupRequest id */
+                id?: (string|null);
+
+                /** GroupRequest group */
+                group?: (number|null);
+
+                /** GroupRequest caller */
+                caller?: (string|null);
+
+                /** GroupRequest text */
+                text?: (string|null);
+
+                /** GroupRequest kind */
+                kind?: (railkv.v1.RequestKind|null);
+
+                /** GroupRequest steps */
+                steps?: (railkv.v1.OperatorStep.$Properties[]|null);
+
+                /** GroupRequest wanted */
+                wanted?: (railkv.v1.WantedState.$Properties|null);
+
+                /** GroupRequest before */
+                before?: (railkv.v1.WantedState.$Properties|null);
+
+                /** GroupRequest intentVersion */
+                intentVersion?: (number|null);
+
+                /** GroupRequest epoch */
+                epoch?: (railkv.v1.Epoch.$Properties|null);
+
+                /** GroupRequest direct */
+                direct?: (boolean|null);
+
+                /** GroupRequest operatorId */
+                operatorId?: (number|null);
+
+                /** GroupRequest result */
+                result?: (railkv.v1.OperatorResult|null);
+
+                /** GroupRequest message */
+                message?: (string|null);
+
+                /** GroupRequest timeMs */
+                timeMs?: (number|null);
+
+                /** GroupRequest earlier */
+                earlier?: (railkv.v1.GroupRequest.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupRequest. */
+            type $Shape = {
+              id?: string|null;
+              group?: number|null;
+              caller?: string|null;
+              text?: string|null;
+              kind?: railkv.v1.RequestKind|null;
+              steps?: railkv.v1.OperatorStep.$Shape[]|null;
+              wanted?: railkv.v1.WantedState.$Shape|null;
+              before?: railkv.v1.WantedState.$Shape|null;
+              intentVersion?: number|null;
+              epoch?: railkv.v1.Epoch.$Shape|null;
+              direct?: boolean|null;
+              operatorId?: number|null;
+              result?: railkv.v1.OperatorResult|null;
+              message?: string|null;
+              timeMs?: number|null;
+              earlier?: railkv.v1.GroupRequest.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
         }
 
         /**
@@ -6148,6 +6614,12 @@ export namespace railkv {
 
             /** GroupReport keptAckQuorum. */
             keptAckQuorum: number;
+
+            /** GroupReport direct. */
+            direct?: (railkv.v1.GroupRequest|null);
+
+            /** GroupReport migrate. */
+            migrate: boolean;
 
             /** GroupReport range. */
             range?: (railkv.v1.KeyRange|null);
@@ -6217,6 +6689,12 @@ export namespace railkv {
                 /** GroupReport keptAckQuorum */
                 keptAckQuorum?: (number|null);
 
+                /** GroupReport direct */
+                direct?: (railkv.v1.GroupRequest.$Properties|null);
+
+                /** GroupReport migrate */
+                migrate?: (boolean|null);
+
                 /** GroupReport range */
                 range?: (railkv.v1.KeyRange.$Properties|null);
 
@@ -6231,7 +6709,23 @@ export namespace railkv {
             }
 
             /** Shape of a GroupReport. */
-            type $Shape = railkv.v1.GroupReport.$Properties;
+            type $Shape = {
+              group?: number|null;
+              epoch?: railkv.v1.Epoch.$Shape|null;
+              replicas?: railkv.v1.Replica.$Shape[]|null;
+              ackQuorum?: number|null;
+              leaderReplicaId?: number|null;
+              leaderTerm?: number|null;
+              preferredReplicaId?: number|null;
+              wantedReplicas?: number|null;
+              keptAckQuorum?: number|null;
+              direct?: railkv.v1.GroupRequest.$Shape|null;
+              migrate?: boolean|null;
+              range?: railkv.v1.KeyRange.$Shape|null;
+              born?: railkv.v1.SplitBirth.$Shape|null;
+              splitKey?: Uint8Array|null;
+              $unknowns?: Uint8Array[];
+            };
         }
 
         /**
@@ -6296,7 +6790,10 @@ export namespace railkv {
             }
 
             /** Shape of a ReportGroups. */
-            type $Shape = railkv.v1.ReportGroups.$Properties;
+            type $Shape = {
+              reports?: railkv.v1.GroupReport.$Shape[]|null;
+              $unknowns?: Uint8Array[];
+            };
         }
 
         /**
@@ -7822,8 +8319,14 @@ export namespace railkv {
             /** PlacementCommand setLeaderZone. */
             setLeaderZone?: (railkv.v1.SetLeaderZoneRequest|null);
 
+            /** PlacementCommand changeGroup. */
+            changeGroup?: (railkv.v1.GroupRequest|null);
+
+            /** PlacementCommand setReplication. */
+            setReplication?: (railkv.v1.SetReplicationRequest|null);
+
             /** PlacementCommand body. */
-            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone");
+            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"changeGroup"|"setReplication");
 
             /**
              * Creates a new PlacementCommand instance using the specified properties.
@@ -7908,8 +8411,14 @@ export namespace railkv {
                 /** PlacementCommand setLeaderZone */
                 setLeaderZone?: (railkv.v1.SetLeaderZoneRequest.$Properties|null);
 
+                /** PlacementCommand changeGroup */
+                changeGroup?: (railkv.v1.GroupRequest.$Properties|null);
+
+                /** PlacementCommand setReplication */
+                setReplication?: (railkv.v1.SetReplicationRequest.$Properties|null);
+
                 /** PlacementCommand body */
-                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone");
+                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"changeGroup"|"setReplication");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7934,9 +8443,11 @@ export namespace railkv {
               recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
               changeRoom?: railkv.v1.ChangeRoomRequest.$Shape|null;
               setLeaderZone?: railkv.v1.SetLeaderZoneRequest.$Shape|null;
+              changeGroup?: railkv.v1.GroupRequest.$Shape|null;
+              setReplication?: railkv.v1.SetReplicationRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null; setLeaderZone?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null; setLeaderZone?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape; setLeaderZone?: null }|{ body?: "setLeaderZone"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone: railkv.v1.SetLeaderZoneRequest.$Shape })
+              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setLeaderZone"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone: railkv.v1.SetLeaderZoneRequest.$Shape; changeGroup?: null; setReplication?: null }|{ body?: "changeGroup"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup: railkv.v1.GroupRequest.$Shape; setReplication?: null }|{ body?: "setReplication"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication: railkv.v1.SetReplicationRequest.$Shape })
             );
         }
 
@@ -9780,6 +10291,9 @@ export namespace railkv {
             /** ListNodesResponse hearing. */
             hearing?: (railkv.v1.Hearing|null);
 
+            /** ListNodesResponse replication. */
+            replication?: (railkv.v1.Replication|null);
+
             /**
              * Creates a new ListNodesResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -9824,12 +10338,519 @@ export namespace railkv {
                 /** ListNodesResponse hearing */
                 hearing?: (railkv.v1.Hearing.$Properties|null);
 
+                /** ListNodesResponse replication */
+                replication?: (railkv.v1.Replication.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ListNodesResponse. */
             type $Shape = railkv.v1.ListNodesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a Replication.
+         * @deprecated Use railkv.v1.Replication.$Properties instead.
+         */
+        interface IReplication extends railkv.v1.Replication.$Properties {
+        }
+
+        /** Represents a Replication. */
+        class Replication {
+
+            /**
+             * Constructs a new Replication.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Replication.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Replication defaultReplicas. */
+            defaultReplicas: number;
+
+            /** Replication defaultAckQuorum. */
+            defaultAckQuorum: number;
+
+            /** Replication shapes. */
+            shapes: railkv.v1.ReplicationShape[];
+
+            /** Replication stalled. */
+            stalled: railkv.v1.StalledGroup[];
+
+            /** Replication stalledCount. */
+            stalledCount: number;
+
+            /** Replication unexplainedLearners. */
+            unexplainedLearners: railkv.v1.GroupLearner[];
+
+            /** Replication unexplainedCount. */
+            unexplainedCount: number;
+
+            /**
+             * Creates a new Replication instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Replication instance
+             */
+            static create(properties: railkv.v1.Replication.$Shape): railkv.v1.Replication & railkv.v1.Replication.$Shape;
+            static create(properties?: railkv.v1.Replication.$Properties): railkv.v1.Replication;
+
+            /**
+             * Encodes the specified Replication message. Does not implicitly {@link railkv.v1.Replication.verify|verify} messages.
+             * @param message Replication message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Replication.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Replication message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Replication & railkv.v1.Replication.$Shape} Replication
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Replication & railkv.v1.Replication.$Shape;
+        }
+
+        namespace Replication {
+
+            /** Properties of a Replication. */
+            interface $Properties {
+
+                /** Replication defaultReplicas */
+                defaultReplicas?: (number|null);
+
+                /** Replication defaultAckQuorum */
+                defaultAckQuorum?: (number|null);
+
+                /** Replication shapes */
+                shapes?: (railkv.v1.ReplicationShape.$Properties[]|null);
+
+                /** Replication stalled */
+                stalled?: (railkv.v1.StalledGroup.$Properties[]|null);
+
+                /** Replication stalledCount */
+                stalledCount?: (number|null);
+
+                /** Replication unexplainedLearners */
+                unexplainedLearners?: (railkv.v1.GroupLearner.$Properties[]|null);
+
+                /** Replication unexplainedCount */
+                unexplainedCount?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Replication. */
+            type $Shape = railkv.v1.Replication.$Properties;
+        }
+
+        /**
+         * Properties of a ReplicationShape.
+         * @deprecated Use railkv.v1.ReplicationShape.$Properties instead.
+         */
+        interface IReplicationShape extends railkv.v1.ReplicationShape.$Properties {
+        }
+
+        /** Represents a ReplicationShape. */
+        class ReplicationShape {
+
+            /**
+             * Constructs a new ReplicationShape.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReplicationShape.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplicationShape voters. */
+            voters: number;
+
+            /** ReplicationShape ackQuorum. */
+            ackQuorum: number;
+
+            /** ReplicationShape wantedVoters. */
+            wantedVoters: number;
+
+            /** ReplicationShape wantedAckQuorum. */
+            wantedAckQuorum: number;
+
+            /** ReplicationShape count. */
+            count: number;
+
+            /** ReplicationShape groups. */
+            groups: number[];
+
+            /**
+             * Creates a new ReplicationShape instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReplicationShape instance
+             */
+            static create(properties: railkv.v1.ReplicationShape.$Shape): railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape;
+            static create(properties?: railkv.v1.ReplicationShape.$Properties): railkv.v1.ReplicationShape;
+
+            /**
+             * Encodes the specified ReplicationShape message. Does not implicitly {@link railkv.v1.ReplicationShape.verify|verify} messages.
+             * @param message ReplicationShape message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReplicationShape.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplicationShape message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape} ReplicationShape
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReplicationShape & railkv.v1.ReplicationShape.$Shape;
+        }
+
+        namespace ReplicationShape {
+
+            /** Properties of a ReplicationShape. */
+            interface $Properties {
+
+                /** ReplicationShape voters */
+                voters?: (number|null);
+
+                /** ReplicationShape ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** ReplicationShape wantedVoters */
+                wantedVoters?: (number|null);
+
+                /** ReplicationShape wantedAckQuorum */
+                wantedAckQuorum?: (number|null);
+
+                /** ReplicationShape count */
+                count?: (number|null);
+
+                /** ReplicationShape groups */
+                groups?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplicationShape. */
+            type $Shape = railkv.v1.ReplicationShape.$Properties;
+        }
+
+        /**
+         * Properties of a StalledGroup.
+         * @deprecated Use railkv.v1.StalledGroup.$Properties instead.
+         */
+        interface IStalledGroup extends railkv.v1.StalledGroup.$Properties {
+        }
+
+        /** Represents a StalledGroup. */
+        class StalledGroup {
+
+            /**
+             * Constructs a new StalledGroup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StalledGroup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StalledGroup group. */
+            group: number;
+
+            /** StalledGroup text. */
+            text: string;
+
+            /**
+             * Creates a new StalledGroup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StalledGroup instance
+             */
+            static create(properties: railkv.v1.StalledGroup.$Shape): railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape;
+            static create(properties?: railkv.v1.StalledGroup.$Properties): railkv.v1.StalledGroup;
+
+            /**
+             * Encodes the specified StalledGroup message. Does not implicitly {@link railkv.v1.StalledGroup.verify|verify} messages.
+             * @param message StalledGroup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StalledGroup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StalledGroup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape} StalledGroup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StalledGroup & railkv.v1.StalledGroup.$Shape;
+        }
+
+        namespace StalledGroup {
+
+            /** Properties of a StalledGroup. */
+            interface $Properties {
+
+                /** StalledGroup group */
+                group?: (number|null);
+
+                /** StalledGroup text */
+                text?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StalledGroup. */
+            type $Shape = railkv.v1.StalledGroup.$Properties;
+        }
+
+        /**
+         * Properties of a GroupLearner.
+         * @deprecated Use railkv.v1.GroupLearner.$Properties instead.
+         */
+        interface IGroupLearner extends railkv.v1.GroupLearner.$Properties {
+        }
+
+        /** Represents a GroupLearner. */
+        class GroupLearner {
+
+            /**
+             * Constructs a new GroupLearner.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupLearner.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupLearner group. */
+            group: number;
+
+            /** GroupLearner nodeId. */
+            nodeId: string;
+
+            /**
+             * Creates a new GroupLearner instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupLearner instance
+             */
+            static create(properties: railkv.v1.GroupLearner.$Shape): railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape;
+            static create(properties?: railkv.v1.GroupLearner.$Properties): railkv.v1.GroupLearner;
+
+            /**
+             * Encodes the specified GroupLearner message. Does not implicitly {@link railkv.v1.GroupLearner.verify|verify} messages.
+             * @param message GroupLearner message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupLearner.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupLearner message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape} GroupLearner
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupLearner & railkv.v1.GroupLearner.$Shape;
+        }
+
+        namespace GroupLearner {
+
+            /** Properties of a GroupLearner. */
+            interface $Properties {
+
+                /** GroupLearner group */
+                group?: (number|null);
+
+                /** GroupLearner nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupLearner. */
+            type $Shape = railkv.v1.GroupLearner.$Properties;
+        }
+
+        /**
+         * Properties of a SetReplicationRequest.
+         * @deprecated Use railkv.v1.SetReplicationRequest.$Properties instead.
+         */
+        interface ISetReplicationRequest extends railkv.v1.SetReplicationRequest.$Properties {
+        }
+
+        /** Represents a SetReplicationRequest. */
+        class SetReplicationRequest {
+
+            /**
+             * Constructs a new SetReplicationRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetReplicationRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetReplicationRequest replicas. */
+            replicas: number;
+
+            /** SetReplicationRequest ackQuorum. */
+            ackQuorum: number;
+
+            /** SetReplicationRequest all. */
+            all: boolean;
+
+            /** SetReplicationRequest dryRun. */
+            dryRun: boolean;
+
+            /**
+             * Creates a new SetReplicationRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetReplicationRequest instance
+             */
+            static create(properties: railkv.v1.SetReplicationRequest.$Shape): railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape;
+            static create(properties?: railkv.v1.SetReplicationRequest.$Properties): railkv.v1.SetReplicationRequest;
+
+            /**
+             * Encodes the specified SetReplicationRequest message. Does not implicitly {@link railkv.v1.SetReplicationRequest.verify|verify} messages.
+             * @param message SetReplicationRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetReplicationRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetReplicationRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape} SetReplicationRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetReplicationRequest & railkv.v1.SetReplicationRequest.$Shape;
+        }
+
+        namespace SetReplicationRequest {
+
+            /** Properties of a SetReplicationRequest. */
+            interface $Properties {
+
+                /** SetReplicationRequest replicas */
+                replicas?: (number|null);
+
+                /** SetReplicationRequest ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** SetReplicationRequest all */
+                all?: (boolean|null);
+
+                /** SetReplicationRequest dryRun */
+                dryRun?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetReplicationRequest. */
+            type $Shape = railkv.v1.SetReplicationRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SetReplicationResponse.
+         * @deprecated Use railkv.v1.SetReplicationResponse.$Properties instead.
+         */
+        interface ISetReplicationResponse extends railkv.v1.SetReplicationResponse.$Properties {
+        }
+
+        /** Represents a SetReplicationResponse. */
+        class SetReplicationResponse {
+
+            /**
+             * Constructs a new SetReplicationResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SetReplicationResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SetReplicationResponse replicas. */
+            replicas: number;
+
+            /** SetReplicationResponse ackQuorum. */
+            ackQuorum: number;
+
+            /** SetReplicationResponse changed. */
+            changed: boolean;
+
+            /** SetReplicationResponse groups. */
+            groups: number;
+
+            /**
+             * Creates a new SetReplicationResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetReplicationResponse instance
+             */
+            static create(properties: railkv.v1.SetReplicationResponse.$Shape): railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape;
+            static create(properties?: railkv.v1.SetReplicationResponse.$Properties): railkv.v1.SetReplicationResponse;
+
+            /**
+             * Encodes the specified SetReplicationResponse message. Does not implicitly {@link railkv.v1.SetReplicationResponse.verify|verify} messages.
+             * @param message SetReplicationResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SetReplicationResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetReplicationResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape} SetReplicationResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SetReplicationResponse & railkv.v1.SetReplicationResponse.$Shape;
+        }
+
+        namespace SetReplicationResponse {
+
+            /** Properties of a SetReplicationResponse. */
+            interface $Properties {
+
+                /** SetReplicationResponse replicas */
+                replicas?: (number|null);
+
+                /** SetReplicationResponse ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** SetReplicationResponse changed */
+                changed?: (boolean|null);
+
+                /** SetReplicationResponse groups */
+                groups?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SetReplicationResponse. */
+            type $Shape = railkv.v1.SetReplicationResponse.$Properties;
         }
 
         /**
@@ -10401,6 +11422,9 @@ export namespace railkv {
             /** ChangeNodeRequest lost. */
             lost: boolean;
 
+            /** ChangeNodeRequest allowOutage. */
+            allowOutage: boolean;
+
             /**
              * Creates a new ChangeNodeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -10444,6 +11468,9 @@ export namespace railkv {
 
                 /** ChangeNodeRequest lost */
                 lost?: (boolean|null);
+
+                /** ChangeNodeRequest allowOutage */
+                allowOutage?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10570,6 +11597,9 @@ export namespace railkv {
             /** QuorumArithmetic text. */
             text: string[];
 
+            /** QuorumArithmetic outage. */
+            outage: string;
+
             /**
              * Creates a new QuorumArithmetic instance using the specified properties.
              * @param [properties] Properties to set
@@ -10616,6 +11646,9 @@ export namespace railkv {
 
                 /** QuorumArithmetic text */
                 text?: (string[]|null);
+
+                /** QuorumArithmetic outage */
+                outage?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11070,6 +12103,9 @@ export namespace railkv {
             /** StepJoint removeNodeId. */
             removeNodeId: string;
 
+            /** StepJoint ackQuorum. */
+            ackQuorum: number;
+
             /**
              * Creates a new StepJoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -11107,6 +12143,9 @@ export namespace railkv {
 
                 /** StepJoint removeNodeId */
                 removeNodeId?: (string|null);
+
+                /** StepJoint ackQuorum */
+                ackQuorum?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13541,6 +14580,9 @@ export namespace railkv {
             /** GroupFigures keyReadsPerSecond. */
             keyReadsPerSecond: number;
 
+            /** GroupFigures unreachable. */
+            unreachable: number[];
+
             /**
              * Creates a new GroupFigures instance using the specified properties.
              * @param [properties] Properties to set
@@ -13603,6 +14645,9 @@ export namespace railkv {
                 /** GroupFigures keyReadsPerSecond */
                 keyReadsPerSecond?: (number|null);
 
+                /** GroupFigures unreachable */
+                unreachable?: (number[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -13647,6 +14692,12 @@ export namespace railkv {
 
             /** StepOrder confVersion. */
             confVersion: number;
+
+            /** StepOrder expectedConfVersion. */
+            expectedConfVersion: number;
+
+            /** StepOrder requested. */
+            requested: boolean;
 
             /**
              * Creates a new StepOrder instance using the specified properties.
@@ -13698,6 +14749,12 @@ export namespace railkv {
                 /** StepOrder confVersion */
                 confVersion?: (number|null);
 
+                /** StepOrder expectedConfVersion */
+                expectedConfVersion?: (number|null);
+
+                /** StepOrder requested */
+                requested?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -13710,6 +14767,8 @@ export namespace railkv {
               what?: railkv.v1.OperatorStep.$Shape|null;
               cancelled?: boolean|null;
               confVersion?: number|null;
+              expectedConfVersion?: number|null;
+              requested?: boolean|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -13979,71 +15038,6 @@ export namespace railkv {
 
             /** Shape of a SplitBirth. */
             type $Shape = railkv.v1.SplitBirth.$Properties;
-        }
-
-        /**
-         * Properties of a GroupHostRow.
-         * @deprecated Use railkv.v1.GroupHostRow.$Properties instead.
-         */
-        interface IGroupHostRow extends railkv.v1.GroupHostRow.$Properties {
-        }
-
-        /** Represents a GroupHostRow. */
-        class GroupHostRow {
-
-            /**
-             * Constructs a new GroupHostRow.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupHostRow.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupHostRow lastSplit. */
-            lastSplit?: (railkv.v1.SplitBirth|null);
-
-            /**
-             * Creates a new GroupHostRow instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupHostRow instance
-             */
-            static create(properties: railkv.v1.GroupHostRow.$Shape): railkv.v1.GroupHostRow & railkv.v1.GroupHostRow.$Shape;
-            static create(properties?: railkv.v1.GroupHostRow.$Properties): railkv.v1.GroupHostRow;
-
-            /**
-             * Encodes the specified GroupHostRow message. Does not implicitly {@link railkv.v1.GroupHostRow.verify|verify} messages.
-             * @param message GroupHostRow message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupHostRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupHostRow message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupHostRow & railkv.v1.GroupHostRow.$Shape} GroupHostRow
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupHostRow & railkv.v1.GroupHostRow.$Shape;
-        }
-
-        namespace GroupHostRow {
-
-            /** Properties of a GroupHostRow. */
-            interface $Properties {
-
-                /** GroupHostRow lastSplit */
-                lastSplit?: (railkv.v1.SplitBirth.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupHostRow. */
-            type $Shape = railkv.v1.GroupHostRow.$Properties;
         }
 
         /**
@@ -33440,6 +34434,163 @@ export namespace railkv {
 
             /** Shape of a GroupMetaRow. */
             type $Shape = railkv.v1.GroupMetaRow.$Properties;
+        }
+
+        /**
+         * Properties of a GroupHostRow.
+         * @deprecated Use railkv.v1.GroupHostRow.$Properties instead.
+         */
+        interface IGroupHostRow extends railkv.v1.GroupHostRow.$Properties {
+        }
+
+        /** Represents a GroupHostRow. */
+        class GroupHostRow {
+
+            /**
+             * Constructs a new GroupHostRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupHostRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupHostRow lastSplit. */
+            lastSplit?: (railkv.v1.SplitBirth|null);
+
+            /** GroupHostRow direct. */
+            direct?: (railkv.v1.GroupRequest|null);
+
+            /**
+             * Creates a new GroupHostRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupHostRow instance
+             */
+            static create(properties: railkv.v1.GroupHostRow.$Shape): railkv.v1.GroupHostRow & railkv.v1.GroupHostRow.$Shape;
+            static create(properties?: railkv.v1.GroupHostRow.$Properties): railkv.v1.GroupHostRow;
+
+            /**
+             * Encodes the specified GroupHostRow message. Does not implicitly {@link railkv.v1.GroupHostRow.verify|verify} messages.
+             * @param message GroupHostRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupHostRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupHostRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupHostRow & railkv.v1.GroupHostRow.$Shape} GroupHostRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupHostRow & railkv.v1.GroupHostRow.$Shape;
+        }
+
+        namespace GroupHostRow {
+
+            /** Properties of a GroupHostRow. */
+            interface $Properties {
+
+                /** GroupHostRow lastSplit */
+                lastSplit?: (railkv.v1.SplitBirth.$Properties|null);
+
+                /** GroupHostRow direct */
+                direct?: (railkv.v1.GroupRequest.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupHostRow. */
+            type $Shape = {
+              lastSplit?: railkv.v1.SplitBirth.$Shape|null;
+              direct?: railkv.v1.GroupRequest.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a ConfChangeContext.
+         * @deprecated Use railkv.v1.ConfChangeContext.$Properties instead.
+         */
+        interface IConfChangeContext extends railkv.v1.ConfChangeContext.$Properties {
+        }
+
+        /** Represents a ConfChangeContext. */
+        class ConfChangeContext {
+
+            /**
+             * Constructs a new ConfChangeContext.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ConfChangeContext.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ConfChangeContext epoch. */
+            epoch?: (railkv.v1.Epoch|null);
+
+            /** ConfChangeContext replicas. */
+            replicas: railkv.v1.Replica[];
+
+            /** ConfChangeContext direct. */
+            direct?: (railkv.v1.GroupRequest|null);
+
+            /**
+             * Creates a new ConfChangeContext instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ConfChangeContext instance
+             */
+            static create(properties: railkv.v1.ConfChangeContext.$Shape): railkv.v1.ConfChangeContext & railkv.v1.ConfChangeContext.$Shape;
+            static create(properties?: railkv.v1.ConfChangeContext.$Properties): railkv.v1.ConfChangeContext;
+
+            /**
+             * Encodes the specified ConfChangeContext message. Does not implicitly {@link railkv.v1.ConfChangeContext.verify|verify} messages.
+             * @param message ConfChangeContext message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ConfChangeContext.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ConfChangeContext message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ConfChangeContext & railkv.v1.ConfChangeContext.$Shape} ConfChangeContext
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ConfChangeContext & railkv.v1.ConfChangeContext.$Shape;
+        }
+
+        namespace ConfChangeContext {
+
+            /** Properties of a ConfChangeContext. */
+            interface $Properties {
+
+                /** ConfChangeContext epoch */
+                epoch?: (railkv.v1.Epoch.$Properties|null);
+
+                /** ConfChangeContext replicas */
+                replicas?: (railkv.v1.Replica.$Properties[]|null);
+
+                /** ConfChangeContext direct */
+                direct?: (railkv.v1.GroupRequest.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ConfChangeContext. */
+            type $Shape = {
+              epoch?: railkv.v1.Epoch.$Shape|null;
+              replicas?: railkv.v1.Replica.$Shape[]|null;
+              direct?: railkv.v1.GroupRequest.$Shape|null;
+              $unknowns?: Uint8Array[];
+            };
         }
 
         /**

@@ -121,13 +121,15 @@ export class NodeAdminService implements AdminService {
   /**
    * Starts a change of a group that this node leads, or reports its progress. Repeat the call until `done`. See group-change.ts.
    * @throws RailkvError NOT_LEADER, GROUP_NOT_FOUND, CHANGE_PENDING, NODE_AWAY, NODE_NOT_FOUND, NODE_REMOVED, NOT_A_MEMBER,
-   *   ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID or INVALID_REQUEST. In each case, this call changed nothing.
+   *   ALREADY_MEMBER, LAST_COPY, ACK_QUORUM_INVALID or INVALID_REQUEST. In each case, this call changed nothing. CHANGE_SUPERSEDED
+   *   means that the request was recorded and then not carried out, and UNKNOWN that it may have been recorded.
    */
   async changeGroup(
     caller: Caller,
     request: pb.ChangeGroupRequest.$Properties,
+    deadlineMs: number,
   ): Promise<pb.ChangeGroupResponse.$Properties> {
-    return changeGroup(this.node.core, caller, request);
+    return changeGroup(this.node.core, caller, request, deadlineMs);
   }
 
   /**

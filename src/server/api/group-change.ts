@@ -1,38 +1,93 @@
 /**
- * Admin.ChangeGroup: changes the members, the ack quorum or the leader of a group that this node leads.
+ * Admin.ChangeGroup: changes the members, the ack quorum or the leader of a group that this node leads, or splits it.
  *
- * To change a live cluster from a program (including the simulator), find the node that leads the group and call, for example:
+ * The first call returns once the request is recorded (host/membership/group-requests.ts). The caller may then leave, or repeat the
+ * call on the current leader until the response has `done` set. `dryRun` only checks whether the change would be rejected.
  *
- *     services.admin.changeGroup({ id: 'admin', role: 'operator' }, { group, setAckQuorum: { ackQuorum: 3 } })
- *     services.admin.changeGroup({ id: 'admin', role: 'operator' }, { group, moveReplica: { fromNodeId: 'n1', toNodeId: 'n4' } })
- *
- * Repeat the same call on the current leader until the response has `done` set. The call is idempotent: it starts the change,
- * joins it, or resumes a change that an earlier leader left unfinished. The leader keeps working between calls, so a caller may
- * also call once and then watch the group. Other changes are addReplica, removeReplica and transferLeader. `dryRun` only checks
- * whether the change would be rejected.
- *
- * Failures are RailkvErrors. NOT_LEADER, NO_LEADER and CHANGE_PENDING are transient. The other errors name the next step.
+ * Failures are RailkvErrors. NOT_LEADER, NO_LEADER, UNKNOWN and CHANGE_PENDING are transient. The other errors name the next step.
  */
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import { REQUEST_KINDS } from '../../proto/placement-names.js';
 import type { Caller } from '../../proto/principal.js';
+import { LEVEL_OF } from '../../proto/versions.js';
 import { routeToWire } from '../../shard/descriptor.js';
+import { runningRequest } from '../../shard/intent.js';
+import { isText } from '../../shard/placement-check.js';
 import { encodeConfiguration } from '../../store/state/group-meta.js';
-import { changeAsked } from '../host/membership/group-change.js';
+import { changeAsked, type GroupChange } from '../host/membership/group-change.js';
+import { changePending } from '../host/membership/group-changes.js';
+import type { RequestCall, RequestProgress, Unrecorded } from '../host/membership/group-requests.js';
+import { isPlacement } from '../host/new-group.js';
 import type { NodeCore } from '../host/node/node-core.js';
-import { routeOf } from '../host/replica/hosted-replica.js';
+import { type HostedReplica, routeOf } from '../host/replica/hosted-replica.js';
 import { beginningAt } from '../host/replica/siblings.js';
+import { monotonicDeadline } from './call-deadline.js';
 
 const ASKING_ID_MAX = 64;
+const POLL_MS = 50;
+/** The longest that one call waits for its request to be recorded. It outlasts the time after which the direct path is taken. */
+const RECORD_MS_MAX = 5_000;
+/**
+ * How long a call waits for the end of a change that is recorded nowhere. Its caller then learns of the end before another change
+ * can undo it, and does not start it again with its next poll.
+ */
+const UNRECORDED_WAIT_MS = 1_000;
 
 /** Only the operator role may call this (see `edge/identity/permissions.ts`). */
-export function changeGroup(
+export async function changeGroup(
   core: NodeCore,
   caller: Caller,
   request: pb.ChangeGroupRequest.$Properties,
-): pb.ChangeGroupResponse.$Properties {
+  wallDeadlineMs: number,
+): Promise<pb.ChangeGroupResponse.$Properties> {
+  const { clock, random, log } = core.env;
   const group = request.group ?? 0;
   const change = changeAsked(request);
+  const call: RequestCall = {
+    id: askerOf(request) || Math.floor(random.next() * 2 ** 52).toString(36),
+    caller: caller.id,
+    wantedVoters: wantedVotersOf(request),
+    dryRun: request.dryRun === true,
+  };
+  const startedMs = clock.monotonicMs();
+  const endMs = Math.min(monotonicDeadline(clock, wallDeadlineMs) - 4 * POLL_MS, startedMs + RECORD_MS_MAX);
+  let sent = false;
+  for (;;) {
+    const nowMs = clock.monotonicMs();
+    let replica: HostedReplica;
+    let result: RequestProgress | Unrecorded;
+    try {
+      replica = leaderHere(core, group);
+      result = ask(core, replica, change, call, nowMs < Math.min(endMs, startedMs + UNRECORDED_WAIT_MS));
+    } catch (error) {
+      // A refusal would claim that nothing has changed, but the request that this call has sent may still be recorded.
+      if (!sent || !(error instanceof RailkvError) || error.retry !== 'later') throw error;
+      throw unknown(error.message);
+    }
+    if (!('waitsFor' in result)) {
+      if (!call.dryRun)
+        log.debug({ group, change, caller: caller.id, done: result.done }, 'group change requested');
+      return responseOf(core, replica, change, result);
+    }
+    sent ||= result.sent;
+    if (nowMs >= endMs)
+      throw sent ? unknown(result.waitsFor) : (result.refusal ?? notYet(group, result.waitsFor));
+    await new Promise<void>((resolve) => clock.after(POLL_MS, resolve));
+  }
+}
+
+const unknown = (why: string): RailkvError =>
+  new RailkvError('UNKNOWN', `${why}; the request may have been recorded, and repeating it is safe`, {
+    retryAfterMs: 200,
+  });
+
+const notYet = (group: number, why: string): RailkvError =>
+  new RailkvError('NO_LEADER', `group ${group} cannot be changed yet, because ${why}: try again`, {
+    retryAfterMs: 200,
+  });
+
+function leaderHere(core: NodeCore, group: number): HostedReplica {
   const replica = core.host.get(group);
   if (replica === undefined) throw core.gates.absent(group);
   if (!replica.isLeader) throw core.gates.notLeader(replica);
@@ -42,12 +97,41 @@ export function changeGroup(
     throw new RailkvError('NO_LEADER', `group ${group} has only just elected its leader: try again`, {
       retryAfterMs: 200,
     });
-  const dryRun = request.dryRun === true;
-  const { done, doing, now, after } = core.changes.ask(replica, change, { dryRun, asker: askerOf(request) });
-  if (!dryRun) {
-    core.reports.changed(group);
-    core.env.log.debug({ group, change, caller: caller.id, done }, 'group change requested');
+  return replica;
+}
+
+/** @param mayWait whether the call may still wait for the end of a change that is recorded nowhere */
+function ask(
+  core: NodeCore,
+  replica: HostedReplica,
+  change: GroupChange,
+  call: RequestCall,
+  mayWait: boolean,
+): RequestProgress | Unrecorded {
+  const { requests, changes, reports, versions, view } = core;
+  const { group } = replica;
+  const { dryRun } = call;
+  if (!dryRun) reports.changed(group);
+  if (change.kind === 'splitGroup' || change.kind === 'catchUp') {
+    const other = runningRequest(view.group(group)?.intent);
+    const preview = changes.ask(replica, change, { by: 'person', dryRun: dryRun || other !== undefined });
+    if (other === undefined || preview.done) return preview;
+    throw changePending(group, other.text);
   }
+  if (requests.records(replica)) return requests.ask(replica, change, call);
+  const tooOld = versions.lacking(LEVEL_OF.intents, view, 'a stated number of voters');
+  if (call.wantedVoters !== 0 && tooOld !== undefined) throw new RailkvError('VERSION_TOO_OLD', tooOld);
+  if (change.kind === 'transferLeader') requests.checkLeaderZone(replica, change.node);
+  const progress = changes.ask(replica, change, { by: 'person', dryRun });
+  return progress.done || dryRun || !mayWait ? progress : { sent: true, waitsFor: progress.doing };
+}
+
+function responseOf(
+  core: NodeCore,
+  replica: HostedReplica,
+  change: GroupChange,
+  { done, doing, now, after, request }: RequestProgress,
+): pb.ChangeGroupResponse.$Properties {
   return {
     done,
     doing,
@@ -56,7 +140,32 @@ export function changeGroup(
     route: routeOf(replica),
     configuration: encodeConfiguration(replica.meta.configuration),
     child: done && change.kind === 'splitGroup' ? childRoute(core, change.key) : null,
+    ...(request && {
+      wanted: {
+        voters: request.wanted.voters,
+        ackQuorum: isPlacement(replica.group)
+          ? Math.floor(request.wanted.voters / 2) + 1
+          : request.wanted.ackQuorum,
+      },
+      kind: REQUEST_KINDS.indexOf(request.kind),
+      operatorId: request.operatorId,
+      direct: request.direct,
+    }),
   };
+}
+
+/** @throws RailkvError INVALID_REQUEST */
+function wantedVotersOf({
+  wantedVoters,
+  addReplica,
+  removeReplica,
+}: pb.ChangeGroupRequest.$Properties): number {
+  if (wantedVoters && !removeReplica && (!addReplica || addReplica.learner))
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      'wanted_voters applies only when a voter is added or a replica is removed: leave it out',
+    );
+  return wantedVoters ?? 0;
 }
 
 /** @throws RailkvError INVALID_REQUEST */
@@ -67,6 +176,8 @@ function askerOf({ askingId }: pb.ChangeGroupRequest.$Properties): string {
       'INVALID_REQUEST',
       `asking_id has ${asker.length} characters, and the maximum is ${ASKING_ID_MAX}: use a shorter id`,
     );
+  if (!isText(asker, 4 * ASKING_ID_MAX))
+    throw new RailkvError('INVALID_REQUEST', 'asking_id has a control character: use printable text');
   return asker;
 }
 

@@ -15,6 +15,7 @@ import { nodeToWire } from '../../shard/descriptor.js';
 import { explainGroup, readinessToWire } from '../../shard/driver/explain-group.js';
 import { placedNodeStatus, placedNodeStatuses } from '../../shard/driver/node-status.js';
 import { groupImpacts, quorumImpact } from '../../shard/driver/quorum-impact.js';
+import { replicationStatus } from '../../shard/driver/replication.js';
 import { nodesOf, operatorToWire, type PlacedOperator } from '../../shard/operator.js';
 import type { PlacementMachine } from '../../shard/placement-machine.js';
 import { settingsToWire } from '../../shard/placement-settings.js';
@@ -27,6 +28,9 @@ const LISTED = 100;
 const LISTED_MAX = 1_000;
 
 export class NodeOperationsService implements OperationsService {
+  /** The node whose drain is being recorded. Drains are checked one at a time, because each check must see the earlier ones. */
+  #draining: string | undefined;
+
   constructor(private readonly node: NodeRef) {}
 
   get #machine(): PlacementMachine {
@@ -58,6 +62,7 @@ export class NodeOperationsService implements OperationsService {
       nodes: placedNodeStatuses(live, request.removed === true),
       settings: settingsToWire(live.facts.settings),
       hearing: readinessToWire(live.readiness),
+      replication: replicationStatus(live),
     };
   }
 
@@ -138,8 +143,23 @@ export class NodeOperationsService implements OperationsService {
     return { node: nodeToWire(node), revision };
   }
 
-  drainNode(caller: Caller, request: pb.ChangeNodeRequest.$Properties, deadlineMs: number) {
-    return this.#setState('draining', ['active', 'draining'], caller, request, deadlineMs);
+  /** @throws RailkvError WOULD_STOP_SALES if some group cannot sell without the node, unless the request allows that */
+  async drainNode(caller: Caller, request: pb.ChangeNodeRequest.$Properties, deadlineMs: number) {
+    const drain = (dryRun: boolean): Promise<pb.ChangeNodeResponse.$Properties> =>
+      this.#setState('draining', ['active', 'draining'], caller, { ...request, dryRun }, deadlineMs);
+    if (request.dryRun === true || request.allowOutage === true) return drain(request.dryRun === true);
+    if (this.#draining !== undefined)
+      throw new RailkvError('NO_LEADER', `group 0 is recording the drain of ${this.#draining}: try again`, {
+        retryAfterMs: 200,
+      });
+    this.#draining = request.nodeId ?? '';
+    try {
+      const outage = (await drain(true)).arithmetic?.outage;
+      if (outage) throw new RailkvError('WOULD_STOP_SALES', `${outage}: nothing was changed`);
+      return await drain(false);
+    } finally {
+      this.#draining = undefined;
+    }
   }
 
   undrainNode(caller: Caller, request: pb.ChangeNodeRequest.$Properties, deadlineMs: number) {
@@ -316,6 +336,24 @@ export class NodeOperationsService implements OperationsService {
       deadlineMs,
     );
     return { revision };
+  }
+
+  async setReplication(
+    caller: Caller,
+    request: pb.SetReplicationRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.SetReplicationResponse.$Properties> {
+    const { core } = this.node;
+    const { view } = this.#machine;
+    const tooOld = core.versions.lacking(LEVEL_OF.intents, view, 'a change of the default replication');
+    if (tooOld !== undefined) throw new RailkvError('VERSION_TOO_OLD', tooOld);
+    const plan = this.#machine.planReplication(request);
+    if (plan.kind === 'refused') throw new RailkvError(plan.reason, plan.message);
+    const { replicas, ackQuorum, changed, groups } =
+      request.dryRun === true
+        ? plan
+        : await changePlacement(core, 'replication', caller, { setReplication: request }, deadlineMs);
+    return { replicas, ackQuorum, changed, groups: groups.size };
   }
 
   async getSettings(): Promise<pb.GetSettingsResponse.$Properties> {

@@ -6,7 +6,7 @@ import type { Env } from '../../env/env.js';
 import type { GroupId } from '../../raft/ids.js';
 import type { PlacementView } from '../../shard/placement-view.js';
 import type { NodeConfig } from './node-config.js';
-import type { PeerLiveness } from './peers/peer-liveness.js';
+import type { NodeCondition, PeerLiveness } from './peers/peer-liveness.js';
 import type { HostedReplica } from './replica/hosted-replica.js';
 
 export interface NodeView {
@@ -20,8 +20,13 @@ export interface NodeView {
   /** The groups whose local replica has halted permanently, with the reason. */
   readonly damaged: ReadonlyMap<GroupId, string>;
   /** Reports which nodes are reachable, whether their replicas respond, and whose clocks agree with this node's. */
-  readonly liveness: Omit<PeerLiveness, 'expect' | 'greet' | 'heard' | 'ended' | 'sweep' | 'lasting'>;
+  readonly liveness: Omit<
+    PeerLiveness,
+    'expect' | 'greet' | 'heard' | 'ended' | 'sweep' | 'lasting' | 'notePlacementLeader'
+  >;
   /** This node's copy of the state of group 0. It may be out of date. */
   readonly view: PlacementView;
   readonly stopping: boolean;
+  /** This node's own fitness to lead. */
+  readonly condition: NodeCondition;
 }

@@ -15,7 +15,7 @@ import type { PlacementSettings } from '../placement-settings.js';
 import type { Movable } from './balance-replicas.js';
 import { tolerated, whyCannotStart } from './could-move.js';
 import type { NodeEntry, SchedulerView } from './scheduler-view.js';
-import { couldLead } from './steps.js';
+import { couldElect, couldLead } from './steps.js';
 import type { Proposal } from './verdict.js';
 
 interface Hop {
@@ -134,7 +134,7 @@ function transferableGroup(
   for (const id of groups) {
     const group = picture.group(id);
     if (group === undefined || group.leader !== from || !movable(group)) continue;
-    if (couldLead(picture, group, to)) return id;
+    if (couldLead(picture, group, to) && couldElect(picture, group)) return id;
   }
   return undefined;
 }

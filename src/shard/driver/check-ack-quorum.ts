@@ -1,32 +1,45 @@
 /**
- * Restores the ack quorum of a group that was recovered from a lost quorum. Such a group restarts with an ack quorum of one, so
- * the loss of one disk can lose acknowledged sales until enough voters have caught up.
+ * The checker that brings a group to its wanted ack quorum. They differ after new numbers were set for all groups, and after a
+ * recovery from lost quorum, which restarts a group with an ack quorum of one.
  */
 import type { PlacementSettings } from '../placement-settings.js';
+import { canElect, isLive, toleratedFailures } from '../replica-ranking.js';
+import { checkRepair } from './check-repair.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
+import { liveVotersOf, memberRank, votersOf } from './steps.js';
 import { fine, type PlacementVerdict, wants } from './verdict.js';
 
-/** Proposes to restore the ack quorum. While replicas are missing it returns "fine", so that the later checkers run and add them. */
+/**
+ * Returns "fine" while the voters must change first, so that the repair checker decides. The ack quorum waits for the voters
+ * whenever changing it now would tolerate fewer failures. For example, 3 voters with an ack quorum of 2 get a fourth voter before
+ * the ack quorum becomes 3.
+ */
 export function checkAckQuorum(
   picture: SchedulerView,
   group: ViewGroup,
-  _settings: PlacementSettings,
+  settings: PlacementSettings,
 ): PlacementVerdict {
-  const { ackQuorum, keptAckQuorum: kept } = group;
-  if (kept <= ackQuorum) return fine(`the ack quorum is ${ackQuorum}`);
-  const voters = group.members.filter(({ learner }) => !learner);
-  const ready = voters.filter(
-    ({ node, damaged, caughtUp }) => caughtUp && !damaged && picture.node(node)?.node.health === 'up',
+  const { ackQuorum, wantedAckQuorum: wanted } = group;
+  if (wanted === 0 || wanted === ackQuorum) return fine(`the ack quorum is ${ackQuorum}`);
+  const later = `the ack quorum is ${ackQuorum}, and becomes ${wanted} once`;
+  const now = liveVotersOf(picture, group);
+  const after = { ...now, ackQuorum: wanted };
+  const ready = votersOf(group).filter(
+    (member) => member.caughtUp && isLive(memberRank(picture, member)),
   ).length;
-  const needed = Math.max(kept, Math.floor(voters.length / 2) + 1);
+  const needed = Math.max(wanted, Math.floor(now.voters / 2) + 1);
   if (group.leader === '' || ready < needed)
-    return fine(
-      `the ack quorum has been ${ackQuorum} since the group was recovered, and returns to ${kept} once ${needed} voters are caught up (${ready} so far)`,
-    );
+    return fine(`${later} ${needed} voters are caught up (${ready} so far)`);
+  if (!canElect(after) && canElect(now))
+    return fine(`${later} enough voters respond to elect a leader with it`);
+  const isResizing =
+    now.voters !== group.wanted && checkRepair(picture, group, settings).verdict !== 'blocked';
+  if (isResizing && toleratedFailures(after) < toleratedFailures(now))
+    return fine(`${later} the group is closer to ${group.wanted} voters`);
   return wants(
     'repair',
     group,
-    [{ kind: 'setAckQuorum', ackQuorum: kept }],
-    `the group was recovered from lost quorum and has ${voters.length} replicas again: its ack quorum returns to ${kept}`,
+    [{ kind: 'setAckQuorum', ackQuorum: wanted }],
+    `the ack quorum is ${ackQuorum}, and ${wanted} is wanted`,
   );
 }

@@ -5,8 +5,8 @@
 import type { PlacementSettings } from '../placement-settings.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { leads, ledElsewhere, relocation, successor } from './steps.js';
-import { chooseTarget, couldTake } from './target.js';
-import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js';
+import { chooseVoter, noTarget } from './target.js';
+import { blocked, fine, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkDrain(
   picture: SchedulerView,
@@ -42,38 +42,23 @@ function moveAway(
   settings: PlacementSettings,
 ): PlacementVerdict {
   const staying = group.members.filter(({ node, learner }) => !learner && node !== from);
-  const target = chooseTarget(
+  const target = chooseVoter(
     picture,
-    new Set(group.members.map(({ node }) => node)),
+    group,
     staying.map(({ node }) => node),
-    settings,
+    { ...settings, urgent: picture.node(from)?.node.health !== 'up' },
   );
   const why = `${from} is being decommissioned`;
-  if (target.kind === 'none')
-    return target.passes
-      ? waits(`${why}, and ${target.why}`)
-      : blocked(`${why}, and ${target.why}${orFree(picture, group)}`);
+  if (target.kind === 'none') return noTarget(why, target);
   const leaving = picture.node(from)?.leaving ?? 0;
   if (leaving >= settings.leavingMax)
-    return waits(`${why}: ${leaving} replicas are already leaving it, which is the limit`);
+    return queued(`${why}: ${leaving} replicas are already leaving it, which is the limit`);
   const steps = relocation(picture, group, from, target.node);
   if (steps === undefined)
-    return waits(`${why}, but it is the leader and no other replica can take over yet`);
+    return waits(
+      `${why}, but it is the leader and no other replica can take over yet: check them with railkv node list`,
+    );
   return wants('drain', group, steps, `${why}: its replica moves to ${target.node}`);
-}
-
-/**
- * Returns a hint for the administrator if a node could take the replica but already has a learner of the group that was added by
- * hand. The administrator has to remove that learner, because the placement driver never does.
- */
-function orFree(picture: SchedulerView, group: ViewGroup): string {
-  const kept = group.members.find(({ node, learner }) => {
-    const entry = picture.node(node);
-    return learner && entry !== undefined && couldTake(entry);
-  });
-  if (kept === undefined) return '';
-  const command = `railkv group remove-replica ${group.group} --node ${kept.node}`;
-  return `, or free ${kept.node}, which hosts a learner (${command})`;
 }
 
 function handOver(
@@ -90,11 +75,11 @@ function handOver(
           `${from} is draining and hosts the only replica: add one elsewhere (railkv group add-replica)`,
         )
       : waits(
-          `${from} is draining and is the leader, and none of ${others.map(({ node }) => node).join(', ')} can take over now`,
+          `${from} is draining and is the leader, and none of ${others.map(({ node }) => node).join(', ')} can take over now: check them with railkv node list, or run railkv node undrain ${from}`,
         );
   }
   const busy = [from, next].find((node) => (picture.node(node)?.transfers ?? 0) >= settings.transfersMax);
-  if (busy !== undefined) return waits(`${busy} has reached the limit of concurrent leader transfers`);
+  if (busy !== undefined) return queued(`${busy} has reached the limit of concurrent leader transfers`);
   return wants(
     'drain',
     group,

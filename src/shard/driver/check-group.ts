@@ -1,26 +1,27 @@
 /**
- * Runs the checkers on one group in order of priority. A checker is one placement rule, such as "replace lost replicas". The
- * first checker whose verdict is not "fine" decides what happens to the group. All functions are pure.
+ * Runs the checkers on one group. A checker is one placement rule, such as "replace lost replicas". The most urgent checker that can
+ * act decides, so a rule that only waits does not hide the ones after it. All functions are pure.
  */
 
+import type { OperatorKind } from '../../proto/placement-names.js';
+import { targets } from '../operator.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { checkAckQuorum } from './check-ack-quorum.js';
 import { checkDrain } from './check-drain.js';
 import { checkIsolation } from './check-isolation.js';
 import { checkLeaderZone } from './check-leader-zone.js';
-import { checkRepair } from './check-repair.js';
+import { checkRepair, whyUnchangeable } from './check-repair.js';
 import { whyCannotStart } from './could-move.js';
-import type { SchedulerView, ViewGroup } from './scheduler-view.js';
-import { couldElect } from './steps.js';
-import { fine, type PlacementVerdict, waits } from './verdict.js';
+import type { SchedulerView, ViewGroup, ViewOperator } from './scheduler-view.js';
+import { fine, type PlacementVerdict, type Proposal, queued, waits } from './verdict.js';
 
 export interface CheckResult {
   readonly checker: 'joint' | 'ack-quorum' | 'repair' | 'drain' | 'isolation' | 'leader-zone';
   readonly word: PlacementVerdict;
 }
 
+/** The checkers, most urgent first. */
 const CHECKERS = [
-  { checker: 'joint', check: checkJoint },
   { checker: 'ack-quorum', check: checkAckQuorum },
   { checker: 'repair', check: checkRepair },
   { checker: 'drain', check: checkDrain },
@@ -28,50 +29,76 @@ const CHECKERS = [
   { checker: 'leader-zone', check: checkLeaderZone },
 ] as const;
 
-function checkJoint(_picture: SchedulerView, group: ViewGroup): PlacementVerdict {
-  if (group.operator !== undefined)
-    return waits(`operator ${group.operator.id} is in progress: ${group.operator.doing}`);
-  return group.joint
-    ? waits('the group is in a joint configuration until enough of the new voters have stored the change')
-    : fine('no change is in progress');
-}
+/** Whether the checker only improves a placement that works. */
+export const isOptional = (checker: CheckResult['checker']): boolean =>
+  checker === 'isolation' || checker === 'leader-zone';
 
-/** Returns the first verdict that is not "fine", or undefined if the group needs nothing. */
-export function firstVerdict(
-  picture: SchedulerView,
-  group: ViewGroup,
-  settings: PlacementSettings,
-): CheckResult | undefined {
-  for (const { checker, check } of CHECKERS) {
-    const word = withinLimits(picture, check(picture, group, settings), settings);
-    if (word.verdict === 'fine') continue;
-    const isStuck = word.verdict !== 'wants' && (checker === 'repair' || checker === 'isolation');
-    if (checker === 'isolation' && word.verdict === 'blocked') {
-      // A cluster with fewer zones than replicas stays blocked, which must not disable the preferred zone.
-      const next = withinLimits(picture, checkLeaderZone(picture, group, settings), settings);
-      if (next.verdict === 'wants' || next.verdict === 'waits') return { checker: 'leader-zone', word: next };
-    }
-    return (isStuck ? leaderGoesFirst(picture, group, settings) : undefined) ?? { checker, word };
-  }
-  return undefined;
+function checkJoint({ operator, joint }: ViewGroup): PlacementVerdict {
+  if (joint)
+    return waits(
+      'the group is in a joint configuration until enough of the new voters have stored the change: start their nodes, or if a disk is permanently lost, run railkv node decommission ID --lost',
+    );
+  return operator === undefined
+    ? fine('no change is in progress')
+    : queued(`operator ${operator.id} is in progress: ${operator.doing}`);
 }
 
 /**
- * Moves the leader off a node that is about to be stopped, or into its preferred zone, provided that the reachable voters can elect
- * a leader. This may happen even while a move of a replica is waiting, because a leadership transfer neither adds nor removes one.
+ * Returns the most urgent verdict that can act. If none can, it returns the verdict that matters most to an administrator, or
+ * undefined if the group needs nothing.
  */
-function leaderGoesFirst(
+export function decidingVerdict(
   picture: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): CheckResult | undefined {
+  const { operator } = group;
+  const inProgress: CheckResult = { checker: 'joint', word: checkJoint(group) };
+  // An operator that has only been proposed has no id yet. An outdated descriptor may show a half-done move as a surplus voter.
+  if (group.joint || operator?.id === 0 || (operator !== undefined && !group.current)) return inProgress;
+  const waiting: CheckResult[] = [];
   for (const { checker, check } of CHECKERS) {
-    if (checker !== 'drain' && checker !== 'leader-zone') continue;
+    if (operator !== undefined && isOptional(checker)) break;
     const word = withinLimits(picture, check(picture, group, settings), settings);
-    if (word.verdict === 'wants' && word.proposal.steps.every(({ kind }) => kind === 'transferLeader'))
-      return couldElect(picture, group) ? { checker, word } : undefined;
+    if (word.verdict === 'fine') continue;
+    if (word.verdict !== 'wants') waiting.push({ checker, word });
+    else if (!mayPass(picture, group, word.proposal, waiting)) continue;
+    else if (operator === undefined) return { checker, word };
+    else if (supersedes(picture, word.proposal, operator))
+      return { checker, word: { ...word, proposal: { ...word.proposal, replaces: operator.id } } };
   }
-  return undefined;
+  if (operator !== undefined) return inProgress;
+  const isOpen = ({ word }: CheckResult): boolean => word.verdict !== 'waits' || !word.limited;
+  return (
+    waiting.find((each) => !isOptional(each.checker) && isOpen(each)) ??
+    waiting.find(({ checker, word }) => !isOptional(checker) || word.verdict === 'waits') ??
+    waiting[0]
+  );
+}
+
+/**
+ * Whether a proposal may start although more urgent checkers wait. A leadership transfer may, because it changes no replica. A
+ * drain may if the group can commit it. Other moves wait, because they could take the node that a repair needs.
+ */
+function mayPass(
+  picture: SchedulerView,
+  group: ViewGroup,
+  { kind, steps }: Proposal,
+  waiting: readonly CheckResult[],
+): boolean {
+  if (steps.every((step) => step.kind === 'transferLeader')) return true;
+  if (kind === 'drain') return whyUnchangeable(picture, group) === '';
+  return waiting.every(({ checker, word }) => isOptional(checker) && word.verdict === 'blocked');
+}
+
+const URGENCY: Partial<Record<OperatorKind, number>> = { admin: 3, repair: 2, drain: 1 };
+
+/** A repair or a drain supersedes a less urgent operator, and any operator that waits for a node that is not up. */
+function supersedes(picture: SchedulerView, proposal: Proposal, running: ViewOperator): boolean {
+  const isStalled = ({ steps }: Pick<Proposal, 'steps'>): boolean =>
+    targets(steps).some((node) => picture.node(node)?.node.health !== 'up');
+  if ((URGENCY[proposal.kind] ?? 0) > (URGENCY[running.kind] ?? 0)) return true;
+  return isStalled(running) && !isStalled(proposal);
 }
 
 /** Returns the verdict of every checker, to explain a group to an administrator. */
@@ -80,10 +107,13 @@ export function allVerdicts(
   group: ViewGroup,
   settings: PlacementSettings,
 ): readonly CheckResult[] {
-  return CHECKERS.map(({ checker, check }) => ({
-    checker,
-    word: withinLimits(picture, check(picture, group, settings), settings),
-  }));
+  return [
+    { checker: 'joint', word: checkJoint(group) },
+    ...CHECKERS.map(({ checker, check }) => ({
+      checker,
+      word: withinLimits(picture, check(picture, group, settings), settings),
+    })),
+  ];
 }
 
 function withinLimits(
@@ -93,5 +123,6 @@ function withinLimits(
 ): PlacementVerdict {
   if (word.verdict !== 'wants') return word;
   const why = whyCannotStart(picture, word.proposal, settings);
-  return why === '' ? word : waits(`${word.text}; ${why}`);
+  if (why === '') return word;
+  return (settings.maintenance.on ? waits : queued)(`${word.text}; ${why}`);
 }

@@ -7,7 +7,7 @@ import { crowding, crowdingOf, sharesZone } from './isolation.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { relocation } from './steps.js';
 import { chooseTarget, couldTake, places } from './target.js';
-import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js';
+import { blocked, describePin, fine, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkIsolation(
   picture: SchedulerView,
@@ -28,7 +28,7 @@ export function checkIsolation(
     if (now === 0) continue;
     const target = chooseTarget(picture, taken, staying, settings);
     if (target.kind === 'none') {
-      if (target.passes && later === '') later = target.why;
+      if (target.cause !== 'missing' && later === '') later = target.why;
       continue;
     }
     const gain = now - target.crowding;
@@ -46,6 +46,8 @@ function apart(
   to: string,
   sum: number,
 ): PlacementVerdict {
+  if (group.pin !== undefined)
+    return queued(`the replica on ${from} should move to ${to}, but ${describePin(group.pin)}`);
   const steps = relocation(picture, group, from, to);
   if (steps === undefined)
     return waits(

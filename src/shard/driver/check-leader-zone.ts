@@ -11,7 +11,7 @@ import { crowding } from './isolation.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { couldElect, couldLead, leads, relocation, successor } from './steps.js';
 import { chooseTarget, places } from './target.js';
-import { blocked, fine, type PlacementVerdict, waits, wants } from './verdict.js';
+import { blocked, describePin, fine, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkLeaderZone(
   picture: SchedulerView,
@@ -25,13 +25,15 @@ export function checkLeaderZone(
   const inside = votersOf(group).filter(isInside);
   if (inside.length === 0) return moveReplicaIn(picture, group, settings, why);
   const node = picture.node(preferred)?.node;
+  const couldLeadInside = inside.some((each) => couldLead(picture, group, each));
+  const cannotLead = blocked(`${why}, but ${inside.join(', ')} cannot lead now: see railkv node list`);
   if (inside.includes(preferred) && node?.health === 'up' && !node.lowOnDisk)
     return fine(`${why}, and ${preferred} ${leader === preferred ? 'leads' : 'takes over once it is ready'}`);
+  if (leader === '' || !couldElect(picture, group))
+    return couldLeadInside ? waits(`${why}, but too few of its voters respond`) : cannotLead;
   const best = successor(picture, group, preferred);
   // A node that is low on disk stops being the preferred leader in any case, because it gives up every leadership that it gets.
-  if (best === undefined || !(isInside(best) || node?.lowOnDisk === true))
-    return blocked(`${why}, but ${inside.join(', ')} cannot lead now: see railkv node list`);
-  if (leader === '' || !couldElect(picture, group)) return waits(`${why}, but too few of its voters respond`);
+  if (best === undefined || !(isInside(best) || node?.lowOnDisk === true)) return cannotLead;
   const next = isInside(leader) === isInside(best) && couldLead(picture, group, leader) ? leader : best;
   const busy = [leader, next].find((each) => (picture.node(each)?.transfers ?? 0) >= settings.transfersMax);
   if (busy !== undefined) return waits(`${busy} has reached the limit of concurrent leader transfers`);
@@ -75,13 +77,14 @@ function moveReplicaIn(
     .map(({ node }) => node.node);
   const target = chooseTarget(picture, new Set(excluded), staying, settings);
   const source = picture.node(from);
-  if (target.kind === 'none' && target.passes) return waits(`${why}, and ${target.why}`);
+  if (target.kind === 'none' && target.cause !== 'missing') return waits(`${why}, and ${target.why}`);
   if (
     target.kind === 'none' ||
     source === undefined ||
     target.crowding > crowding(source.node, places(picture, staying))
   )
     return blocked(`${why}, but no node there can take a replica: add one, or run railkv leaders clear`);
+  if (group.pin !== undefined) return queued(`${why}, but ${describePin(group.pin)}`);
   const steps = relocation(picture, group, from, target.node);
   if (steps === undefined || source.leaving >= settings.leavingMax)
     return waits(`${why}, but the replica on ${from} cannot move there yet`);

@@ -37,7 +37,14 @@ describe('repair', () => {
       const sim = clusterOf(five.slice(0, 4), []);
       sim.putNode(simNode('n3', { health: 'down' }));
       const { members, ...group } = simGroup(1, on, { wanted: 3, placementLearners: ['n4'] });
-      const broken = { node: 'n4', replica: 4, learner: true, damaged: true, caughtUp: false };
+      const broken = {
+        node: 'n4',
+        replica: 4,
+        learner: true,
+        damaged: true,
+        caughtUp: false,
+        unreachable: false,
+      };
       sim.putGroup({ ...group, members: [...members, broken] });
       expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
       sim.settle(20);
@@ -66,7 +73,7 @@ describe('repair', () => {
     const sim = clusterOf(five.slice(0, 3), crowd(1, ['n1', 'n2', 'n3']));
     sim.putNode(simNode('n3', { health: 'down' }));
     expect(sim.decide()).toEqual([]);
-    expect(sim.agenda.waiting.get(1)).toContain('start n3 again, or add a node');
+    expect(sim.agenda.waiting.get(1)).toContain('add a node, or start n3 again');
   });
 
   it('recreates a corrupt replica in place if there is no other node', () => {
@@ -90,7 +97,14 @@ describe('repair', () => {
 
   it('reuses or removes a learner that a finished operator left behind', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: false };
+    const learner = {
+      node: 'n4',
+      replica: 9,
+      learner: true,
+      damaged: false,
+      caughtUp: false,
+      unreachable: false,
+    };
     const left = { ...group, members: [...group.members, learner], placementLearners: ['n4'] };
     const sim = clusterOf(five, [left]);
     expect(sim.decide()).toMatchObject([{ steps: [{ kind: 'remove', node: 'n4' }] }]);
@@ -108,14 +122,28 @@ describe('repair', () => {
 
   it('leaves an administrator’s learners alone', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: true };
+    const learner = {
+      node: 'n4',
+      replica: 9,
+      learner: true,
+      damaged: false,
+      caughtUp: true,
+      unreachable: false,
+    };
     const sim = clusterOf(five, [{ ...group, members: [...group.members, learner] }]);
     expect(sim.decide()).toEqual([]);
   });
 
   it('removes any learner on a removed node', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: false };
+    const learner = {
+      node: 'n4',
+      replica: 9,
+      learner: true,
+      damaged: false,
+      caughtUp: false,
+      unreachable: false,
+    };
     const sim = clusterOf(five, [{ ...group, members: [...group.members, learner] }]);
     sim.putNode(simNode('n4', { state: 'removed' }));
     expect(sim.decide()).toMatchObject([{ kind: 'repair', steps: [{ kind: 'remove', node: 'n4' }] }]);
@@ -123,11 +151,18 @@ describe('repair', () => {
 
   it('points out an administrator’s learner that occupies the only possible target', () => {
     const group = simGroup(1, ['n1', 'n2', 'n3']);
-    const learner = { node: 'n4', replica: 9, learner: true, damaged: false, caughtUp: true };
+    const learner = {
+      node: 'n4',
+      replica: 9,
+      learner: true,
+      damaged: false,
+      caughtUp: true,
+      unreachable: false,
+    };
     const nodes = ['n2', 'n3', 'n4'].map((name) => simNode(name));
     const sim = clusterOf(
       [simNode('n1', { state: 'decommissioning' }), ...nodes],
-      [{ ...group, members: [...group.members, learner] }],
+      [{ ...group, members: [...group.members, learner], wantedLearners: ['n4'] }],
     );
     expect(sim.decide()).toEqual([]);
     expect(sim.agenda.waiting.get(1)).toBe(
@@ -158,7 +193,7 @@ describe('repair', () => {
   });
 
   it('restores a recovered group’s ack quorum as soon as enough replicas have caught up, then adds the others', () => {
-    const sim = clusterOf(five, [simGroup(1, ['n1'], { wanted: 3, ackQuorum: 1, keptAckQuorum: 2 })]);
+    const sim = clusterOf(five, [simGroup(1, ['n1'], { wanted: 3, ackQuorum: 1, wantedAckQuorum: 2 })]);
     const kinds: string[] = [];
     for (let turn = 0; turn < 4; turn += 1) {
       kinds.push(...sim.decide().map(({ steps }) => steps.map(({ kind }) => kind).join(' ')));
@@ -170,7 +205,7 @@ describe('repair', () => {
   });
 
   it('does not raise the ack quorum of a recovered group while replicas lag or there is no leader', () => {
-    const group = simGroup(1, ['n1', 'n2', 'n3'], { ackQuorum: 1, keptAckQuorum: 3 });
+    const group = simGroup(1, ['n1', 'n2', 'n3'], { ackQuorum: 1, wantedAckQuorum: 3 });
     const lagging = group.members.map((member) => ({ ...member, caughtUp: member.node !== 'n3' }));
     expect(clusterOf(five, [{ ...group, members: lagging }]).decide()).toEqual([]);
     expect(clusterOf(five, [{ ...group, leader: '' }]).decide()).toEqual([]);

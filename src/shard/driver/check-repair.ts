@@ -5,80 +5,101 @@
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
 import type { PlacementSettings } from '../placement-settings.js';
+import { isLive, RANK } from '../replica-ranking.js';
 import { crowding } from './isolation.js';
 import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
-import { leavingSteps, moveSteps } from './steps.js';
-import { chooseTarget, couldTake, places } from './target.js';
-import { blocked, fine, listed, type PlacementVerdict, waits, wants } from './verdict.js';
+import { leavingSteps, liveVotersOf, memberRank, moveSteps, votersOf } from './steps.js';
+import { chooseVoter, couldTake, noTarget, places, whyNotNow } from './target.js';
+import { blocked, fine, listed, type PlacementVerdict, queued, waits, wants } from './verdict.js';
 
 export function checkRepair(
   picture: SchedulerView,
   group: ViewGroup,
   settings: PlacementSettings,
 ): PlacementVerdict {
-  const voters = group.members.filter(({ learner }) => !learner);
-  const lost = voters.filter((member) => whyLost(picture, member) !== '');
-  const sound = voters.filter((member) => !lost.includes(member));
-  const answering = sound.filter(({ node }) => picture.node(node)?.node.health === 'up');
-  const majority = Math.floor(voters.length / 2) + 1;
+  const stuck = whyUnchangeable(picture, group);
+  if (stuck !== '') return blocked(stuck);
+  const voters = checkVoters(picture, group, settings);
+  if (voters.verdict === 'wants' || group.operator !== undefined) return voters;
+  // A learner that is in the way may be the reason why the voters cannot be repaired.
+  return checkLearners(picture, group, settings, voters.verdict === 'fine') ?? voters;
+}
+
+/** Returns why too few voters respond to commit any change, with the next step, or '' if enough do. */
+export function whyUnchangeable(picture: SchedulerView, group: ViewGroup): string {
+  const { voters, live } = liveVotersOf(picture, group);
+  const majority = Math.floor(voters / 2) + 1;
   // If the ack quorum is below the majority, an existing leader can commit with fewer replicas than an election would need.
   const needed = group.leader === '' ? majority : Math.min(majority, group.ackQuorum);
-  if (answering.length < needed && voters.length > 0) {
-    const away = voters.filter((member) => !answering.includes(member)).map(({ node }) => node);
-    const isLost = (node: string): boolean => picture.node(node)?.node.lost === true;
-    const isDamaged = (node: string): boolean =>
-      picture.node(node)?.node.health === 'up' && lost.some((member) => member.node === node);
-    const back = away.filter((node) => !isLost(node) && !isDamaged(node));
-    const lostOnes = away.filter(isLost);
-    const damaged = away.filter((node) => isDamaged(node) && !isLost(node));
-    const next = [
-      back.length === 0 ? '' : `start ${listed(back)}`,
-      damaged.length === 0
-        ? ''
-        : `${damaged.length === 1 ? 'the replica' : 'the replicas'} on ${listed(damaged)} ${damaged.length === 1 ? 'is' : 'are'} corrupt; as a last resort, permanently stop one such node and recover (railkv recover plan --lost ${damaged[0]})`,
-      lostOnes.length === 0
-        ? ''
-        : `${listed(lostOnes)} ${lostOnes.length === 1 ? 'was' : 'were'} declared lost and must not come back (railkv recover plan)`,
-    ].filter(Boolean);
-    return blocked(
-      `${answering.length} of ${voters.length} replicas respond and ${needed} are needed, so the group cannot be changed: ${next.join('; ')}`,
-    );
-  }
-  const learners = group.members.filter(
-    ({ learner, node }) => learner && group.placementLearners.includes(node),
+  if (live >= needed || voters === 0) return '';
+  const away = votersOf(group).filter((member) => !isLive(memberRank(picture, member)));
+  const nodes = (holds: (member: ViewMember) => boolean): string[] =>
+    away.filter(holds).map(({ node }) => node);
+  const lost = nodes(({ node }) => picture.node(node)?.node.lost === true);
+  const damaged = nodes(
+    ({ node, damaged }) => damaged && picture.node(node)?.node.health === 'up' && !lost.includes(node),
   );
-  const broken = group.operator === undefined && learners.find(({ damaged }) => damaged);
-  if (broken)
-    return wants(
-      'repair',
-      group,
-      [{ kind: 'remove', node: broken.node }],
-      `the learner on ${broken.node} is corrupt: it is removed so that it can be replaced`,
-    );
-  if (voters.length > group.wanted) return tooMany(picture, group, voters, lost);
+  const back = nodes(({ node }) => !lost.includes(node) && !damaged.includes(node));
+  const next = [
+    back.length === 0 ? '' : `start ${listed(back)}`,
+    damaged.length === 0
+      ? ''
+      : `${damaged.length === 1 ? 'the replica' : 'the replicas'} on ${listed(damaged)} ${damaged.length === 1 ? 'is' : 'are'} corrupt; as a last resort, permanently stop one such node and recover (railkv recover plan --lost ${damaged[0]})`,
+    lost.length === 0
+      ? ''
+      : `${listed(lost)} ${lost.length === 1 ? 'was' : 'were'} declared lost and must not come back (railkv recover plan)`,
+  ].filter(Boolean);
+  return `${live} of ${voters} replicas respond and ${needed} are needed, so the group cannot be changed: ${next.join('; ')}`;
+}
+
+function checkVoters(
+  picture: SchedulerView,
+  group: ViewGroup,
+  settings: PlacementSettings,
+): PlacementVerdict {
+  const voters = votersOf(group);
+  const lost = voters.filter((member) => whyLost(picture, member) !== '');
+  if (voters.length > group.wanted) return tooMany(picture, group, voters);
   const first = lost.find(({ damaged }) => damaged) ?? lost[0];
+  const sound = voters.filter((member) => !lost.includes(member));
   if (first !== undefined) return replace(picture, group, first, voters, sound, settings);
   if (voters.length < group.wanted) return missing(picture, group, voters, settings);
-  const stray = group.operator === undefined && learners.at(0);
-  if (stray)
-    return wants(
-      'repair',
-      group,
-      [{ kind: 'remove', node: stray.node }],
-      `the learner on ${stray.node} was added by an operator that has ended`,
-    );
-  // An administrator may have added this learner through a leader that did not yet know that the node was removed.
-  const left = group.members.find(
-    ({ learner, node }) => learner && picture.node(node)?.node.state === 'removed',
-  );
-  if (left !== undefined && group.operator === undefined)
-    return wants('repair', group, [{ kind: 'remove', node: left.node }], whyLost(picture, left));
   const silent = voters.find(({ node }) => picture.node(node)?.node.health === 'disconnected');
   if (silent !== undefined)
-    return waits(
+    return queued(
       `${silent.node} does not respond: its replica is replaced after ${Math.round(settings.downAfterMs / 1_000)} s (downAfterMs)`,
     );
   return fine(`${voters.length} of ${group.wanted} replicas exist and are healthy`);
+}
+
+/**
+ * Removes the learners that are useless or that a finished operator has left, and adds the wanted ones. A learner whose purpose was
+ * never recorded stays unless its node was removed.
+ * @param hasVoters true if the voters need no repair
+ */
+function checkLearners(
+  picture: SchedulerView,
+  group: ViewGroup,
+  settings: PlacementSettings,
+  hasVoters: boolean,
+): PlacementVerdict | undefined {
+  const remove = (node: string, why: string): PlacementVerdict =>
+    wants('repair', group, [{ kind: 'remove', node }], why);
+  for (const member of group.members) {
+    const { node, learner, damaged } = member;
+    if (!learner) continue;
+    const isLeft = group.placementLearners.includes(node);
+    if (damaged && (isLeft || group.wantedLearners.includes(node)))
+      return remove(node, `the learner on ${node} is corrupt: it is removed so that it can be replaced`);
+    if (isLeft) return remove(node, `the learner on ${node} was added by an operator that has ended`);
+    if (picture.node(node)?.node.state === 'removed') return remove(node, whyLost(picture, member));
+  }
+  const node = group.wantedLearners.find((each) => {
+    const entry = picture.node(each);
+    return entry !== undefined && !entry.carried.has(group.group) && whyNotNow(entry, settings) === '';
+  });
+  if (node === undefined || !hasVoters) return undefined;
+  return wants('repair', group, [{ kind: 'addLearner', node }], `a learner is wanted on ${node}`);
 }
 
 /** Returns the reason why the replica counts as lost, or '' if it does not. */
@@ -86,28 +107,8 @@ export function whyLost(picture: SchedulerView, { node, damaged }: ViewMember): 
   const entry = picture.node(node);
   if (entry === undefined || entry.node.state === 'removed') return `${node} was removed from the cluster`;
   if (damaged) return `the replica on ${node} is corrupt`;
-  if (entry.node.lost) return `${node} was declared lost in a recovery`;
+  if (entry.node.lost) return `${node} was declared lost`;
   return entry.node.health === 'down' ? `${node} is down` : '';
-}
-
-/** Chooses the node for a new replica. It reuses a usable learner that the placement driver has already added, if there is one. */
-function place(
-  picture: SchedulerView,
-  group: ViewGroup,
-  staying: readonly string[],
-  settings: PlacementSettings,
-): ReturnType<typeof chooseTarget> & { readonly begun?: boolean } {
-  const others = places(picture, staying);
-  const begun = group.members.find(({ learner, node, damaged }) => {
-    const entry = picture.node(node);
-    return (
-      learner && !damaged && group.placementLearners.includes(node) && entry !== undefined && couldTake(entry)
-    );
-  });
-  const entry = begun === undefined ? undefined : picture.node(begun.node);
-  if (entry !== undefined)
-    return { kind: 'node', node: entry.node.node, crowding: crowding(entry.node, others), begun: true };
-  return chooseTarget(picture, new Set(group.members.map(({ node }) => node)), staying, settings);
 }
 
 function replace(
@@ -120,7 +121,7 @@ function replace(
 ): PlacementVerdict {
   const why = whyLost(picture, lost);
   const staying = sound.map(({ node }) => node);
-  const target = place(picture, group, staying, settings);
+  const target = chooseVoter(picture, group, staying, { ...settings, urgent: true });
   const entry = picture.node(lost.node);
   // If all other replicas are healthy, the corrupt one may be removed first and then recreated on the same node.
   const inPlace =
@@ -138,10 +139,8 @@ function replace(
     return wants('repair', group, steps, `${why}: ${target.node} gets a replica instead`);
   }
   if (inPlace) return wants('repair', group, again, `${why}: it is rebuilt on the same node`);
-  if (target.passes) return waits(`${why}, and ${target.why}`);
-  return blocked(
-    `${why}, and ${group.wanted} replicas are wanted on different nodes, but no other node can take one: ${lost.damaged || entry?.node.lost === true ? 'add a node' : `start ${lost.node} again, or add a node`}`,
-  );
+  const mayReturn = target.cause === 'missing' && !lost.damaged && entry?.node.lost !== true;
+  return noTarget(why, mayReturn ? { ...target, why: `${target.why}, or start ${lost.node} again` } : target);
 }
 
 function missing(
@@ -150,11 +149,11 @@ function missing(
   voters: readonly ViewMember[],
   settings: PlacementSettings,
 ): PlacementVerdict {
-  const target = place(
+  const target = chooseVoter(
     picture,
     group,
     voters.map(({ node }) => node),
-    settings,
+    { ...settings, urgent: true },
   );
   const why = `${voters.length} of ${group.wanted} replicas exist`;
   if (target.kind === 'node')
@@ -164,19 +163,14 @@ function missing(
       moveSteps(target.node, '', { begun: target.begun === true }),
       `${why}: ${target.node} gets a new one`,
     );
-  return target.passes ? waits(`${why}, and ${target.why}`) : blocked(`${why}, and ${target.why}`);
+  return noTarget(why, target);
 }
 
-function tooMany(
-  picture: SchedulerView,
-  group: ViewGroup,
-  voters: readonly ViewMember[],
-  lost: readonly ViewMember[],
-): PlacementVerdict {
+function tooMany(picture: SchedulerView, group: ViewGroup, voters: readonly ViewMember[]): PlacementVerdict {
+  // A working voter that an administrator has just chosen is the last to go.
   const rank = (member: ViewMember): number => {
-    const state = picture.node(member.node)?.node.state;
-    if (lost.includes(member)) return 3;
-    return state === 'decommissioning' ? 2 : state === 'draining' ? 1 : 0;
+    const own = memberRank(picture, member);
+    return own < RANK.draining && group.pin?.chosen.includes(member.node) ? RANK.healthy - 1 : own;
   };
   const crowd = (member: ViewMember): number => {
     const entry = picture.node(member.node);

@@ -25,7 +25,8 @@ export interface EmptiedParts {
  * @returns the reason why the node cannot be removed yet, or '' if it can
  */
 export function notEmptyYet(node: PlacedNode, parts: EmptiedParts): string {
-  const declaredLost = lostIn(parts.view.recoveries, node.node) !== undefined;
+  const declaredLost =
+    (node.lost && node.health !== 'up') || lostIn(parts.view.recoveries, node.node) !== undefined;
   return (
     unknownElsewhere(node, parts) ||
     membersUnknown(node, parts) ||

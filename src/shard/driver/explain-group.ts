@@ -7,6 +7,7 @@ import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import type { GroupId } from '../../raft/ids.js';
 import { groupToWire } from '../descriptor.js';
+import { runningRequest } from '../intent.js';
 import { operatorToWire, planToWire } from '../operator.js';
 import { allVerdicts } from './check-group.js';
 import { takesFromLeaderZone } from './check-leader-zone.js';
@@ -18,7 +19,7 @@ import type { LatestReports, Readiness } from './reports.js';
 import type { Agenda } from './round.js';
 import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
 import { places, whyNotNow } from './target.js';
-import { blocked, fine, type PlacementVerdict, waits } from './verdict.js';
+import { blocked, describePin, fine, type PlacementVerdict, waits } from './verdict.js';
 
 export interface ExplainParts {
   readonly facts: PlacementFacts;
@@ -46,7 +47,7 @@ export function explainGroup(
   const ended = facts.operators.history().filter((each) => each.node === '' && each.group === id);
   return {
     group: groupToWire(placed),
-    wantedReplicas: group.wanted,
+    wantedReplicas: runningRequest(placed.intent)?.wanted.voters ?? group.wanted,
     heard: parts.hearing.group(id) !== undefined,
     checkers: verdicts(parts, group).map(({ checker, word }) => ({
       checker,
@@ -104,6 +105,7 @@ function balanceVerdict(
   const [one, several] = sum === 'copies' ? ['replica', 'replicas'] : ['leader', 'leaders'];
   const counted = (count: number): string => `${count} ${count === 1 ? one : several}`;
   if (group.group === PLACEMENT_GROUP) return fine('the placement driver is not moved for balance');
+  if (group.pin !== undefined) return fine(describePin(group.pin));
   const able = picture.nodes().filter(({ node }) => node.state === 'active' && node.health === 'up');
   const own = able.filter((entry) => entry[sum].has(group.group));
   const [few] = [...able].sort((a, b) => a[sum].size - b[sum].size);

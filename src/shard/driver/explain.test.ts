@@ -168,7 +168,7 @@ describe('explaining a group', () => {
     cluster.run(40 * 60);
     const word = explain(cluster, 0)?.checkers?.find(({ checker }) => checker === 'repair');
     expect(word).toMatchObject({ verdict: 4 });
-    expect(word?.text).toContain('start n1 again, or add a node');
+    expect(word?.text).toContain('add a node, or start n1 again');
   });
 
   it('shows each node’s replicas and why it gets no new ones', () => {

@@ -36,6 +36,9 @@ export class LiveView {
   readonly agenda = new Agenda();
   readonly #damaged = new Map<string, ReadonlySet<GroupId>>();
   readonly #decided = new Map<GroupId, { readonly operator: ViewOperator; readonly untilMs: number }>();
+  /** The pinned groups, and the wall-clock time at which each pin ends. */
+  readonly #pinned = new Map<GroupId, number>();
+  #wallMs = 0;
   #settings: PlacementSettings | undefined;
   #leaderZones: LeaderZones | undefined;
 
@@ -63,7 +66,8 @@ export class LiveView {
   }
 
   /** @returns the ids of the operators that have changed since the last call */
-  update(nowMs: number): ReadonlySet<number> {
+  update(nowMs: number, wallMs: number): ReadonlySet<number> {
+    this.#wallMs = wallMs;
     const { view, operators, settings } = this.facts;
     const groups = new Set<GroupId>(this.hearing.takeChangedGroups());
     const changes = view.takeChanges();
@@ -81,6 +85,7 @@ export class LiveView {
       this.#decided.delete(id);
       groups.add(id);
     }
+    for (const [id, untilMs] of this.#pinned) if (untilMs <= wallMs) groups.add(id);
     if (this.#settings !== settings) this.#newSettings(settings);
     if (this.#leaderZones !== view.leaderZones)
       for (const { group } of this.picture.groups()) groups.add(group);
@@ -134,7 +139,10 @@ export class LiveView {
       defaultReplicas,
       leaderZones: view.leaderZones,
       staying: stayingNodes(view.nodes()),
+      wallMs: this.#wallMs,
     });
+    if (group.pin === undefined) this.#pinned.delete(id);
+    else this.#pinned.set(id, group.pin.untilMs);
     if (held !== undefined && onlyLoadDiffers(held, group)) {
       this.picture.noteLoad(id, group);
       return;
@@ -167,7 +175,10 @@ function onlyLoadDiffers(a: ViewGroup, b: ViewGroup): boolean {
     a.leaderZone === b.leaderZone &&
     a.wanted === b.wanted &&
     a.ackQuorum === b.ackQuorum &&
-    a.keptAckQuorum === b.keptAckQuorum &&
+    a.wantedAckQuorum === b.wantedAckQuorum &&
+    a.wantedLearners.join() === b.wantedLearners.join() &&
+    a.pin?.untilMs === b.pin?.untilMs &&
+    a.current === b.current &&
     a.confVersion === b.confVersion &&
     a.joint === b.joint &&
     a.operator?.id === b.operator?.id &&
@@ -184,4 +195,5 @@ const sameMember = (a: ViewMember, b: ViewMember | undefined): boolean =>
   a.replica === b.replica &&
   a.learner === b.learner &&
   a.damaged === b.damaged &&
-  a.caughtUp === b.caughtUp;
+  a.caughtUp === b.caughtUp &&
+  a.unreachable === b.unreachable;

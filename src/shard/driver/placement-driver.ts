@@ -9,9 +9,9 @@
 
 import { FIRST_EPOCH } from '../../proto/epoch.js';
 import type { pb } from '../../proto/index.js';
-import { type OperatorStep, stepToWire } from '../../proto/operator-steps.js';
+import { stepToWire } from '../../proto/operator-steps.js';
 import { OPERATOR_RESULTS } from '../../proto/placement-names.js';
-import { type PlacedOperator, planToWire } from '../operator.js';
+import { deadlineOf, type PlacedOperator, planToWire } from '../operator.js';
 import type { PlacementAnswer } from '../placement-answer.js';
 import { notEmptyYet } from './emptied.js';
 import { LiveView, type PlacementFacts } from './live-view.js';
@@ -20,7 +20,7 @@ import { nodeProgress } from './node-progress.js';
 import { type Progress, progressOf } from './progress.js';
 import { type LatestReports, type Readiness, readiness } from './reports.js';
 import { type Agenda, decide } from './round.js';
-import type { SchedulerView } from './scheduler-view.js';
+import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import type { Proposal } from './verdict.js';
 
 export interface DriverParts {
@@ -41,7 +41,6 @@ const ORDER_AGAIN_MS = 2_000;
 const TEXT_UPDATE_MS = 5_000;
 /** How long the driver keeps notifying a group's leader that an operator (a placement operation, such as a replica move) is cancelled. */
 const CANCEL_MS = 20_000;
-const MINUTE_MS = 60_000;
 
 interface Cancelled {
   readonly operator: PlacedOperator;
@@ -55,7 +54,7 @@ export class PlacementDriver {
   #enough = false;
   readonly #ordered = new Map<
     number,
-    { readonly step: number; readonly node: string; readonly atMs: number }
+    { readonly step: number; readonly node: string; readonly confVersion: number; readonly atMs: number }
   >();
   readonly #textUpdatedAtMs = new Map<number, number>();
   readonly #cancelled = new Map<number, Cancelled>();
@@ -84,7 +83,7 @@ export class PlacementDriver {
    * @param nowMs monotonic time
    */
   advance(nowMs: number, wallMs: number): DriverTurn {
-    const { facts, live } = this.#upToDate(nowMs);
+    const { facts, live } = this.#upToDate(nowMs, wallMs);
     const commands: pb.PlacementCommand.$Properties[] = [];
     return { commands, orders: this.#advance(facts, live, nowMs, wallMs, commands) };
   }
@@ -96,7 +95,7 @@ export class PlacementDriver {
    */
   turn(nowMs: number, wallMs: number): DriverTurn {
     this.#sinceMs ??= nowMs;
-    const { facts, live } = this.#upToDate(nowMs);
+    const { facts, live } = this.#upToDate(nowMs, wallMs);
     const commands: pb.PlacementCommand.$Properties[] = [];
     const times = { nowMs, sinceMs: this.#sinceMs, wallMs };
     const { view, settings } = facts;
@@ -106,7 +105,7 @@ export class PlacementDriver {
     this.#enough ||= this.#readiness(facts, nowMs).enough;
     if (this.#enough && marks.length === 0) {
       const decided = decide(live.picture, live.agenda, facts.settings, nowMs);
-      if (decided.length > 0) commands.push(startCommand(decided, wallMs));
+      if (decided.length > 0) commands.push(...startCommands(decided, wallMs));
       for (const { group } of decided) {
         const operator = live.picture.group(group)?.operator;
         if (operator !== undefined) live.decided(group, operator, nowMs);
@@ -150,20 +149,20 @@ export class PlacementDriver {
     return this.#enough ? { ...ready, enough: true, waitsFor: '' } : ready;
   }
 
-  #upToDate(nowMs: number): { readonly facts: PlacementFacts; readonly live: LiveView } {
+  #upToDate(nowMs: number, wallMs: number): { readonly facts: PlacementFacts; readonly live: LiveView } {
     const facts = this.parts.facts();
     const same = this.#facts?.view === facts.view && this.#facts.operators === facts.operators;
     const live = same ? this.#live : undefined;
-    const taken = live ?? this.#rebuild(facts, nowMs);
-    this.#noteEnds(taken.update(nowMs), facts, taken.agenda, nowMs);
+    const taken = live ?? this.#rebuild(facts, nowMs, wallMs);
+    this.#noteEnds(taken.update(nowMs, wallMs), facts, taken.agenda, nowMs);
     return { facts, live: taken };
   }
 
-  #rebuild(facts: PlacementFacts, nowMs: number): LiveView {
+  #rebuild(facts: PlacementFacts, nowMs: number, wallMs: number): LiveView {
     this.#live?.end();
     this.#facts = frozen(facts, this.parts.facts);
     this.#live = new LiveView(this.#facts, this.parts.hearing);
-    this.#live.update(nowMs);
+    this.#live.update(nowMs, wallMs);
     return this.#live;
   }
 
@@ -183,8 +182,9 @@ export class PlacementDriver {
         continue;
       }
       this.#cancelled.set(id, { operator, untilMs: nowMs + CANCEL_MS });
-      if (operator.result === 'failed' || operator.result === 'timed-out')
-        agenda.failed(operator.group, nowMs);
+      const { kind, result, message } = operator;
+      if (kind !== 'admin' && (result === 'failed' || result === 'timed-out'))
+        agenda.failed(operator.group, nowMs, kind === 'repair' || kind === 'drain' ? message : '');
     }
     for (const [id, { untilMs }] of this.#cancelled) if (untilMs <= nowMs) this.#cancelled.delete(id);
   }
@@ -236,13 +236,12 @@ export class PlacementDriver {
         wallMs,
       });
       progressed(operator, progress);
-      if (progress.kind === 'on') this.#order(orders, operator, progress.step, group?.leader ?? '', nowMs);
+      if (progress.kind === 'on') this.#order(orders, operator, progress.step, group, nowMs);
     }
     for (const { operator } of this.#cancelled.values()) {
-      const leader = live.picture.group(operator.group)?.leader ?? '';
       // A group's leader drops the steps of an old operator when the group gets a new one, so no cancellation is needed then.
       if (facts.operators.ofGroup(operator.group) === undefined)
-        this.#order(orders, operator, operator.step, leader, nowMs, true);
+        this.#order(orders, operator, operator.step, live.picture.group(operator.group), nowMs, true);
     }
     if (ends.length > 0) commands.push({ endOperators: { ends } });
     if (updates.length > 0) commands.push({ updateOperators: { updates } });
@@ -267,19 +266,34 @@ export class PlacementDriver {
     orders: Map<string, pb.StepOrder.$Properties[]>,
     operator: PlacedOperator,
     step: number,
-    node: string,
+    led: ViewGroup | undefined,
     nowMs: number,
     cancelled = false,
   ): void {
     const what = operator.steps[step];
     const last = this.#ordered.get(operator.id);
-    const fresh = last === undefined || last.step !== step || last.node !== node;
-    if (node === '' || what === undefined || (!fresh && nowMs - last.atMs < ORDER_AGAIN_MS)) return;
-    this.#ordered.set(operator.id, { step, node, atMs: nowMs });
-    const { id: operatorId, group } = operator;
+    const node = led?.leader ?? '';
     // The child of a split is recorded with version 0 until its first report, and a leader does not check version 0.
-    const confVersion = Math.max(FIRST_EPOCH.confVersion, operator.confVersion);
-    const order = { operatorId, group, confVersion, step, what: stepToWire(what), cancelled };
+    const expectedConfVersion = Math.max(FIRST_EPOCH.confVersion, led?.confVersion ?? 0);
+    const fresh = last?.step !== step || last.node !== node || last.confVersion !== expectedConfVersion;
+    if (node === '' || what === undefined || (!fresh && nowMs - last.atMs < ORDER_AGAIN_MS)) return;
+    this.#ordered.set(operator.id, { step, node, confVersion: expectedConfVersion, atMs: nowMs });
+    const { id: operatorId, group } = operator;
+    const isFirstChange = operator.steps.slice(0, step).every(({ kind }) => kind === 'transferLeader');
+    const confVersion = isFirstChange
+      ? Math.max(FIRST_EPOCH.confVersion, operator.confVersion)
+      : expectedConfVersion;
+    const requested = operator.kind === 'admin';
+    const order = {
+      operatorId,
+      group,
+      confVersion,
+      expectedConfVersion,
+      step,
+      what: stepToWire(what),
+      cancelled,
+      requested,
+    };
     orders.set(node, [...(orders.get(node) ?? []), order]);
   }
 }
@@ -296,21 +310,16 @@ const frozen = ({ view, operators }: PlacementFacts, facts: () => PlacementFacts
   },
 });
 
-function startCommand(decided: readonly Proposal[], wallMs: number): pb.PlacementCommand.$Properties {
-  const plans = decided.map((proposal) => {
-    const minutes = proposal.steps.reduce((sum, { kind }) => sum + MINUTES[kind], 0);
-    return planToWire({ ...proposal, deadlineMs: Math.floor(wallMs) + minutes * MINUTE_MS });
-  });
-  return { startOperators: { plans } };
+/** A superseded operator ends in an entry of its own, because a node of an older version starts no operator beside a running one. */
+function startCommands(decided: readonly Proposal[], wallMs: number): pb.PlacementCommand.$Properties[] {
+  const result = OPERATOR_RESULTS.indexOf('replaced');
+  const ends = decided.flatMap(({ replaces, kind, reason }) =>
+    replaces === undefined
+      ? []
+      : [{ operatorId: replaces, result, message: `superseded by a ${kind}: ${reason}` }],
+  );
+  const plans = decided.map(({ replaces: _ended, ...proposal }) =>
+    planToWire({ ...proposal, deadlineMs: deadlineOf(proposal.steps, Math.floor(wallMs)) }),
+  );
+  return [...(ends.length > 0 ? [{ endOperators: { ends } }] : []), { startOperators: { plans } }];
 }
-
-/** The minutes that each kind of step adds to an operator's deadline. */
-const MINUTES: Readonly<Record<OperatorStep['kind'], number>> = {
-  addLearner: 5,
-  catchUp: 60,
-  joint: 5,
-  transferLeader: 2,
-  remove: 5,
-  split: 10,
-  setAckQuorum: 5,
-};

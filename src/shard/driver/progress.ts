@@ -9,7 +9,7 @@ import { compareKeys } from '../../proto/keys.js';
 import { describeStep, type OperatorStep } from '../../proto/operator-steps.js';
 import type { OperatorResult } from '../../proto/placement-names.js';
 import type { PlacedGroup } from '../descriptor.js';
-import type { PlacedOperator } from '../operator.js';
+import { type PlacedOperator, targets } from '../operator.js';
 import { whyLost } from './check-repair.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 
@@ -34,7 +34,8 @@ export function progressOf(operator: PlacedOperator, parts: ProgressParts): Prog
   const { group, report, wallMs } = parts;
   if (group === undefined) return ended('obsolete', 'the group no longer exists');
   let at = operator.step;
-  for (;;) {
+  // A request may be planned on a configuration that the group has not reported yet, and the older one proves nothing.
+  while (group.confVersion >= operator.confVersion) {
     const step = operator.steps[at];
     if (step === undefined) return ended('done', '');
     if (!isDone(step, group, parts, reportFor(operator, at, report)?.done === true)) break;
@@ -86,7 +87,7 @@ function isDone(step: OperatorStep, group: ViewGroup, parts: ProgressParts, says
     case 'joint': {
       const added = step.add === '' || member(step.add)?.learner === false;
       const removed = step.remove === '' || step.remove === step.add || member(step.remove) === undefined;
-      return added && removed && !group.joint;
+      return added && removed && (step.ackQuorum ?? group.ackQuorum) === group.ackQuorum && !group.joint;
     }
     case 'transferLeader':
       return group.leader === step.node;
@@ -103,18 +104,16 @@ function isDone(step: OperatorStep, group: ViewGroup, parts: ProgressParts, says
 
 /** Returns the reason why the operator has become obsolete, or '' if it has not. */
 function whyObsolete(operator: PlacedOperator, at: number, { picture, group }: ProgressParts): string {
-  if (operator.kind === 'admin') return '';
+  const isRebalancing = !['admin', 'repair', 'drain'].includes(operator.kind);
   for (const step of operator.steps.slice(at)) {
-    if (step.kind === 'addLearner' || step.kind === 'catchUp') {
-      const entry = picture.node(step.node);
-      if (entry === undefined || entry.node.state === 'removed') return `${step.node} was removed`;
-      if (entry.node.state === 'decommissioning') return `${step.node} is being decommissioned`;
-      if (entry.node.health === 'down') return `${step.node} is down`;
-    }
-    if (step.kind === 'transferLeader') {
-      const entry = picture.node(step.node);
-      if (entry === undefined || entry.node.state !== 'active' || entry.node.health === 'down')
-        return `${step.node} should not lead any more`;
+    for (const target of targets([step])) {
+      const node = picture.node(target)?.node;
+      if (node === undefined || node.state === 'removed') return `${target} was removed`;
+      if (node.state === 'decommissioning') return `${target} is being decommissioned`;
+      if (node.health === 'down') return `${target} is down`;
+      if (node.health === 'disconnected' && isRebalancing) return `${target} does not respond`;
+      if (step.kind === 'transferLeader' && node.state !== 'active')
+        return `${target} should not lead any more`;
     }
     if (operator.kind !== 'repair' || step.kind !== 'joint' || step.add === '' || step.remove === '')
       continue;

@@ -3,15 +3,16 @@
  * administrator before the change is made. All functions are pure.
  */
 
+import { compareText } from '../../env/sorted.js';
 import type { pb } from '../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
-import { quorumSizes } from '../../raft/quorum-sizes.js';
 import { placementReplicaCount, stays } from '../placement-replicas.js';
 import type { PlacementSettings } from '../placement-settings.js';
-import { whyLost } from './check-repair.js';
-import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
-import { couldElect, leads, ledElsewhere, successor } from './steps.js';
-import { chooseTarget } from './target.js';
+import { electionQuorum, isLive } from '../replica-ranking.js';
+import type { NodeEntry, SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
+import { couldElect, leads, ledElsewhere, memberRank, successor, votersOf } from './steps.js';
+import { chooseVoter } from './target.js';
+import { listed } from './verdict.js';
 
 const GROUPS_MAX = 32;
 
@@ -34,6 +35,7 @@ export function quorumImpact(
     copies: entry.carried.size,
     blocked: blocked.length,
     groups: sums.slice(0, GROUPS_MAX),
+    outage: going === 'drained' ? describeOutage(picture, node, stopping) : '',
     text:
       going === 'drained'
         ? describeDrain(entry, led.length, blocked, stopping)
@@ -82,15 +84,12 @@ function sum(
   node: string,
   going: 'drained' | 'decommissioned',
 ): GroupImpact {
-  const voters = group.members.filter(({ learner }) => !learner);
-  const alive = voters.filter(
-    (member) =>
-      member.node !== node &&
-      whyLost(picture, member) === '' &&
-      picture.node(member.node)?.node.health === 'up',
-  ).length;
+  const voters = votersOf(group);
+  const counts = (member: ViewMember): boolean =>
+    going === 'drained' ? keepsRunning(picture, member) : isLive(memberRank(picture, member));
+  const alive = voters.filter((member) => member.node !== node && counts(member)).length;
   const needed = group.ackQuorum;
-  const election = quorumSizes(voters.length, Math.min(needed, voters.length)).elect;
+  const election = electionQuorum({ voters: voters.length, ackQuorum: needed });
   // A leader needs only the ack quorum to keep selling. If `node` leads, it still votes for its successor before it stops.
   const keepsLeader = ledElsewhere(group, node)
     ? picture.node(group.leader)?.node.health === 'up'
@@ -140,15 +139,43 @@ function replicaTarget(
   group: ViewGroup,
   node: string,
 ): string {
-  const taken = new Set([...group.members.map((member) => member.node), node]);
   const staying = group.members
     .filter((member) => !member.learner && member.node !== node)
     .map((member) => member.node);
-  const target = chooseTarget(picture, taken, staying, { arrivingMax: settings.arrivingMax });
+  const target = chooseVoter(picture, group, staying, { arrivingMax: settings.arrivingMax });
   if (target.kind === 'node') return target.node;
   // A node that is only busy at the moment can take the replica later.
-  const later = chooseTarget(picture, taken, staying, { arrivingMax: Number.MAX_SAFE_INTEGER });
+  const later = chooseVoter(picture, group, staying, { arrivingMax: Number.MAX_SAFE_INTEGER });
   return later.kind === 'node' ? later.node : '';
+}
+
+/** A voter on a drained node does not count, because that node may be stopped at any time. */
+const keepsRunning = (picture: SchedulerView, member: ViewMember): boolean =>
+  isLive(memberRank(picture, member)) && picture.node(member.node)?.node.state !== 'draining';
+
+/** Says which groups need the node in order to sell, and why. Returns '' if none does. */
+function describeOutage(picture: SchedulerView, node: string, stopping: readonly GroupImpact[]): string {
+  const needing = stopping
+    .flatMap(({ group }) => picture.group(group) ?? [])
+    .filter((group) =>
+      votersOf(group).some((member) => member.node === node && isLive(memberRank(picture, member))),
+    );
+  const [first] = needing;
+  if (first === undefined) return '';
+  const others = needing
+    .flatMap(votersOf)
+    .filter((member) => member.node !== node && !keepsRunning(picture, member));
+  const states = new Map(
+    others.map((member) => [
+      member.node,
+      isLive(memberRank(picture, member)) ? 'is drained' : 'is unavailable',
+    ]),
+  );
+  const why =
+    states.size > 0
+      ? listed([...states].map(([name, state]) => `${name} ${state}`).sort(compareText))
+      : `group ${first.group} has ${votersOf(first).length === 1 ? 'no other voter' : `an ack quorum of ${first.ackQuorum}`}`;
+  return `stopping ${node} would stop ${needing.length === 1 ? `group ${first.group}` : `${needing.length} groups`}, because ${why}`;
 }
 
 function describeDrain(
@@ -159,7 +186,7 @@ function describeDrain(
 ): string[] {
   const text = [
     led === 0
-      ? `${node.node} leads nothing: it can be stopped`
+      ? `${node.node} leads nothing`
       : `${node.node} leads ${led} ${led === 1 ? 'group' : 'groups'}: ${blocked.length === 0 ? 'each has another replica that can lead' : `${blocked.length} of them have no other replica that can lead now`}`,
   ];
   if (carried.size > 0)

@@ -9,7 +9,7 @@ import type { GroupId } from '../../raft/ids.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { balanceLeaders } from './balance-leaders.js';
 import { balanceReplicas } from './balance-replicas.js';
-import { firstVerdict } from './check-group.js';
+import { decidingVerdict, isOptional } from './check-group.js';
 import { checkSplit, splitLoad } from './hot-split.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import type { Proposal } from './verdict.js';
@@ -29,6 +29,10 @@ export const ROUND: RoundLimits = { checksMax: 4_096, decisionsMax: 256 };
 const BACKOFF_MS_MIN = 5_000;
 const BACKOFF_MS_MAX = 60_000;
 
+/** A repair or a drain is reported to administrators after it has waited this long without a limit, or has failed this often. */
+const STALLED_MS = 5 * 60_000;
+const STALLED_FAILURES = 5;
+
 /** The scheduler's work lists, which are kept between rounds. */
 export class Agenda {
   /** Groups that the checkers must examine. */
@@ -40,12 +44,14 @@ export class Agenda {
    * are checked again when the nodes change.
    */
   readonly crowded = new Set<GroupId>();
+  /** The waiting groups whose repair or drain has no limit on its wait, each with the time from which it counts as stalled. */
+  readonly stalledFromMs = new Map<GroupId, number>();
   /** Groups above the threshold for a split, and since when. */
   readonly hot = new Map<GroupId, number>();
   /** Groups that are backing off after a failed operator, and until when. */
   readonly cooling = new Map<GroupId, number>();
-  /** For each group, how many of its operators (scheduled changes) have failed in a row. */
-  readonly #failures = new Map<GroupId, number>();
+  /** For each group, how many of its operators (scheduled changes) have failed in a row, and the last message if it was urgent. */
+  readonly #failures = new Map<GroupId, { readonly count: number; readonly message: string }>();
   /** The `SchedulerView` version at which the replica balancer last ran. `leadersBalancedAt` records it for the leader balancer. */
   balancedAt = -1;
   leadersBalancedAt = -1;
@@ -54,14 +60,33 @@ export class Agenda {
     this.dirty.add(group);
   }
 
-  failed(group: GroupId, nowMs: number): void {
-    const earlier = this.#failures.get(group) ?? 0;
-    this.#failures.set(group, earlier + 1);
+  /** @param message why a repair or a drain failed, or '' for any other operator */
+  failed(group: GroupId, nowMs: number, message = ''): void {
+    const earlier = this.#failures.get(group)?.count ?? 0;
+    this.#failures.set(group, { count: earlier + 1, message });
     this.cooling.set(group, nowMs + Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** earlier));
   }
 
   succeeded(group: GroupId): void {
     this.#failures.delete(group);
+  }
+
+  /** Called when the group needs no repair or drain, so that an urgent failure is not reported any longer. */
+  needsNothing(group: GroupId): void {
+    if (this.#failures.get(group)?.message) this.#failures.delete(group);
+  }
+
+  /** Returns the groups whose repair or drain needs an administrator, each with the cause and the next step. */
+  stalled(nowMs: number): Map<GroupId, string> {
+    const stalled = new Map<GroupId, string>();
+    for (const [group, { count, message }] of this.#failures)
+      if (count >= STALLED_FAILURES && message !== '')
+        stalled.set(group, `${count} attempts have failed (${message}): see railkv group why ${group}`);
+    for (const [group, fromMs] of this.stalledFromMs) {
+      const text = this.waiting.get(group);
+      if (text !== undefined && fromMs <= nowMs) stalled.set(group, text);
+    }
+    return stalled;
   }
 
   /** Called when a node was added, removed or changed, because a group that had no better node for a replica may have one now. */
@@ -74,6 +99,7 @@ export class Agenda {
     this.crowded.delete(group);
     this.dirty.delete(group);
     this.waiting.delete(group);
+    this.stalledFromMs.delete(group);
     this.hot.delete(group);
     this.cooling.delete(group);
     this.#failures.delete(group);
@@ -104,12 +130,13 @@ export function decide(
     agenda.leadersBalancedAt = -1;
   }
 
-  check(picture, agenda, settings, limits, take, full);
+  check(picture, agenda, settings, { ...limits, nowMs }, take, full);
   splitHot(picture, agenda, settings, nowMs, take, full);
   const movable = (group: ViewGroup): boolean =>
     group.group !== PLACEMENT_GROUP &&
     group.operator === undefined &&
     !group.joint &&
+    group.pin === undefined &&
     group.leader !== '' &&
     !agenda.waiting.has(group.group) &&
     !agenda.dirty.has(group.group) &&
@@ -138,7 +165,7 @@ function check(
   picture: SchedulerView,
   agenda: Agenda,
   settings: PlacementSettings,
-  { checksMax }: RoundLimits,
+  { checksMax, nowMs }: RoundLimits & { readonly nowMs: number },
   take: (proposal: Proposal) => void,
   full: () => boolean,
 ): void {
@@ -147,16 +174,23 @@ function check(
     examined += 1;
     agenda.dirty.delete(id);
     agenda.waiting.delete(id);
+    const stalledFromMs = agenda.stalledFromMs.get(id) ?? nowMs + STALLED_MS;
+    agenda.stalledFromMs.delete(id);
     const group = picture.group(id);
     if (group === undefined || agenda.cooling.has(id)) return;
-    const said = firstVerdict(picture, group, settings);
+    const said = decidingVerdict(picture, group, settings);
+    if (said === undefined || isOptional(said.checker)) agenda.needsNothing(id);
     if (said === undefined) return;
     const { checker, word } = said;
     if (word.verdict === 'wants') take(word.proposal);
-    else if ((checker === 'isolation' || checker === 'leader-zone') && word.verdict === 'blocked')
-      agenda.crowded.add(id);
-    // A group with a running operator is not put on the waiting list, because it is checked again anyway when the operator ends.
-    else if (group.operator === undefined) agenda.waiting.set(id, word.text);
+    else if (isOptional(checker) && word.verdict === 'blocked') agenda.crowded.add(id);
+    // A group with a running operator is not put on the waiting list, because it is checked again whenever it or its nodes change.
+    else if (group.operator === undefined || group.joint) {
+      agenda.waiting.set(id, word.text);
+      if (word.verdict === 'blocked') agenda.stalledFromMs.set(id, nowMs);
+      else if (!isOptional(checker) && word.verdict === 'waits' && !word.limited)
+        agenda.stalledFromMs.set(id, stalledFromMs);
+    }
   };
   for (const id of [...agenda.dirty]) {
     if (examined >= checksMax || full()) return;

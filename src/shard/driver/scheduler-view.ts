@@ -22,7 +22,7 @@ export interface ViewNode {
   readonly state: NodeState;
   readonly health: NodeHealth;
   readonly lowOnDisk: boolean;
-  /** True if a recovery from a lost quorum declared the node permanently lost. */
+  /** True if a recovery from a lost quorum declared the node permanently lost, or if an administrator did and it has not returned. */
   readonly lost: boolean;
 }
 
@@ -33,6 +33,8 @@ export interface ViewMember {
   readonly damaged: boolean;
   /** Whether the replica is caught up, according to its leader's last report. */
   readonly caughtUp: boolean;
+  /** True if the group's leader does not reach the replica. This is known long before the node counts as disconnected. */
+  readonly unreachable: boolean;
 }
 
 /** An operator (a scheduled change to the group, such as a replica move) that is running or has just been proposed. */
@@ -41,6 +43,15 @@ export interface ViewOperator {
   readonly kind: OperatorKind;
   readonly steps: readonly OperatorStep[];
   readonly doing: string;
+}
+
+export interface ViewPin {
+  /** Wall-clock time. */
+  readonly untilMs: number;
+  /** The nodes that got a voter or the leadership. */
+  readonly chosen: readonly string[];
+  /** The nodes whose replica was removed. */
+  readonly avoided: readonly string[];
 }
 
 export interface ViewGroup {
@@ -52,12 +63,19 @@ export interface ViewGroup {
   readonly preferred: string;
   /** The zone in which an administrator prefers the leader to be, or '' if there is none. */
   readonly leaderZone: string;
+  /** The wanted number of voters. */
   readonly wanted: number;
   readonly ackQuorum: number;
-  /** The ack quorum to restore after a recovery from a lost quorum, or 0 if there is none. */
-  readonly keptAckQuorum: number;
+  /** The ack quorum that the placement driver must bring about, or 0 if it must not change the current one. */
+  readonly wantedAckQuorum: number;
+  /** The nodes on which an administrator wants a learner. */
+  readonly wantedLearners: readonly string[];
+  /** An administrator's recent choices. They are undefined once the group may be rebalanced again. */
+  readonly pin: ViewPin | undefined;
   readonly confVersion: number;
   readonly joint: boolean;
+  /** False while the descriptor and the leader's statistics are of different configurations. */
+  readonly current: boolean;
   /** The nodes on which the placement driver has added a learner. */
   readonly placementLearners: readonly string[];
   readonly commandsPerSecond: number;

@@ -5,7 +5,8 @@
 
 import { compareText } from '../../env/sorted.js';
 import type { OperatorStep } from '../../proto/operator-steps.js';
-import type { SchedulerView, ViewGroup } from './scheduler-view.js';
+import { canElect, type LiveVoters, liveVoters, RANK, type Rank, rankOf } from '../replica-ranking.js';
+import type { SchedulerView, ViewGroup, ViewMember } from './scheduler-view.js';
 
 /**
  * Returns the steps that add a replica on `to` and remove the one on `from`. The new replica is a learner until it has caught up,
@@ -39,11 +40,11 @@ export function relocation(
   from: string,
   to: string,
 ): OperatorStep[] | undefined {
-  const alone = group.members.filter(({ learner }) => !learner).length === 1;
-  if (!leads(group, from) || alone) return moveSteps(to, from);
+  const begun = group.members.some(({ node }) => node === to);
+  if (!leads(group, from) || votersOf(group).length === 1) return moveSteps(to, from, { begun });
   const leader = successor(picture, group, from);
-  if (leader !== undefined) return moveSteps(to, from, { leader });
-  return ledElsewhere(group, from) ? moveSteps(to, from) : undefined;
+  if (leader !== undefined) return moveSteps(to, from, { begun, leader });
+  return ledElsewhere(group, from) ? moveSteps(to, from, { begun }) : undefined;
 }
 
 /**
@@ -71,35 +72,48 @@ export const ledElsewhere = (group: ViewGroup, node: string): boolean =>
   group.leader !== '' && group.leader !== node;
 
 /**
- * Chooses the node to take over leadership from `leaving`: the eligible voter that leads the fewest groups, in the preferred zone
- * if possible.
+ * Chooses the node to take over leadership from `leaving`: the caught-up voter with the best rank, in the preferred zone if
+ * possible, that leads the fewest groups. A voter that is not healthy is chosen only if `leaving` is worse.
  */
 export function successor(picture: SchedulerView, group: ViewGroup, leaving: string): string | undefined {
-  const weight = (node: string): number => picture.node(node)?.leads.size ?? 0;
-  const outside = (node: string): number => Number(!picture.inLeaderZone(group, node));
-  const [best] = group.members
-    .filter(({ node }) => node !== leaving && couldLead(picture, group, node))
-    .map(({ node }) => node)
-    .sort((a, b) => outside(a) - outside(b) || weight(a) - weight(b) || compareText(a, b));
-  return best;
+  if (!couldElect(picture, group)) return undefined;
+  const rank = (member: ViewMember): Rank => memberRank(picture, member);
+  const weight = ({ node }: ViewMember): number => picture.node(node)?.leads.size ?? 0;
+  const outside = ({ node }: ViewMember): number => Number(!picture.inLeaderZone(group, node));
+  const own = group.members.find(({ node }) => node === leaving);
+  const worst = own !== undefined && rank(own) > RANK.lowOnDisk ? RANK.lowOnDisk : RANK.healthy;
+  const [best] = votersOf(group)
+    .filter((member) => member !== own && member.caughtUp && rank(member) <= worst)
+    .sort(
+      (a, b) =>
+        rank(a) - rank(b) || outside(a) - outside(b) || weight(a) - weight(b) || compareText(a.node, b.node),
+    );
+  return best?.node;
 }
 
-export function couldLead(picture: SchedulerView, group: ViewGroup, node: string): boolean {
-  const member = group.members.find((each) => each.node === node);
-  const entry = picture.node(node);
-  if (member === undefined || entry === undefined || member.learner) return false;
-  const { state, health, lowOnDisk } = entry.node;
-  return member.caughtUp && !member.damaged && state === 'active' && health === 'up' && !lowOnDisk;
-}
+export const couldLead = (picture: SchedulerView, group: ViewGroup, node: string): boolean =>
+  votersOf(group).some((member) => member.node === node && memberRank(picture, member) === RANK.healthy);
 
-/**
- * Whether enough voters are reachable to elect a leader. If the ack quorum is below a majority, an election needs more than a
- * majority, so that it includes a replica with every acknowledged entry.
- */
-export function couldElect(picture: SchedulerView, group: ViewGroup): boolean {
-  const voters = group.members.filter(({ learner }) => !learner);
-  const answering = voters.filter(
-    ({ node, damaged }) => !damaged && picture.node(node)?.node.health === 'up',
-  ).length;
-  return answering >= Math.max(Math.floor(voters.length / 2) + 1, voters.length - group.ackQuorum + 1);
+export const couldElect = (picture: SchedulerView, group: ViewGroup): boolean =>
+  canElect(liveVotersOf(picture, group));
+
+export const votersOf = ({ members }: ViewGroup): ViewMember[] => members.filter(({ learner }) => !learner);
+
+export const liveVotersOf = (picture: SchedulerView, group: ViewGroup): LiveVoters =>
+  liveVoters(
+    votersOf(group).map((member) => memberRank(picture, member)),
+    group.ackQuorum,
+  );
+
+/** Ranks a replica by the facts that the placement driver has (see ../replica-ranking.ts). */
+export function memberRank(picture: SchedulerView, member: ViewMember): Rank {
+  const node = picture.node(member.node)?.node;
+  if (node === undefined) return RANK.lost;
+  return rankOf({
+    state: node.state,
+    lost: member.damaged || node.lost || node.health === 'down',
+    unreachable: member.unreachable || node.health === 'disconnected',
+    lowOnDisk: node.lowOnDisk,
+    behind: !member.caughtUp,
+  });
 }

@@ -30,7 +30,7 @@ describe('a new replica', () => {
       expect(target(simNode('n3', { zone: 'c', ...life }))).toEqual({
         kind: 'none',
         why: 'no other node can take a replica: add a node',
-        passes: false,
+        cause: 'missing',
       });
     },
   );
@@ -42,7 +42,7 @@ describe('a new replica', () => {
     expect(target(simNode('n3', { zone: 'c', ...life }), inZoneA)).toEqual({
       kind: 'none',
       why: `n3 would be the best place: ${why}`,
-      passes: true,
+      cause: 'unhealthy',
     });
   });
 });

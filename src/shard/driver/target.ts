@@ -2,19 +2,30 @@
  * Chooses the node for a new replica in two stages, as TiKV's Placement Driver does. The first stage finds the nodes with the
  * best isolation among all that are eligible, even if they are busy. The second picks one of those that can take the replica now.
  * If none can, the scheduler waits instead of accepting worse isolation.
+ *
+ * An urgent move, which restores redundancy, does not wait for a node that is disconnected or low on disk, because that can last
+ * indefinitely. The isolation checker moves the replica again later.
  */
 
 import { compareText } from '../../env/sorted.js';
 import type { PlacementSettings } from '../placement-settings.js';
 import { crowding, type Place } from './isolation.js';
-import type { NodeEntry, SchedulerView } from './scheduler-view.js';
+import type { NodeEntry, SchedulerView, ViewGroup } from './scheduler-view.js';
+import { blocked, type PlacementVerdict, queued, waits } from './verdict.js';
 
 export type Target =
-  | { readonly kind: 'node'; readonly node: string; readonly crowding: number }
-  /** No node can take the replica now. `passes` is true if the reason is temporary, so that waiting helps. */
-  | { readonly kind: 'none'; readonly why: string; readonly passes: boolean };
+  /** `begun` is true if the node already has a learner of the group. */
+  | { readonly kind: 'node'; readonly node: string; readonly crowding: number; readonly begun?: true }
+  | NoTarget;
 
-type Limits = Pick<PlacementSettings, 'arrivingMax'>;
+export interface NoTarget {
+  readonly kind: 'none';
+  readonly why: string;
+  /** The best nodes are `busy` with other moves or `unhealthy`, or an eligible node is `missing`. */
+  readonly cause: 'busy' | 'unhealthy' | 'missing';
+}
+
+type Limits = Pick<PlacementSettings, 'arrivingMax'> & { readonly urgent?: boolean };
 
 /**
  * @param taken the nodes to exclude, such as those that already have a replica of the group, whether it is healthy or not
@@ -30,8 +41,13 @@ export function chooseTarget(
   let least = Number.POSITIVE_INFINITY;
   let best: NodeEntry | undefined;
   let waiting: NodeEntry | undefined;
+  let skipped: NodeEntry | undefined;
   for (const entry of picture.nodes()) {
     if (taken.has(entry.node.node) || !couldTake(entry)) continue;
+    if (limits.urgent && !isHealthy(entry)) {
+      skipped ??= entry;
+      continue;
+    }
     const sum = crowding(entry.node, others);
     if (sum > least) continue;
     if (sum < least) {
@@ -39,15 +55,63 @@ export function chooseTarget(
       waiting = undefined;
       least = sum;
     }
-    if (whyNotNow(entry, limits) !== '') waiting ??= entry;
+    if (whyNotNow(entry, limits) !== '') waiting = waiting && isHealthy(waiting) ? waiting : entry;
     else if (best === undefined || lighter(entry, best)) best = entry;
   }
   if (best !== undefined) return { kind: 'node', node: best.node.node, crowding: least };
-  if (waiting !== undefined) {
-    const why = `${waiting.node.node} would be the best place: ${whyNotNow(waiting, limits)}`;
-    return { kind: 'none', why, passes: true };
-  }
-  return { kind: 'none', why: 'no other node can take a replica: add a node', passes: false };
+  waiting ??= skipped;
+  if (waiting === undefined)
+    return { kind: 'none', why: 'no other node can take a replica: add a node', cause: 'missing' };
+  const why = `${waiting.node.node} would be the best place: ${whyNotNow(waiting, limits)}`;
+  return { kind: 'none', why, cause: isHealthy(waiting) ? 'busy' : 'unhealthy' };
+}
+
+/**
+ * Chooses the node for a voter that a repair or a decommission needs. In order of preference, that is:
+ * 1. a learner that an earlier operator has added,
+ * 2. a new replica, if possible not on a node from which an administrator has just removed one,
+ * 3. a learner whose purpose was never recorded.
+ */
+export function chooseVoter(
+  picture: SchedulerView,
+  group: ViewGroup,
+  staying: readonly string[],
+  limits: Limits,
+): Target {
+  const learner = (isMeant: (node: string) => boolean): Target | undefined => {
+    for (const { node, learner, damaged, unreachable } of group.members) {
+      const entry = picture.node(node);
+      if (!learner || damaged || unreachable || entry === undefined || !isMeant(node)) continue;
+      if (couldTake(entry) && isHealthy(entry))
+        return { kind: 'node', node, crowding: crowding(entry.node, places(picture, staying)), begun: true };
+    }
+    return undefined;
+  };
+  const members = group.members.map(({ node }) => node);
+  const without = (nodes: readonly string[]): Target =>
+    chooseTarget(picture, new Set([...members, ...nodes]), staying, limits);
+  const preferred =
+    learner((node) => group.placementLearners.includes(node)) ?? without(group.pin?.avoided ?? []);
+  if (preferred.kind === 'node' || preferred.cause === 'busy') return preferred;
+  const any = without([]);
+  if (any.kind === 'node' || any.cause === 'busy') return any;
+  const kept = members.find((node) => group.wantedLearners.includes(node) && isEligible(picture, node));
+  const free = `, or free ${kept}, which hosts a learner (railkv group remove-replica ${group.group} --node ${kept})`;
+  return (
+    learner((node) => !group.wantedLearners.includes(node)) ??
+    (kept === undefined ? any : { ...any, why: `${any.why}${free}` })
+  );
+}
+
+/** Returns the verdict of a checker that needs a target for the reason `why`, and has none. */
+export const noTarget = (why: string, target: NoTarget): PlacementVerdict =>
+  ({ busy: queued, unhealthy: waits, missing: blocked })[target.cause](`${why}, and ${target.why}`);
+
+const isHealthy = ({ node }: NodeEntry): boolean => node.health === 'up' && !node.lowOnDisk;
+
+function isEligible(picture: SchedulerView, node: string): boolean {
+  const entry = picture.node(node);
+  return entry !== undefined && couldTake(entry);
 }
 
 const lighter = (a: NodeEntry, b: NodeEntry): boolean =>

@@ -15,18 +15,22 @@ export interface Proposal {
   readonly kind: OperatorKind;
   readonly steps: readonly OperatorStep[];
   readonly reason: string;
+  /** The running operator that this one supersedes. */
+  readonly replaces?: number;
 }
 
 export type PlacementVerdict =
   | { readonly verdict: 'fine'; readonly text: string }
   | { readonly verdict: 'wants'; readonly text: string; readonly proposal: Proposal }
-  /** The obstacle is temporary and needs no action. */
-  | { readonly verdict: 'waits'; readonly text: string }
+  /** The obstacle should pass by itself. If nothing limits the wait, a long one is reported to administrators. */
+  | { readonly verdict: 'waits'; readonly text: string; readonly limited: boolean }
   /** The obstacle remains until an administrator does what the text says. */
   | { readonly verdict: 'blocked'; readonly text: string };
 
 export const fine = (text: string): PlacementVerdict => ({ verdict: 'fine', text });
-export const waits = (text: string): PlacementVerdict => ({ verdict: 'waits', text });
+export const waits = (text: string): PlacementVerdict => ({ verdict: 'waits', text, limited: false });
+/** A wait that ends at a known time, or when running operators end, which have deadlines. */
+export const queued = (text: string): PlacementVerdict => ({ verdict: 'waits', text, limited: true });
 export const blocked = (text: string): PlacementVerdict => ({ verdict: 'blocked', text });
 
 export const wants = (
@@ -39,6 +43,9 @@ export const wants = (
   text,
   proposal: { group: group.group, confVersion: group.confVersion, kind, steps, reason: text },
 });
+
+export const describePin = ({ untilMs }: { readonly untilMs: number }): string =>
+  `an administrator chose the group's placement, so it is not rebalanced until ${new Date(untilMs).toISOString()}`;
 
 /** Formats a list as 'a', 'a and b' or 'a, b and c'. */
 export function listed(names: readonly string[]): string {

@@ -1,11 +1,12 @@
 /** Builds one node or one group of the `SchedulerView` from its replicated descriptor and its latest report. */
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { type LeaderZones, leaderZoneOf } from '../../proto/leader-zones.js';
-import type { PlacedGroup, PlacedNode } from '../descriptor.js';
-import type { PlacedOperator } from '../operator.js';
+import { type PlacedGroup, type PlacedNode, wantedOf } from '../descriptor.js';
+import { type GroupIntent, runningRequest } from '../intent.js';
+import { departures, type PlacedOperator, targets } from '../operator.js';
 import { placementReplicaCount } from '../placement-replicas.js';
 import type { LatestReports } from './reports.js';
-import type { ViewGroup, ViewMember, ViewNode } from './scheduler-view.js';
+import type { ViewGroup, ViewMember, ViewNode, ViewPin } from './scheduler-view.js';
 
 /** @param lost the nodes that a recovery from a lost quorum declared lost */
 export function viewNode(
@@ -20,7 +21,7 @@ export function viewNode(
     state: node.state,
     health: node.health,
     lowOnDisk: hearing.node(node.node)?.report.lowOnDisk === true,
-    lost: lost.has(node.node),
+    lost: lost.has(node.node) || (node.lost && node.health !== 'up'),
   };
 }
 
@@ -32,20 +33,27 @@ export interface GroupParts {
   readonly leaderZones: LeaderZones;
   /** The number of nodes that are neither removed nor being decommissioned. */
   readonly staying: number;
+  readonly wallMs: number;
 }
 
 export function viewGroup(
   placed: PlacedGroup,
   operator: ViewGroup['operator'],
-  { hearing, nodeOf, isDamaged, defaultReplicas, leaderZones, staying }: GroupParts,
+  { hearing, nodeOf, isDamaged, defaultReplicas, leaderZones, staying, wallMs }: GroupParts,
 ): ViewGroup {
   const heard = hearing.group(placed.group);
-  const asked = placed.wantedReplicas === 0 ? defaultReplicas : placed.wantedReplicas;
+  // A checker can act beside a running request only by superseding it, which brings back the state before the request.
+  const wanted = runningRequest(placed.intent)?.before ?? wantedOf(placed, defaultReplicas);
+  const isPlacement = placed.group === PLACEMENT_GROUP;
+  const changesAckQuorum =
+    wanted.ackQuorum > placed.ackQuorum || (wanted.ackQuorum < placed.ackQuorum && wanted.mayLower);
   const figures =
     heard !== undefined && (heard.figures.leaderTerm ?? 0) >= placed.leader.term ? heard.figures : undefined;
   const leading = figures?.leaderReplicaId ?? placed.leader.replica;
   const leader = placed.replicas.find(({ replica }) => replica === leading)?.node ?? '';
+  const isLed = nodeOf(leader)?.health === 'up';
   const behind = figures?.notCaughtUp ?? [];
+  const unreachable = (isLed && figures?.unreachable) || [];
   const members = placed.replicas.map(
     ({ replica, node, learner }): ViewMember => ({
       node,
@@ -53,25 +61,35 @@ export function viewGroup(
       learner,
       damaged: isDamaged(node, placed.group),
       caughtUp: figures !== undefined && !behind.includes(replica),
+      unreachable: unreachable.includes(replica),
     }),
   );
   return {
     group: placed.group,
     members,
-    leader: nodeOf(leader)?.health === 'up' ? leader : '',
+    leader: isLed ? leader : '',
     preferred: placed.replicas[0]?.node ?? '',
     leaderZone: leaderZoneOf(leaderZones, placed.range)?.zone ?? '',
-    wanted: placed.group === PLACEMENT_GROUP ? placementReplicaCount(asked, staying) : asked,
+    wanted: isPlacement ? placementReplicaCount(wanted.voters, staying) : wanted.voters,
     ackQuorum: placed.ackQuorum,
-    keptAckQuorum: placed.keptAckQuorum ?? 0,
+    wantedAckQuorum: changesAckQuorum && !isPlacement ? wanted.ackQuorum : 0,
+    wantedLearners: wanted.learners,
+    pin: placed.intent && pinOf(placed.intent, wallMs),
     confVersion: placed.epoch.confVersion,
     joint: figures?.joint === true && (figures.confVersion ?? 0) >= placed.epoch.confVersion,
-    placementLearners: placed.placementLearners,
+    current: figures?.confVersion === placed.epoch.confVersion,
+    placementLearners: placed.placementLearners.filter((node) => !wanted.learners.includes(node)),
     commandsPerSecond: figures?.commandsPerSecond ?? 0,
     keyReadsPerSecond: figures?.keyReadsPerSecond ?? 0,
     splitKey: figures?.splitKey ?? NO_KEY,
     operator,
   };
+}
+
+function pinOf({ pinnedUntilMs: untilMs, requests }: GroupIntent, wallMs: number): ViewPin | undefined {
+  if (untilMs <= wallMs) return undefined;
+  const steps = requests.flatMap(({ result, steps }) => (result === 'done' ? steps : []));
+  return { untilMs, chosen: targets(steps), avoided: departures(steps) };
 }
 
 const NO_KEY = new Uint8Array(0);

@@ -27,6 +27,7 @@ export function simGroup(group: GroupId, nodes: readonly string[], rest: Partial
     learner: false,
     damaged: false,
     caughtUp: true,
+    unreachable: false,
   }));
   const [leader = ''] = nodes;
   return {
@@ -37,7 +38,10 @@ export function simGroup(group: GroupId, nodes: readonly string[], rest: Partial
     leaderZone: '',
     wanted: nodes.length,
     ackQuorum: Math.floor(nodes.length / 2) + 1,
-    keptAckQuorum: 0,
+    wantedAckQuorum: 0,
+    wantedLearners: [],
+    pin: undefined,
+    current: true,
     confVersion: 1,
     joint: false,
     placementLearners: [],
@@ -57,7 +61,14 @@ function afterStep(group: ViewGroup, step: OperatorStep): ViewGroup {
   switch (step.kind) {
     case 'addLearner': {
       const replica = Math.max(0, ...group.members.map((member) => member.replica)) + 1;
-      const learner = { node: step.node, replica, learner: true, damaged: false, caughtUp: false };
+      const learner = {
+        node: step.node,
+        replica,
+        learner: true,
+        damaged: false,
+        caughtUp: false,
+        unreachable: false,
+      };
       return {
         ...group,
         confVersion,

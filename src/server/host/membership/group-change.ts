@@ -21,6 +21,8 @@ export type GroupChange =
       readonly node: string;
       readonly ackQuorum: number;
       readonly confVersion?: number;
+      /** True if the placement driver chose the replica, and could choose another one. */
+      readonly surplus?: boolean;
     }
   | { readonly kind: 'moveReplica'; readonly from: string; readonly to: string; readonly ackQuorum: number }
   | { readonly kind: 'transferLeader'; readonly node: string }
@@ -61,23 +63,24 @@ export function changeAsked(request: pb.ChangeGroupRequest.$Properties): GroupCh
 
 /**
  * Converts a step of the placement driver.
- * @param confVersion the version on which the driver planned. It fences the steps that can weaken a group, each of which is the first
- *   configuration change of its plan.
+ * @param order its `confVersion` is the version on which the step was planned, and fences the steps that can weaken a group
  * @returns undefined if this version does not know the step, or if it names no node
  */
 export function changeOrdered(
   step: pb.OperatorStep.$Properties,
-  confVersion: number,
+  order: Pick<pb.StepOrder.$Properties, 'confVersion' | 'requested'>,
 ): GroupChange | undefined {
   const { addLearner, catchUp, joint, transferLeader, remove, split, setAckQuorum } = step;
-  const ackQuorum = 0;
+  const confVersion = order.confVersion ?? 0;
+  const ackQuorum = joint?.ackQuorum ?? 0;
+  const surplus = order.requested !== true;
   if (addLearner) return { kind: 'addReplica', node: addLearner.nodeId ?? '', learner: true, ackQuorum };
   if (catchUp) return { kind: 'catchUp', node: catchUp.nodeId ?? '' };
   if (joint) {
     const to = joint.addNodeId ?? '';
     const from = joint.removeNodeId ?? '';
     if (to === '')
-      return from === '' ? undefined : { kind: 'removeReplica', node: from, ackQuorum, confVersion };
+      return from === '' ? undefined : { kind: 'removeReplica', node: from, ackQuorum, confVersion, surplus };
     if (from === '') return { kind: 'addReplica', node: to, learner: false, ackQuorum };
     return { kind: 'moveReplica', from, to, ackQuorum };
   }
@@ -100,28 +103,18 @@ export function targetNode(change: GroupChange): string | undefined {
   return change.kind === 'addReplica' || change.kind === 'catchUp' ? change.node : undefined;
 }
 
-/** Returns the node that must have no replica after the change, if any. */
-function takenFrom(change: GroupChange): string | undefined {
-  if (change.kind === 'moveReplica') return change.from;
-  return change.kind === 'removeReplica' ? change.node : undefined;
-}
-
 /** Returns all nodes that the change mentions. */
 export function namedNodes(change: GroupChange): readonly string[] {
   if ('node' in change) return [change.node];
   return change.kind === 'moveReplica' ? [change.from, change.to] : [];
 }
 
-/**
- * True if an administrator's change would undo a change that the placement driver ordered for the same group. Both are repeated
- * until they succeed, so neither would ever finish unless one is cancelled.
- */
-export function contradicts(person: GroupChange, placement: GroupChange): boolean {
-  if (person.kind === 'transferLeader' && placement.kind === 'transferLeader')
-    return person.node !== placement.node;
-  if (person.kind === 'setAckQuorum' && placement.kind === 'setAckQuorum')
-    return person.ackQuorum !== placement.ackQuorum;
-  return meet(takenFrom(person), targetNode(placement)) || meet(targetNode(person), takenFrom(placement));
+/** Describes a change for the history of its group. Two requests with the same description are the same change. */
+export function describeChange(change: Exclude<GroupChange, { kind: 'catchUp' | 'splitGroup' }>): string {
+  if (change.kind === 'setAckQuorum') return `set the ack quorum to ${change.ackQuorum}`;
+  if (change.kind === 'transferLeader') return `transfer the leadership to ${change.node}`;
+  const ackQuorum = change.ackQuorum === 0 ? '' : `, with ack quorum ${change.ackQuorum}`;
+  if (change.kind === 'moveReplica') return `move the replica on ${change.from} to ${change.to}${ackQuorum}`;
+  if (change.kind === 'removeReplica') return `remove the replica on ${change.node}${ackQuorum}`;
+  return `add a ${change.learner ? 'learner' : 'voter'} on ${change.node}${ackQuorum}`;
 }
-
-const meet = (a: string | undefined, b: string | undefined): boolean => a !== undefined && a === b;

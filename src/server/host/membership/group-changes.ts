@@ -1,28 +1,28 @@
 /**
- * Performs membership changes, ack quorum changes, leadership transfers and splits for the groups that this node leads. A group
- * has one change in progress at a time, and plan-change.ts chooses each step.
+ * Carries out changes of the groups that this node leads. A group has one change in progress at a time, and plan-change.ts chooses
+ * each step.
  *
- * Changes in progress are kept only in memory. After a leader change, the requester repeats its request to the new leader, which
- * continues from the configuration in the group's log.
+ * Changes in progress are kept only in memory. After a leader change, their origin repeats them, and the new leader continues from
+ * the configuration in the group's log.
  */
 
 import { describe } from '../../../env/describe.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { inRange, isPlainSpace } from '../../../proto/keys.js';
-import { leaderZoneOf } from '../../../proto/leader-zones.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
-import { type GroupId, type ReplicaId, replicaId, type Term } from '../../../raft/ids.js';
+import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
+import { REPLICAS_MAX } from '../../../shard/placement-check.js';
 import { reservedChild } from '../../../shard/split-placement.js';
 import type { TicketReplica } from '../commands/proposals.js';
-import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
 import type { PeerVersions } from '../peers/peer-versions.js';
+import { unadoptedRequestOf } from '../replica/host-row.js';
 import { encodeMemberContext, type HostedReplica } from '../replica/hosted-replica.js';
 import { beginningAt } from '../replica/siblings.js';
 import { encodeSplitEntry } from '../replica/split-order.js';
 import type { Step } from './change-step.js';
-import { CompletedChanges } from './completed-changes.js';
-import { type GroupChange, namedNodes, targetNode } from './group-change.js';
+import { type GroupChange, targetNode } from './group-change.js';
+import { leaderView } from './leader-view.js';
 import {
   addsOrRemovesVoter,
   byMajority,
@@ -36,8 +36,8 @@ import type { SplitView } from './plan-split.js';
 export interface ChangingNode extends NodeView {
   readonly versions: PeerVersions;
   readonly registry: { tickets(group: GroupId): { readonly replica: TicketReplica } | undefined };
-  /** The steps ordered by the placement driver. An administrator's change overrules a conflicting one. */
-  readonly orders: { overrule(group: GroupId, person: GroupChange): void };
+  /** The steps ordered by the placement driver. */
+  readonly orders: { overrule(group: GroupId): void };
 }
 
 export interface ChangeProgress {
@@ -47,27 +47,33 @@ export interface ChangeProgress {
   readonly after: Votes;
 }
 
-/** The origin of a change. An administrator (`person`) takes precedence over the placement driver. */
-export type ChangeBy = 'person' | 'placement';
+/**
+ * The origin of a change:
+ * - `placement`: a step that the placement driver has ordered, for itself or for an administrator's request.
+ * - `direct`: a request that is recorded in the group's own log (group-requests.ts).
+ * - `person`: an administrator's change that is recorded nowhere. That is a split, or any change below `LEVEL_OF.intents`.
+ *
+ * The last two take precedence over the first.
+ */
+export type ChangeBy = 'placement' | 'direct' | 'person';
 
 export interface ChangeOptions {
+  readonly by: ChangeBy;
   /** Only report what would be done. */
-  readonly dryRun: boolean;
-  /** The default is `person`. */
-  readonly by?: ChangeBy;
-  /** An id that stays the same while a client polls for one change. If it is absent or empty, every call is a new request. */
-  readonly asker?: string;
+  readonly dryRun?: boolean;
+  /** For `placement`: the only configuration version at which the change may propose anything, or 0 for any. */
+  readonly expectedConfVersion?: number;
+  /** For `direct`: the change ends when the group's log has another request, or when group 0 has adopted this one. */
+  readonly requestId?: string;
 }
 
 interface ActiveChange {
-  readonly by: ChangeBy;
+  origin: ChangeOptions;
   readonly change: GroupChange;
   readonly key: string;
   /** Whether the resulting number of voters becomes the group's target. */
   readonly setsWanted: boolean;
   readonly sinceMs: number;
-  /** The `asker` ids of the requests that wait for this change. */
-  readonly askers: Set<string>;
   /**
    * The term in which the change was requested. The change ends with that term, even if this node leads again by its next tick.
    * Otherwise two nodes whose changes transfer the leadership to each other would do so at every tick.
@@ -85,20 +91,35 @@ interface ActiveChange {
 const PREFERRED_LEADER_WAIT_MS = 2_000;
 /** A change is abandoned after this time, because the nodes that it waits for may be permanently lost. */
 const GIVE_UP_MS = 30 * 60_000;
-const OVERTAKEN = 'the change was completed, and another change has been requested since';
+
+export const changePending = (group: GroupId, other: string): RailkvError =>
+  new RailkvError(
+    'CHANGE_PENDING',
+    `another change of group ${group} is in progress (${other}): wait until it is done, then try again`,
+    { retryAfterMs: 1_000 },
+  );
 
 export class GroupChanges {
   readonly #open = new Map<GroupId, ActiveChange>();
-  /** The number of voters after an administrator's change, which the placement driver is to adopt as the group's target. */
+  /** The number of voters after an unrecorded change, which the placement driver is to adopt as the group's target. */
   readonly #wanted = new Map<GroupId, number>();
-  readonly #carriedOut: CompletedChanges;
 
-  constructor(private readonly node: ChangingNode) {
-    this.#carriedOut = new CompletedChanges(node.env.clock);
-  }
+  constructor(private readonly node: ChangingNode) {}
 
   get size(): number {
     return this.#open.size;
+  }
+
+  /** Whether a change that began below `LEVEL_OF.intents` is in progress, or its number of voters has yet to be reported. */
+  hasUnrecorded(group: GroupId): boolean {
+    const open = this.#open.get(group);
+    return this.#wanted.has(group) || (open?.origin.by === 'person' && open.change.kind !== 'splitGroup');
+  }
+
+  /** Describes the split that an administrator has begun, if there is one. */
+  splitting(group: GroupId): string | undefined {
+    const open = this.#open.get(group);
+    return open?.origin.by === 'person' && open.change.kind === 'splitGroup' ? open.doing : undefined;
   }
 
   /**
@@ -107,7 +128,7 @@ export class GroupChanges {
    */
   requestedLeader(replica: HostedReplica): ReplicaId {
     const open = this.#open.get(replica.group);
-    if (open?.change.kind !== 'transferLeader') return 0;
+    if (open?.change.kind !== 'transferLeader' || this.node.view.group(replica.group)?.intent) return 0;
     const { node } = open.change;
     for (const member of replica.members.values())
       if (member.node === node && replica.meta.configuration.voters.includes(member.replica))
@@ -139,13 +160,13 @@ export class GroupChanges {
    */
   wanted({ group }: HostedReplica, known: number): number {
     const wanted = this.#wanted.get(group) ?? 0;
-    if (wanted !== 0 && wanted === known) this.#wanted.delete(group);
+    if (wanted === known || wanted > REPLICAS_MAX || this.node.view.group(group)?.intent)
+      this.#wanted.delete(group);
     return wanted;
   }
 
-  #ended(replica: HostedReplica, { setsWanted, askers }: ActiveChange): void {
+  #ended(replica: HostedReplica, { setsWanted }: ActiveChange): void {
     this.#open.delete(replica.group);
-    this.#carriedOut.note(replica.group, askers);
     if (setsWanted) this.#wanted.set(replica.group, replica.meta.configuration.voters.length);
   }
 
@@ -153,39 +174,27 @@ export class GroupChanges {
    * Starts a change, joins an identical one in progress, or reports that it is complete. The replica must be the leader.
    * @throws RailkvError if the change is rejected, in which case this call has changed nothing
    */
-  ask(
-    replica: HostedReplica,
-    asked: GroupChange,
-    { dryRun, by = 'person', asker = '' }: ChangeOptions,
-  ): ChangeProgress {
+  ask(replica: HostedReplica, asked: GroupChange, origin: ChangeOptions): ChangeProgress {
+    const { by, dryRun = false } = origin;
     const { group } = replica;
     const picture = this.#leaderView(replica, asked);
-    const change = isPlacement(group) ? byMajority(picture, asked) : asked;
+    const change = byMajority(picture, asked);
     if (change.kind === 'refused') throw new RailkvError(change.reason, change.message);
     const key = JSON.stringify(change);
     const step = planChange(picture, change);
     const { voters, ackQuorum } = picture.configuration;
     const now = { voters: voters.length, ackQuorum };
-    if (!dryRun && step.kind !== 'done' && this.#carriedOut.has(group, asker))
-      return { done: true, doing: OVERTAKEN, now, after: now };
     if (step.kind === 'refused') {
       if (this.#open.get(group)?.key === key) this.#open.delete(group);
       throw new RailkvError(step.reason, step.message);
     }
-    if (by === 'person' && change.kind === 'transferLeader') this.#checkLeaderZone(replica, change.node);
-    if (by === 'person' && !dryRun) {
-      this.node.orders.overrule(group, change);
-      this.drop(group);
-    }
+    if (by === 'person' && !dryRun && change.kind !== 'splitGroup') this.node.orders.overrule(group);
+    if (by !== 'placement' && !dryRun) this.drop(group);
     if (!dryRun) this.#cancelIfStuck(replica, key);
     const open = this.#open.get(group);
-    const yields = open?.by === 'placement' && by === 'person';
+    const yields = open?.origin.by === 'placement' && by === 'person';
     if (open !== undefined && !yields && open.key !== key && step.kind !== 'done')
-      throw new RailkvError(
-        'CHANGE_PENDING',
-        `another change of group ${group} is in progress (${open.doing}): wait until it is done, then try again`,
-        { retryAfterMs: 1_000 },
-      );
+      throw changePending(group, open.doing);
     const progress = {
       done: step.kind === 'done',
       doing: step.kind === 'done' ? '' : step.doing,
@@ -199,41 +208,25 @@ export class GroupChanges {
     }
     if (open === undefined) {
       const sinceMs = this.node.env.clock.monotonicMs();
-      const askers = new Set<string>();
       this.#open.set(group, {
-        by,
+        origin,
         change,
         key,
         setsWanted: by === 'person' && addsOrRemovesVoter(picture, change),
         sinceMs,
-        askers,
         term: replica.term,
         doing: step.doing,
         ordered: false,
       });
       this.node.env.log.info({ group, change }, 'group change started');
-    }
-    if (asker !== '') this.#open.get(group)?.askers.add(asker);
+    } else if (open.origin.by === by) open.origin = origin;
     this.advance(group);
     return { ...progress, doing: this.#open.get(group)?.doing ?? progress.doing };
   }
 
-  /** @throws RailkvError INVALID_REQUEST if the transfer leaves the preferred zone, because the placement driver would undo it. */
-  #checkLeaderZone({ group, meta }: HostedReplica, target: string): void {
-    const { view, config } = this.node;
-    const preference = leaderZoneOf(view.leaderZones, meta.range);
-    if (preference === undefined || view.node(config.nodeId)?.state !== 'active') return;
-    const isInside = (node: string): boolean => view.node(node)?.labels.get('zone') === preference.zone;
-    if (!isInside(config.nodeId) || isInside(target)) return;
-    throw new RailkvError(
-      'INVALID_REQUEST',
-      `node ${target} is outside zone ${preference.zone}, which is preferred for the leader of group ${group}: change the preference with railkv leaders, or drain ${config.nodeId}`,
-    );
-  }
-
   /** Cancels the group's change if the placement driver ordered it. A joint configuration in progress still completes by itself. */
   drop(group: GroupId): void {
-    if (this.#open.get(group)?.by === 'placement') this.#open.delete(group);
+    if (this.#open.get(group)?.origin.by === 'placement') this.#open.delete(group);
   }
 
   /**
@@ -268,8 +261,8 @@ export class GroupChanges {
     const replica = this.node.host.get(group);
     const nowMs = this.node.env.clock.monotonicMs();
     const isDeposed = replica?.isLeader !== true || replica.closed || replica.term !== open.term;
-    if (isDeposed || nowMs - open.sinceMs > GIVE_UP_MS) {
-      this.#open.delete(group); // the requester retries with the current leader
+    if (isDeposed || nowMs - open.sinceMs > GIVE_UP_MS || this.#isTakenOver(replica, open)) {
+      this.#open.delete(group); // its origin repeats it if it is still needed
       return;
     }
     if (!replica.isCurrentLeader) return;
@@ -289,6 +282,10 @@ export class GroupChanges {
     this.#carryOut(replica, open, step, nowMs);
   }
 
+  #isTakenOver({ meta }: HostedReplica, { origin }: ActiveChange): boolean {
+    return origin.by === 'direct' && unadoptedRequestOf(meta, this.node.view)?.id !== origin.requestId;
+  }
+
   #carryOut(
     replica: HostedReplica,
     open: ActiveChange,
@@ -303,7 +300,10 @@ export class GroupChanges {
         replica.stir();
         const preferred = this.node.view.group(replica.group)?.replicas[0]?.replica;
         const awaitsPlacement =
-          open.change.kind === 'transferLeader' && preferred !== undefined && preferred !== step.to;
+          open.origin.by !== 'direct' &&
+          open.change.kind === 'transferLeader' &&
+          preferred !== undefined &&
+          preferred !== step.to;
         if (awaitsPlacement && nowMs - open.sinceMs < PREFERRED_LEADER_WAIT_MS) return;
         replica.transferLeader(step.to); // if another transfer is in progress, the next tick retries
         return;
@@ -312,6 +312,8 @@ export class GroupChanges {
         this.#orderSplit(replica, open, step);
         return;
       case 'propose': {
+        const { confVersion } = replica.meta.epoch;
+        if ((open.origin.expectedConfVersion || confVersion) !== confVersion) return; // the driver sends a newer order
         const { changes, added, ackQuorum } = step;
         const context = encodeMemberContext(added);
         const proposed = replica.proposeConfChange({ transition: 'auto', changes, ackQuorum, context });
@@ -370,33 +372,7 @@ export class GroupChanges {
   }
 
   #leaderView(replica: HostedReplica, change: GroupChange): LeaderView {
-    const { group, meta, raft } = replica;
-    const { view, liveness } = this.node;
-    const progress = raft.progress.map(
-      ({ id, match, state }) =>
-        [id, { match, unapplied: replica.backlogs.get(id) ?? 0, ready: state === 'replicate' }] as const,
-    );
-    const nodes = new Set([...meta.members.map(({ node }) => node), ...namedNodes(change)]);
-    const heard = new Set<string>();
-    const damaged = new Set<string>();
-    for (const node of nodes) {
-      if (liveness.isReachable(node)) heard.add(node);
-      if (heard.has(node) && !liveness.responds(node, group)) damaged.add(node);
-    }
-    return {
-      group,
-      leader: replica.id,
-      configuration: meta.configuration,
-      confVersion: meta.epoch.confVersion,
-      members: meta.members,
-      lastIndex: raft.lastIndex,
-      progress: new Map(progress),
-      heard,
-      damaged,
-      unknown: new Set([...nodes].filter((node) => view.node(node) === undefined)),
-      removed: new Set([...nodes].filter((node) => view.node(node)?.state === 'removed')),
-      nextReplica: replicaId(meta.recoveryEpoch, meta.replicaCounter + 1),
-      split: change.kind === 'splitGroup' ? this.#splitView(replica, change.key) : undefined,
-    };
+    const split = change.kind === 'splitGroup' ? this.#splitView(replica, change.key) : undefined;
+    return { ...leaderView(this.node, replica, change), split };
   }
 }

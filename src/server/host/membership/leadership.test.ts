@@ -23,6 +23,7 @@ function stray() {
     id: 1,
     isCurrentLeader: true,
     backlogs: new Map(),
+    meta: { host: new Uint8Array(0), configuration: { voters: [1, 2], ackQuorum: 2 } },
     members: new Map([
       [1, { node: 'n1' }],
       [2, { node: 'n2' }],
@@ -47,10 +48,13 @@ function stray() {
   } as unknown as HostedReplica;
   const node = {
     config: { nodeId: 'n1' },
+    condition: {},
     env: { clock: { monotonicMs: () => parts.nowMs } },
     host: { replicas: () => [replica] },
     liveness: {
-      responds: () => !parts.damaged,
+      isReachable: () => true,
+      conditionOf: () => ({}),
+      responds: (id: string) => id === 'n1' || !parts.damaged,
       isOff: () => parts.off,
       isSlow: () => false,
       incarnation: () => 1,

@@ -1,19 +1,24 @@
 /**
  * Transfers leaderships away from this node, for two reasons.
- * - `shed`: the node is unfit to lead, because it is leaving, short of disk space, stalled or slow, or its clock is suspect.
+ * - `shed`: the node is unfit to lead, because it is leaving, short of disk space, stalled or slow, or its clock is suspect. A
+ *   leadership moves only to a replica with a better rank, so it stays if all nodes have the same trouble.
  * - `spread`: another replica is the preferred leader, which is the first one in the group's descriptor. Returning groups to
  *   their preferred leaders keeps the leaders balanced after restarts.
  *
- * Transfers are best effort. A failed transfer leaves the current leader in place.
+ * No transfer starts unless the working voters can elect a leader. Transfers are best effort. A failed transfer leaves the current leader in place.
  */
 import { leaderZonesToWire } from '../../../proto/leader-zones.js';
 import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
+import { canElect, isLive, liveVoters, RANK, type Rank } from '../../../shard/replica-ranking.js';
 import { isPlacement } from '../new-group.js';
 import type { NodeView } from '../node-view.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
+import { preferredLeaderOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
+import { rankOn } from './leader-view.js';
 
-export interface LeadingNode extends Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view'> {
+export interface LeadingNode
+  extends Pick<NodeView, 'config' | 'env' | 'host' | 'liveness' | 'view' | 'condition'> {
   /**
    * Whether the placement driver is in the middle of an operation, such as a replica move. A new leader of group 0 would have to
    * resume it.
@@ -66,7 +71,7 @@ export class Leadership {
 
   /**
    * Starts transferring some of this node's leaderships to other nodes.
-   * @returns the number of groups that this node still leads and that another voter could take over
+   * @returns the number of groups that this node still leads and that a better voter could take over
    */
   shed(): number {
     let asked = 0;
@@ -99,9 +104,8 @@ export class Leadership {
     for (const replica of this.node.host.replicas()) {
       if (!replica.isCurrentLeader) continue;
       if (isPlacement(replica.group) && driving.driver.isOperating) continue;
-      const node = this.#preferred(replica);
-      if (node === undefined || node === config.nodeId) continue;
-      if (!liveness.responds(node, replica.group) || liveness.isSlow(node)) continue;
+      const node = preferredLeaderOf(replica.meta, this.node.view);
+      if (node === config.nodeId || rankOn(this.node, replica.group, node) !== RANK.healthy) continue;
       const { group, term } = replica;
       const sinceMs = this.#misplaced.get(group) ?? nowMs;
       misplaced.set(group, sinceMs);
@@ -129,34 +133,26 @@ export class Leadership {
     this.#zones = zones;
   }
 
-  /** Returns the node of the first replica in the group's descriptor, or undefined if that node is not active. */
-  #preferred({ group }: HostedReplica): string | undefined {
-    const { view } = this.node;
-    const node = view.group(group)?.replicas[0]?.node ?? '';
-    return view.node(node)?.state === 'active' ? node : undefined;
-  }
-
   #successor(replica: HostedReplica): ReplicaId | undefined {
-    const ready = this.#ready(replica);
-    const quick = ready.find(({ id }) => !this.node.liveness.isSlow(replica.members.get(id)?.node ?? ''));
-    return (quick ?? ready[0])?.id;
+    const [best] = this.#ready(replica);
+    return best !== undefined && this.#rank(replica, best.id) < this.#rank(replica, replica.id)
+      ? best.id
+      : undefined;
   }
 
-  /** Returns the other voters that could take over, sorted by applied index, highest first. */
+  /** Returns the other voters that could take over, sorted by rank and then by applied index, best first. */
   #ready(replica: HostedReplica): Progress[] {
+    const { voters, ackQuorum } = replica.meta.configuration;
+    const ranks = new Map(voters.map((id) => [id, this.#rank(replica, id)]));
+    if (!canElect(liveVoters([...ranks.values()], ackQuorum))) return [];
+    const rank = ({ id }: Progress): Rank => ranks.get(id) ?? RANK.lost;
     return replica.raft.progress
-      .filter(({ id, learner, state }) => {
-        const node = replica.members.get(id)?.node;
-        return (
-          id !== replica.id &&
-          !learner &&
-          state === 'replicate' &&
-          node !== undefined &&
-          this.node.liveness.responds(node, replica.group) &&
-          !this.node.liveness.isOff(node)
-        );
-      })
-      .sort((a, b) => appliedBy(replica, b) - appliedBy(replica, a) || a.id - b.id);
+      .filter((each) => each.id !== replica.id && each.state === 'replicate' && isLive(rank(each)))
+      .sort((a, b) => rank(a) - rank(b) || appliedBy(replica, b) - appliedBy(replica, a) || a.id - b.id);
+  }
+
+  #rank({ group, members }: HostedReplica, id: ReplicaId): Rank {
+    return rankOn(this.node, group, members.get(id)?.node ?? '');
   }
 }
 

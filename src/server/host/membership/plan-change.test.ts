@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { RANK, type Rank } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
 import { changeOrdered, type GroupChange } from './group-change.js';
 import { type LeaderView, planChange } from './plan-change.js';
@@ -10,6 +11,7 @@ interface Copy {
   readonly heard?: boolean;
   readonly damaged?: boolean;
   readonly learner?: boolean;
+  readonly rank?: Rank;
 }
 
 /** Copies on n1, n2 and so on, with replica ids in that order; n1 leads. */
@@ -44,6 +46,11 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
     damaged: new Set(nodesThat(({ damaged }) => damaged === true)),
     unknown: new Set(),
     removed: new Set(),
+    leaving: new Set(),
+    rank: (node) => {
+      const { heard = true, damaged = false, rank = RANK.healthy } = copies[Number(node.slice(1)) - 1] ?? {};
+      return damaged ? RANK.lost : heard ? rank : RANK.unreachable;
+    },
     nextReplica: 99,
     split: undefined,
   };
@@ -67,16 +74,22 @@ describe.each([
   const group = picture(2, SOUND, SOUND, SOUND);
 
   it('is refused if the group has changed since it was planned', () => {
-    expect(planChange(group, changeOrdered(step, 4)!)).toMatchObject({ reason: 'EPOCH_STALE' });
+    expect(planChange(group, changeOrdered(step, { confVersion: 4 })!)).toMatchObject({
+      reason: 'EPOCH_STALE',
+    });
   });
 
   it('proceeds on the planned version, and for an older driver that sends none', () => {
     for (const confVersion of [6, 0])
-      expect(planChange(group, changeOrdered(step, confVersion)!)).toMatchObject({ kind: 'propose' });
+      expect(planChange(group, changeOrdered(step, { confVersion: confVersion })!)).toMatchObject({
+        kind: 'propose',
+      });
   });
 
   it('is done once the replica is gone, although that has raised the version', () => {
-    expect(planChange(picture(2, SOUND, SOUND), changeOrdered(step, 4)!)).toEqual({ kind: 'done' });
+    expect(planChange(picture(2, SOUND, SOUND), changeOrdered(step, { confVersion: 4 })!)).toEqual({
+      kind: 'done',
+    });
   });
 });
 
@@ -232,7 +245,7 @@ it('the placement driver does not restore an ack quorum that was changed after i
   const restore = (ackQuorum: number, confVersion: number) =>
     planChange(
       picture(ackQuorum, SOUND, SOUND, SOUND),
-      changeOrdered({ setAckQuorum: { ackQuorum: 2 } }, confVersion)!,
+      changeOrdered({ setAckQuorum: { ackQuorum: 2 } }, { confVersion: confVersion })!,
     );
   expect(restore(1, 6)).toMatchObject({ kind: 'propose', ackQuorum: 2 });
   expect(restore(3, 4)).toMatchObject({ reason: 'EPOCH_STALE' });

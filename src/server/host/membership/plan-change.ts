@@ -11,7 +11,9 @@ import type { Reason } from '../../../proto/errors.js';
 import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
 import type { Configuration } from '../../../raft/message.js';
 import { GROUPS_MAX } from '../../../shard/placement-check.js';
+import { canElect, electionQuorum, isLive, liveVoters, type Rank } from '../../../shard/replica-ranking.js';
 import type { Member } from '../../../store/state/group-meta.js';
+import { isPlacement } from '../new-group.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
 import type { Refused, Step } from './change-step.js';
 import { type GroupChange, namedNodes, targetNode } from './group-change.js';
@@ -31,7 +33,7 @@ export interface LeaderView {
     { readonly match: LogIndex; readonly unapplied?: number; readonly ready: boolean }
   >;
   /**
-   * The reachable nodes. Like `damaged`, `unknown` and `removed`, it lists only nodes that host a member or that the change
+   * The reachable nodes. Like the other sets of nodes, it lists only nodes that host a member or that the change
    * mentions.
    */
   readonly heard: ReadonlySet<string>;
@@ -40,6 +42,9 @@ export interface LeaderView {
   /** `unknown` has the nodes that the cluster has no record of. `removed` has the nodes that were removed from the cluster. */
   readonly unknown: ReadonlySet<string>;
   readonly removed: ReadonlySet<string>;
+  /** The nodes that are being decommissioned. */
+  readonly leaving: ReadonlySet<string>;
+  readonly rank: (node: string) => Rank;
   /** The id for a new replica. It has never been used, and is consumed only if the change that adds it commits. */
   readonly nextReplica: ReplicaId;
   /** Present only if the change is a split. */
@@ -65,6 +70,11 @@ export function planChange(picture: LeaderView, change: GroupChange): Step {
     return refuse(
       'NODE_REMOVED',
       `node ${to} was removed from the cluster: railkv status lists the nodes that can take a replica`,
+    );
+  if (to !== undefined && picture.leaving.has(to) && !isVoter(picture, memberOn(picture, to)))
+    return refuse(
+      'NODE_STATE_CONFLICT',
+      `node ${to} is being decommissioned and cannot take a replica: choose another node, or run railkv node recommission ${to}`,
     );
   const { configuration } = picture;
   if (configuration.votersOutgoing.length > 0) return wait(describeJoint(picture));
@@ -142,9 +152,10 @@ export function votesAfter(picture: LeaderView, change: GroupChange): Votes {
   return { voters: voters.size, ackQuorum: asked === 0 ? picture.configuration.ackQuorum : asked };
 }
 
-/** Adapts a change for group 0, whose ack quorum is always a majority of its voters. */
+/** Adapts a change for group 0, whose ack quorum is always a majority of its voters. A change of any other group stays as it is. */
 export function byMajority(picture: LeaderView, change: GroupChange): GroupChange | Refused {
-  if (change.kind === 'transferLeader' || change.kind === 'catchUp') return change;
+  if (!isPlacement(picture.group) || change.kind === 'transferLeader' || change.kind === 'catchUp')
+    return change;
   if (change.kind === 'splitGroup')
     return refuse('SPLIT_IMPOSSIBLE', 'the placement driver is never split: name a group that carries lines');
   const { voters } = votesAfter(picture, change);
@@ -163,11 +174,15 @@ export function addsOrRemovesVoter(picture: LeaderView, change: GroupChange): bo
   return !picture.configuration.learners.includes(memberOn(picture, change.node)?.replica ?? 0);
 }
 
-const memberOn = (picture: LeaderView, node: string): Member | undefined =>
+export const memberOn = (picture: LeaderView, node: string): Member | undefined =>
   picture.members.find((member) => member.node === node);
 
-const isVoter = (picture: LeaderView, member: Member | undefined): boolean =>
+export const isVoter = (picture: LeaderView, member: Member | undefined): boolean =>
   member !== undefined && picture.configuration.voters.includes(member.replica);
+
+/** The ranks of the voters, in no particular order. */
+export const voterRanks = (picture: LeaderView): Rank[] =>
+  picture.members.filter((member) => isVoter(picture, member)).map(({ node }) => picture.rank(node));
 
 type Decision = Omit<Extract<Step, { kind: 'propose' }>, 'kind'>;
 
@@ -310,12 +325,27 @@ function add(picture: LeaderView, change: Extract<GroupChange, { kind: 'addRepli
       );
     return decide(picture, { changes: [], added: [], ackQuorum, doing: '' });
   }
-  if (member !== undefined && change.learner) return { kind: 'done' };
+  if (change.learner) {
+    const brought = member ?? bring(picture, node);
+    return afterAckQuorum(picture, ackQuorum, 'kind' in brought ? brought : { kind: 'done' });
+  }
   // Check the final promotion first, so that no learner is added for a change that cannot be completed.
   const whole = decide(picture, promotion(picture, member, ackQuorum, node));
-  if (!change.learner && whole.kind === 'refused') return whole;
+  if (whole.kind === 'refused') return whole;
   const brought = bring(picture, node);
   return 'kind' in brought ? brought : decide(picture, promotion(picture, brought, ackQuorum, node));
+}
+
+/** A change that adds or removes no voter has no joint configuration that could carry a new ack quorum, so that comes first. */
+function afterAckQuorum(picture: LeaderView, ackQuorum: number, next: Step): Step {
+  if (next.kind === 'refused') return next;
+  const first = decide(picture, {
+    changes: [],
+    added: [],
+    ackQuorum,
+    doing: `the ack quorum becomes ${ackQuorum}`,
+  });
+  return first.kind === 'done' ? next : first;
 }
 
 function promotion(
@@ -336,14 +366,21 @@ function promotion(
 function remove(picture: LeaderView, change: Extract<GroupChange, { kind: 'removeReplica' }>): Step {
   const { node, ackQuorum } = change;
   const member = memberOn(picture, node);
-  if (member === undefined) return { kind: 'done' };
+  if (member === undefined) return afterAckQuorum(picture, ackQuorum, { kind: 'done' });
   const decision: Decision = {
     changes: [{ type: 'remove', replica: member.replica }],
     added: [],
     ackQuorum,
     doing: `${node} leaves the group`,
   };
-  if (!isVoter(picture, member)) return { kind: 'propose', ...decision, ackQuorum: 0 };
+  if (!isVoter(picture, member))
+    return afterAckQuorum(picture, ackQuorum, { kind: 'propose', ...decision, ackQuorum: 0 });
+  // The placement driver may not know yet that another voter has failed.
+  if (change.surplus && isLive(picture.rank(node)) && !voterRanks(picture).every(isLive))
+    return refuse(
+      'EPOCH_STALE',
+      `${node} works and another voter of group ${picture.group} does not: the placement driver plans again`,
+    );
   const step = decide(picture, decision);
   if (step.kind !== 'propose') return step;
   return handOver(picture, member) ?? step;
@@ -386,11 +423,13 @@ function move(picture: LeaderView, change: Extract<GroupChange, { kind: 'moveRep
   });
   const whole = decide(picture, swap(fresh?.replica ?? picture.nextReplica));
   if (whole.kind === 'refused') return whole;
+  const leaving = handOver(picture, old);
+  if (leaving?.kind === 'refused') return leaving;
   const brought = bring(picture, to);
   if ('kind' in brought) return brought;
   const step = decide(picture, swap(brought.replica));
   if (step.kind !== 'propose') return step;
-  return handOver(picture, old) ?? step;
+  return leaving ?? step;
 }
 
 /** Transfers the leadership before the leader is removed, if another voter can take it. This avoids waiting for an election. */
@@ -405,7 +444,12 @@ function handOver(picture: LeaderView, leaving: Member): Step | undefined {
   );
   const [best] = others
     .filter(({ replica }) => picture.progress.get(replica)?.ready === true)
-    .sort((a, b) => toApply(picture, a) - toApply(picture, b) || a.replica - b.replica);
+    .sort(
+      (a, b) =>
+        picture.rank(a.node) - picture.rank(b.node) ||
+        toApply(picture, a) - toApply(picture, b) ||
+        a.replica - b.replica,
+    );
   if (best !== undefined)
     return takeOver(picture, best, `${leaving.node} leads: ${best.node} takes over first`);
   return others.length === 0
@@ -434,6 +478,14 @@ function transfer(picture: LeaderView, node: string): Step {
 
 /** Waits until the target has nearly caught up, because the group sells nothing until the new leader has applied its whole log. */
 function takeOver(picture: LeaderView, next: Member, doing: string): Step {
+  const voters = liveVoters(voterRanks(picture), picture.configuration.ackQuorum);
+  if (!canElect(voters)) {
+    const away = picture.members.filter((each) => isVoter(picture, each) && !isLive(picture.rank(each.node)));
+    return refuse(
+      'NODE_AWAY',
+      `a new leader of group ${picture.group} needs ${electionQuorum(voters)} of ${voters.voters} votes, and only ${voters.live} voters work, so the change would stop its sales: start or replace ${away.map(({ node }) => node).join(', ')} first`,
+    );
+  }
   if (toApply(picture, next) > CAUGHT_UP_ENTRIES)
     return wait(`${next.node} takes over once it has caught up`);
   return { kind: 'transferLeader', to: next.replica, doing };

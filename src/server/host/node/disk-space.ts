@@ -1,6 +1,6 @@
 /**
  * Polls the free space on the data directory's disk. Below `lowDiskBytes`, `node-ticker.ts` transfers the node's leaderships
- * away.
+ * to nodes that have more.
  */
 
 import { describe } from '../../../env/describe.js';

@@ -15,6 +15,7 @@ import { Gates } from '../commands/gates.js';
 import { HoldDeadlines } from '../commands/hold-deadlines.js';
 import { KeyMigration } from '../commands/key-migration.js';
 import { GroupChanges } from '../membership/group-changes.js';
+import { GroupRequests } from '../membership/group-requests.js';
 import { Leadership } from '../membership/leadership.js';
 import { LeadershipLog } from '../membership/leadership-log.js';
 import { Membership } from '../membership/membership.js';
@@ -22,7 +23,7 @@ import { Splits } from '../membership/splits.js';
 import type { NodeConfig } from '../node-config.js';
 import { OutboxDispatcher } from '../outbox/outbox-dispatcher.js';
 import { Neighbours } from '../peers/neighbours.js';
-import { PeerLiveness } from '../peers/peer-liveness.js';
+import { type NodeCondition, PeerLiveness } from '../peers/peer-liveness.js';
 import { PeerVersions } from '../peers/peer-versions.js';
 import { NodeReports } from '../placement/node-reports.js';
 import { PlacementAgent } from '../placement/placement-agent.js';
@@ -42,6 +43,9 @@ import { type NodeStats, nodeStats } from './node-stats.js';
 import { NodeTicker } from './node-ticker.js';
 import { Preloader } from './preloader.js';
 import { ReplicaRegistry } from './replica-registry.js';
+
+/** If one write of the log takes longer than this, the disk counts as stalled. */
+const STALL_MS = 3_000;
 
 export interface NodeCoreParts {
   readonly config: NodeConfig;
@@ -93,6 +97,7 @@ export class NodeCore implements NodeComponents {
   readonly membership: Membership;
   readonly splits: Splits;
   readonly changes: GroupChanges;
+  readonly requests: GroupRequests;
   readonly leadership: Leadership;
   readonly leadershipLog: LeadershipLog;
 
@@ -135,6 +140,7 @@ export class NodeCore implements NodeComponents {
     this.membership = new Membership(this, store, this.installs, this.versions);
     this.splits = new Splits(this, store, this.checkpoints);
     this.changes = new GroupChanges(this);
+    this.requests = new GroupRequests(this);
     this.leadership = new Leadership(this);
     this.leadershipLog = new LeadershipLog(env);
 
@@ -158,6 +164,12 @@ export class NodeCore implements NodeComponents {
     if (this.view.revision === 0)
       return 'the node has not received the state of group 0 yet: is a majority of the nodes up?';
     return undefined;
+  }
+
+  get condition(): NodeCondition {
+    const { disk, store, liveness, stopping } = this;
+    const impaired = store.log.stalledMs > STALL_MS || liveness.isSlowAlone() || liveness.clockSuspect();
+    return { lowOnDisk: disk.low, impaired, stopping };
   }
 
   figures(): NodeStats {

@@ -13,8 +13,6 @@ const SWEEP_MS = 1_000;
 const SPREAD_MS = 15_000;
 /** The interval while leaders return in a cluster with preferred zones, where one node may have to take all of them back. */
 const SPREAD_TO_ZONE_MS = 1_000;
-/** If one write of the log takes longer than this, the disk counts as stalled and the node transfers its leaderships away. */
-const STALL_MS = 3_000;
 
 export class NodeTicker {
   #timer: Timer | undefined;
@@ -84,11 +82,14 @@ export class NodeTicker {
   }
 
   #heartbeat(nowMs: number): void {
-    const { config, env, store, view, damaged, neighbours, versions, liveness } = this.core;
+    const { config, env, store, view, damaged, neighbours, versions, liveness, placement, condition } =
+      this.core;
     this.#nextHeartbeatMs = nowMs + config.limits.peerHeartbeatMs;
     // Followers assume that a message that arrives after this heartbeat was also created after it: see freshness.ts.
     this.core.host.frames.send();
     this.#sequence += 1;
+    const leadsPlacement = placement?.isCurrentLeader === true && placement.divergence === undefined;
+    if (leadsPlacement) liveness.notePlacementLeader();
     const heartbeat: pb.NodeHeartbeat.$Properties = {
       incarnation: store.incarnation,
       wallClockMs: Math.floor(env.clock.wallMs()),
@@ -97,22 +98,24 @@ export class NodeTicker {
       damagedGroups: [...damaged.keys()],
       sentMs: Math.max(1, Math.floor(nowMs)),
       quick: liveness.isQuick(),
+      ...condition,
+      leadsPlacement,
     };
     for (const node of neighbours.peers)
       versions.send(node, { heartbeat: { ...heartbeat, ...liveness.echoTo(node) } });
   }
 
   #sweep(nowMs: number): void {
-    const { store, liveness, digests, membership, checkpoints, leadership, disk, outbox } = this.core;
+    const { store, condition, digests, membership, checkpoints, leadership, disk, outbox } = this.core;
     digests.sweep();
     outbox.sweep();
     membership.queryMembership(nowMs);
     leaveJointWithoutLostNodes(this.core.host.replicas(), this.core.view);
+    this.core.requests.sweep();
     this.core.keyMigration.sweep();
     checkpoints.sweep();
     checkpoints.scrubStep();
-    const unfit = disk.low || store.log.stalledMs > STALL_MS || liveness.isSlowAlone();
-    if (unfit || liveness.clockSuspect()) leadership.shed();
+    if (condition.lowOnDisk || condition.impaired) leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {
       const isUrgent = leadership.spread() && this.core.view.leaderZones.size > 0;
       this.#nextSpreadMs = nowMs + (isUrgent ? SPREAD_TO_ZONE_MS : SPREAD_MS);

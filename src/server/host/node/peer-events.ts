@@ -96,6 +96,12 @@ function takeFrame(
           damagedGroups: heartbeat.damagedGroups ?? [],
           sentMs: heartbeat.sentMs ?? 0,
           quick: heartbeat.quick ?? false,
+          condition: {
+            lowOnDisk: heartbeat.lowOnDisk ?? false,
+            impaired: heartbeat.impaired ?? false,
+            stopping: heartbeat.stopping ?? false,
+          },
+          leadsPlacement: heartbeat.leadsPlacement ?? false,
           echoMs:
             heartbeat.heardIncarnation === core.store.incarnation ? (heartbeat.heardMs ?? 0) : undefined,
         },
@@ -112,7 +118,7 @@ function takeFrame(
   if (frame.digests && frame.digests.length > 0) digests.received(fromNode, frame.digests);
   if (amIMember && amIMember.length > 0) membership.onMembershipQuery(fromNode, amIMember);
   if (removed && removed.length > 0) membership.onRemovalNotices(removed);
-  if (frame.nodeReport || frame.figures?.length || frame.reports?.length)
+  if (frame.nodeReport || frame.figures?.length || frame.reports?.length || frame.requests?.length)
     core.receivedReports.take(fromNode, frame);
   if (frame.orders && frame.orders.length > 0) core.orders.take(frame.orders);
   for (const call of frame.forwardedCalls ?? []) calls.take(fromNode, incarnation, call);

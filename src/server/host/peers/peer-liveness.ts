@@ -35,6 +35,7 @@ interface Peer {
   inTimeMs: number;
   /** True if the peer reports that at least one of its own peers responds within the configured timeouts. */
   quick: boolean;
+  condition: NodeCondition;
   /** The groups whose replica on the peer is corrupt, according to its last heartbeat. */
   damagedGroups: readonly GroupId[];
   /**
@@ -44,6 +45,16 @@ interface Peer {
    */
   readonly samples: number[];
 }
+
+/** What a node reports about its own fitness to lead. A node of an older version reports nothing, and counts as fit. */
+export interface NodeCondition {
+  readonly lowOnDisk: boolean;
+  /** The node's disk has stalled, its clock is suspect, or it is the only slow node. */
+  readonly impaired: boolean;
+  readonly stopping: boolean;
+}
+
+const FIT: NodeCondition = { lowOnDisk: false, impaired: false, stopping: false };
 
 export interface PeerView {
   readonly nodeId: string;
@@ -58,6 +69,9 @@ export interface Heartbeat {
   readonly damagedGroups?: readonly GroupId[];
   readonly sentMs?: number;
   readonly quick?: boolean;
+  readonly condition?: NodeCondition;
+  /** True if the peer is a working leader of group 0. */
+  readonly leadsPlacement?: boolean;
   /** The latest `sentMs` that the peer has received from us, or undefined if it has none from our current process. */
   readonly echoMs?: number | undefined;
 }
@@ -82,6 +96,8 @@ const SLOW_ALONE_TIMEOUTS = 5;
  * on a busy machine.
  */
 const LOST_TIMEOUTS = 10;
+/** Group 0 counts as leaderless after this many election timeouts without contact with a leader. That outlasts a normal failover. */
+const NO_PLACEMENT_TIMEOUTS = 3;
 
 export class PeerLiveness {
   readonly #peers = new Map<string, Peer>();
@@ -91,6 +107,8 @@ export class PeerLiveness {
    */
   #aheadMs: number | undefined;
 
+  /** When this node last led group 0, or last exchanged heartbeats with its leader. */
+  #placementLeaderMs: number;
   #sweptMs: number | undefined;
   /** The number of consecutive calls of `sweep` that came late. */
   #lateTurns = 0;
@@ -109,6 +127,7 @@ export class PeerLiveness {
     private readonly lives: Pick<PeerBootIds, 'of' | 'record' | 'isDurable'>,
   ) {
     this.#nodeId = nodeId;
+    this.#placementLeaderMs = clock.monotonicMs();
     this.#silenceMs = limits.tickMs * limits.electionTicks;
     this.#echoHeldMs = limits.peerHeartbeatMs + limits.tickMs;
     this.#clockOffsetMsMax = limits.clockOffsetMsMax;
@@ -167,6 +186,9 @@ export class PeerLiveness {
       peer.sentMs = heartbeat.sentMs ?? 0;
       peer.quick = heartbeat.quick ?? false;
       this.#echoed(peer, heartbeat.echoMs ?? Number.NEGATIVE_INFINITY, nowMs);
+      peer.condition = heartbeat.condition ?? FIT;
+      const isAnswered = nowMs - peer.echoMs < NO_PLACEMENT_TIMEOUTS * this.#silenceMs * peer.patience.factor;
+      if (heartbeat.leadsPlacement && isAnswered) this.notePlacementLeader();
       peer.samples.push(heartbeat.wallMs - nowMs);
       if (peer.samples.length > SAMPLES) peer.samples.shift();
       this.#aheadMs = this.clock.wallMs() - nowMs;
@@ -200,6 +222,19 @@ export class PeerLiveness {
   patienceWith(nodeId: string): number | undefined {
     const peer = this.#peers.get(nodeId);
     return peer?.heardMs === undefined || peer.silent ? undefined : peer.patience.factor;
+  }
+
+  notePlacementLeader(): void {
+    this.#placementLeaderMs = this.clock.monotonicMs();
+  }
+
+  /** True unless this node has been without a working leader of group 0 for longer than a failover takes. */
+  reachesPlacement(): boolean {
+    return this.clock.monotonicMs() - this.#placementLeaderMs < NO_PLACEMENT_TIMEOUTS * this.#silenceMs;
+  }
+
+  conditionOf(nodeId: string): NodeCondition {
+    return this.#peers.get(nodeId)?.condition ?? FIT;
   }
 
   isSlow(nodeId: string): boolean {
@@ -413,6 +448,7 @@ export class PeerLiveness {
         tripMs: 0,
         inTimeMs: 0,
         quick: false,
+        condition: FIT,
         damagedGroups: [],
         samples: [],
       };

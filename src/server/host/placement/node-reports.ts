@@ -7,6 +7,7 @@
  */
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { LEVEL_OF } from '../../../proto/versions.js';
 import type { GroupId, ReplicaId } from '../../../raft/ids.js';
 import {
   hasChanges,
@@ -19,8 +20,8 @@ import type { Proposals } from '../commands/proposals.js';
 import { nodesHosting } from '../hosting-nodes.js';
 import type { GroupChanges } from '../membership/group-changes.js';
 import { CAUGHT_UP_ENTRIES } from '../replica/caught-up.js';
+import { lastSplitOf, unadoptedRequestOf } from '../replica/host-row.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { lastSplitOf } from '../replica/split-order.js';
 import { nodeReport, type ReportedNode } from './node-health.js';
 import type { ReceivedReports, ReportFrame } from './received-reports.js';
 import type { StepAnswer } from './step-orders.js';
@@ -70,6 +71,8 @@ export class NodeReports {
   #nextFullReportMs = 0;
   #sampledMs: number | undefined;
   #recipients = '';
+  /** The peers that were unreachable at the last regular sample. */
+  #unreachable = '';
 
   constructor(
     private readonly node: ReportingNode,
@@ -79,6 +82,11 @@ export class NodeReports {
   /** Schedules a report on the group for the next tick, because the placement driver may be waiting for this change. */
   changed(group: GroupId): void {
     this.#changed.add(group);
+  }
+
+  /** Sends an administrator's request to the leader of group 0. */
+  request(request: pb.GroupRequest.$Properties): void {
+    this.#send(nodesHosting(this.node, PLACEMENT_GROUP), { requests: [request] });
   }
 
   tick(nowMs: number): void {
@@ -116,6 +124,14 @@ export class NodeReports {
     const figures: pb.GroupFigures.$Properties[] = [];
     const reports: pb.GroupReport.$Properties[] = [];
     const led = new Set<GroupId>();
+    const unreachable = regular
+      ? this.node.liveness
+          .view()
+          .flatMap(({ nodeId, heard }) => (heard ? [] : [nodeId]))
+          .join()
+      : this.#unreachable;
+    const peersChanged = unreachable !== this.#unreachable;
+    this.#unreachable = unreachable;
     for (const replica of this.node.host.replicas()) {
       if (!replica.isCurrentLeader) continue;
       const { group } = replica;
@@ -125,11 +141,12 @@ export class NodeReports {
       if (!asked && !regular) continue;
       const report = reports.length < REPORTS_PER_ENTRY_MAX ? this.#newsOf(replica) : undefined;
       if (report !== undefined) reports.push(report);
-      // The statistics of a quiesced group do not change once its rates have decayed to zero.
+      // The statistics of a quiesced group change only with its peers, once its rates have decayed to zero.
       if (
         known !== undefined &&
         replica.asleep &&
         !asked &&
+        !peersChanged &&
         known.commands.perSecond + known.keyReads.perSecond === 0
       ) {
         if (whole) figures.push(known.figures);
@@ -161,6 +178,8 @@ export class NodeReports {
       term,
       preferred: changes.requestedLeader(replica),
       wanted: changes.wanted(replica, held?.wantedReplicas ?? 0),
+      migrate: view.level >= LEVEL_OF.intents && held?.intent === undefined && !changes.hasUnrecorded(group),
+      direct: unadoptedRequestOf(meta, view),
       range: meta.range,
       born: lastSplitOf(meta),
       splitKey: changes.requestedSplitKey(replica),
@@ -182,6 +201,9 @@ export class NodeReports {
       confVersion: meta.epoch.confVersion,
       joint: meta.configuration.votersOutgoing.length > 0,
       notCaughtUp: behind(replica),
+      unreachable: meta.members.flatMap(({ replica, node }) =>
+        this.node.liveness.isReachable(node) ? [] : [replica],
+      ),
       commandsPerSecond: commands.shown,
       ...(keyReads.shown === 0 ? {} : { keyReadsPerSecond: keyReads.shown }),
       ...(splitKey !== undefined && this.node.changes.canSplitAt(group, splitKey) ? { splitKey } : {}),

@@ -1,14 +1,15 @@
 /**
  * Stores the latest reports from all nodes and group leaders on a node that hosts group 0. Together with the replicated state of
  * group 0, they are the placement driver's input. They are kept only in memory, because the senders repeat them. Reports that
- * change a group's descriptor are passed on to be written to the log of group 0.
+ * change a group's descriptor, and administrators' requests, are passed on to be written to the log of group 0.
  */
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
 import type { PlacementNode } from './placement-proposals.js';
 import { ReportEntries } from './report-entries.js';
+import { RequestEntries } from './request-entries.js';
 
-export type ReportFrame = Pick<pb.PeerFrame.$Properties, 'nodeReport' | 'figures' | 'reports'>;
+export type ReportFrame = Pick<pb.PeerFrame.$Properties, 'nodeReport' | 'figures' | 'reports' | 'requests'>;
 
 export interface ReceivedNodeReport {
   readonly report: pb.NodeReport.$Properties;
@@ -29,15 +30,18 @@ export class ReceivedReports {
   #news = new Set<GroupId>();
 
   readonly #entries: ReportEntries;
+  readonly #requests: RequestEntries;
 
   constructor(private readonly core: PlacementNode) {
     this.#entries = new ReportEntries(core);
+    this.#requests = new RequestEntries(core);
   }
 
-  take(fromNode: string, { nodeReport, figures: groupFigures, reports }: ReportFrame): void {
+  take(fromNode: string, { nodeReport, figures: groupFigures, reports, requests }: ReportFrame): void {
     const atMs = this.core.env.clock.monotonicMs();
     if (nodeReport) this.#nodes.set(fromNode, { report: nodeReport, atMs });
     if (reports && reports.length > 0) this.#entries.take(reports);
+    for (const request of requests ?? []) this.#requests.take(request);
     for (const figures of groupFigures ?? []) {
       const group = figures.group ?? 0;
       const held = this.#groups.get(group);

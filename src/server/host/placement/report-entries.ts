@@ -9,6 +9,7 @@ import { LEVEL_OF } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
 import { adopted } from '../../../shard/after-recovery.js';
 import { afterReport, REPORTS_PER_ENTRY_MAX } from '../../../shard/group-report.js';
+import { reportChangesIntent } from '../../../shard/intent-commands.js';
 import { ackQuorumToKeep } from '../../../shard/kept-ack-quorum.js';
 import type { PlacementNode, PlacementReplica } from './placement-proposals.js';
 import { proposePlacement } from './placement-proposals.js';
@@ -62,13 +63,15 @@ export class ReportEntries {
   #takeNews({ machine, meta }: PlacementReplica): pb.GroupReport.$Properties[] {
     const { view, defaultAckQuorum } = machine;
     const reports: pb.GroupReport.$Properties[] = [];
-    for (const report of [...this.#waiting.values()].slice(0, REPORTS_PER_ENTRY_MAX)) {
+    for (const sent of [...this.#waiting.values()].slice(0, REPORTS_PER_ENTRY_MAX)) {
+      // After a recovery of group 0, a group's leader may know a higher cluster level than group 0 itself.
+      const report = view.level < LEVEL_OF.intents ? { ...sent, migrate: false, direct: null } : sent;
       this.#waiting.delete(report.group ?? 0);
       const held = view.group(report.group ?? 0);
       const changes =
         held === undefined
           ? meta.recoveryEpoch > 0 && adopted(report, view, 0, 0) !== undefined
-          : afterReport(held, report, view, 0) !== undefined;
+          : afterReport(held, report, view, 0) !== undefined || reportChangesIntent(held, report);
       if (!changes) continue;
       const kept = view.level < LEVEL_OF.operators ? 0 : ackQuorumToKeep(held, report, defaultAckQuorum);
       reports.push(kept > 0 ? { ...report, keptAckQuorum: kept } : report);

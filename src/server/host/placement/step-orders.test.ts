@@ -47,51 +47,11 @@ it('a step that is done stays done, however often it is ordered', () => {
   expect(steps.answer(3)).toMatchObject({ done: true });
 });
 
-const BRINGS: readonly [string, pb.OperatorStep.$Properties][] = [
-  ['a new copy', { addLearner: { nodeId: 'n4' } }],
-  ['its catching up', { catchUp: { nodeId: 'n4' } }],
-  ['its vote', { joint: { addNodeId: 'n4' } }],
-  ['a move to there', { joint: { addNodeId: 'n4', removeNodeId: 'n1' } }],
-];
-
-it.each(BRINGS)(
-  'an administrator who removes a replica that is being added fails the order: %s',
-  (_name, what) => {
-    const { asked, orders: steps } = orders();
-    steps.take([{ ...order, what }]);
-    steps.overrule(3, { kind: 'removeReplica', node: 'n4', ackQuorum: 0 });
-    expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
-    asked.length = 0;
-    steps.take([{ ...order, what }]);
-    steps.tick();
-    expect(asked).toEqual([]);
-  },
-);
-
-it('an administrator who removes a replica that was just added ends the operator too', () => {
+it('an unrecorded change of an administrator fails the order, even a completed one', () => {
   const { members, orders: steps } = orders();
   members.set(2, { node: 'n4' });
   steps.take([order]);
-  expect(steps.answer(3)).toMatchObject({ done: true });
-  steps.overrule(3, { kind: 'removeReplica', node: 'n4', ackQuorum: 0 });
-  expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
-});
-
-it('an administrator overrules an ordered removal or leadership transfer', () => {
-  const { orders: steps } = orders();
-  steps.take([{ ...order, what: { remove: { nodeId: 'n4' } } }]);
-  steps.overrule(3, { kind: 'addReplica', node: 'n4', learner: false, ackQuorum: 0 });
-  expect(steps.answer(3)?.refusedReason).toBe('CHANGE_PENDING');
-  steps.take([{ ...order, operatorId: 2, what: { transferLeader: { nodeId: 'n4' } } }]);
-  steps.overrule(3, { kind: 'transferLeader', node: 'n2' });
-  expect(steps.answer(3)?.refusedReason).toBe('CHANGE_PENDING');
-});
-
-it('an unrelated change by an administrator does not affect the order', () => {
-  const { orders: steps } = orders();
+  steps.overrule(3);
   steps.take([order]);
-  steps.overrule(3, { kind: 'removeReplica', node: 'n5', ackQuorum: 0 });
-  steps.overrule(3, { kind: 'transferLeader', node: 'n2' });
-  steps.overrule(7, { kind: 'removeReplica', node: 'n4', ackQuorum: 0 });
-  expect(steps.answer(3)).toMatchObject({ refused: '' });
+  expect(steps.answer(3)).toMatchObject({ done: false, refusedReason: 'CHANGE_PENDING' });
 });

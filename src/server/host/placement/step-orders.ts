@@ -1,7 +1,7 @@
 /**
  * Executes the steps that the placement driver orders for the groups that this node leads, such as adding a learner. In this
- * file, an "order" is the driver's request for one step, not a ticket order. `GroupChanges` performs each step like an
- * administrator's change, and the progress is reported back with the group's statistics.
+ * file, an "order" is the driver's request for one step, not a ticket order. `GroupChanges` performs each step,
+ * and the progress is reported back with the group's statistics.
  *
  * Orders are kept only in memory. The driver repeats an order until it sees the result, and each step is planned from the group's
  * own state, so a new leader continues where the last one stopped.
@@ -9,7 +9,7 @@
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { GroupId } from '../../../raft/ids.js';
-import { changeOrdered, contradicts, type GroupChange } from '../membership/group-change.js';
+import { changeOrdered, type GroupChange } from '../membership/group-change.js';
 import type { ChangeProgress, GroupChanges } from '../membership/group-changes.js';
 import type { NodeView } from '../node-view.js';
 import { type HostedReplica, hasMemberOn } from '../replica/hosted-replica.js';
@@ -35,6 +35,8 @@ interface Taken {
   readonly what: pb.OperatorStep.$Properties;
   /** Undefined if this node cannot run the step. */
   readonly change: GroupChange | undefined;
+  /** The configuration version that the driver knew when it last sent the order, or 0 if it runs an older version. */
+  expectedConfVersion: number;
   answer: StepAnswer;
 }
 
@@ -66,7 +68,9 @@ export class StepOrders {
         this.node.reports.changed(group);
         continue;
       }
+      const expectedConfVersion = order.expectedConfVersion ?? 0;
       if (held?.operatorId === operatorId && held.step === step) {
+        held.expectedConfVersion = Math.max(held.expectedConfVersion, expectedConfVersion);
         // The driver has repeated a step that is already complete. Either it has not seen the result yet, or the step has been
         // undone since, so check the step again.
         if (held.answer.done) {
@@ -78,8 +82,8 @@ export class StepOrders {
       this.node.changes.drop(group); // cancel the change of an earlier order
       const answer = { operatorId, step, done: false, doing: '', refused: '', refusedReason: '' };
       const what = order.what ?? {};
-      const change = changeOrdered(what, order.confVersion ?? 0);
-      this.#taken.set(group, { operatorId, step, what, change, answer });
+      const change = changeOrdered(what, order);
+      this.#taken.set(group, { operatorId, step, what, change, expectedConfVersion, answer });
       this.#advance(group);
     }
   }
@@ -89,19 +93,17 @@ export class StepOrders {
   }
 
   /**
-   * Fails the current order, even a completed one, if an administrator's change undoes it. The failure ends the placement operator
-   * (the driver's multi-step plan) that the order belongs to. Otherwise both changes would be repeated forever, and the driver would
-   * restore what the administrator removed.
+   * Fails the current order, even a completed one, because an administrator has begun a change that group 0 has no record of. The
+   * failure ends the order's operator, which could otherwise undo that change. This is needed only below `LEVEL_OF.intents`.
    */
-  overrule(group: GroupId, person: GroupChange): void {
+  overrule(group: GroupId): void {
     const taken = this.#taken.get(group);
     if (taken === undefined || taken.answer.refused !== '') return;
-    if (taken.change === undefined || !contradicts(person, taken.change)) return;
     taken.answer = {
       ...taken.answer,
       done: false,
       doing: '',
-      refused: 'an administrator requested a change of the group that undoes this one',
+      refused: 'an administrator requested another change of the group',
       refusedReason: 'CHANGE_PENDING',
     };
     this.node.reports.changed(group);
@@ -143,11 +145,14 @@ export class StepOrders {
     }
   }
 
-  #ask(replica: HostedReplica, { what, change }: Taken): Pick<ChangeProgress, 'done' | 'doing'> {
+  #ask(
+    replica: HostedReplica,
+    { what, change, expectedConfVersion }: Taken,
+  ): Pick<ChangeProgress, 'done' | 'doing'> {
     const { changes } = this.node;
     const node = what.addLearner?.nodeId ?? '';
     if (what.addLearner && hasMemberOn(replica, node)) return { done: true, doing: '' }; // it may be a voter by now
-    if (change !== undefined) return changes.ask(replica, change, { dryRun: false, by: 'placement' });
+    if (change !== undefined) return changes.ask(replica, change, { by: 'placement', expectedConfVersion });
     throw new RailkvError(
       'INVALID_REQUEST',
       'the placement driver sent a step that this node cannot run: its type is unknown, or it is a membership change without any replica to add or remove',

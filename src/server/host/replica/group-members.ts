@@ -7,6 +7,7 @@ import { type LogIndex, type ReplicaId, replicaId } from '../../../raft/ids.js';
 import type { ConfChange, Configuration } from '../../../raft/message.js';
 import { decodeMembers, type GroupMeta, type Member } from '../../../store/state/group-meta.js';
 import type { MetaChange } from '../../../store/state/group-state.js';
+import { changedHostRow } from './host-row.js';
 
 /**
  * The size limit of `strangers`, which maps senders that are not known as members to their nodes. It is above the number of
@@ -66,8 +67,8 @@ export class GroupMembers {
   takeChange(): MetaChange {
     if (!this.#changed) return {};
     this.#changed = false;
-    const { epoch, members, replicaCounter, configuration } = this.meta;
-    return { epoch, members, replicaCounter, configuration };
+    const { epoch, members, replicaCounter, configuration, host } = this.meta;
+    return { epoch, members, replicaCounter, configuration, host };
   }
 
   checkpointed(applied: GroupMeta['applied']): void {
@@ -83,9 +84,9 @@ function memberChanges(
   meta: GroupMeta,
   change: ConfChange,
   configuration: Configuration,
-): Pick<GroupMeta, 'members' | 'replicaCounter' | 'epoch'> {
+): Pick<GroupMeta, 'members' | 'replicaCounter' | 'epoch' | 'host'> {
   const known = new Map(meta.members.map((member) => [member.replica, member]));
-  const context = pb.Route.decode(change.context);
+  const context = pb.ConfChangeContext.decode(change.context);
   for (const added of decodeMembers(context.replicas)) known.set(added.replica, added);
   const voters = new Set([...configuration.voters, ...configuration.votersOutgoing]);
   const learners = new Set([...configuration.learners, ...configuration.learnersNext]);
@@ -97,5 +98,6 @@ function memberChanges(
   const atLeast = change.transition === 'recover' ? (context.epoch?.confVersion ?? 0) : 0;
   const confVersion = Math.max(meta.epoch.confVersion + 1, atLeast);
   const epoch = { confVersion, rangeVersion: meta.epoch.rangeVersion };
-  return { members, replicaCounter: Math.max(meta.replicaCounter, highest), epoch };
+  const host = context.direct ? changedHostRow(meta, { direct: context.direct }) : meta.host;
+  return { members, replicaCounter: Math.max(meta.replicaCounter, highest), epoch, host };
 }

@@ -135,7 +135,7 @@ export function routeOf(replica: HostedReplica): pb.Route.$Properties {
 
 /** Encodes the context of a membership change, which gives the nodes of the replicas that it adds. */
 export function encodeMemberContext(added: readonly Member[]): Uint8Array {
-  return pb.Route.encode({ replicas: encodeMembers(added) }).finish();
+  return pb.ConfChangeContext.encode({ replicas: encodeMembers(added) }).finish();
 }
 
 /**
@@ -143,5 +143,5 @@ export function encodeMemberContext(added: readonly Member[]): Uint8Array {
  * needed because the lost replicas may have reached a higher version than the survivor.
  */
 export function encodeRecoveryContext(only: Member, confVersion: number): Uint8Array {
-  return pb.Route.encode({ replicas: encodeMembers([only]), epoch: { confVersion } }).finish();
+  return pb.ConfChangeContext.encode({ replicas: encodeMembers([only]), epoch: { confVersion } }).finish();
 }

@@ -2,8 +2,8 @@
 import type { pb } from '../../../proto/index.js';
 import { compareKeys } from '../../../proto/keys.js';
 import type { GroupId } from '../../../raft/ids.js';
+import { lastSplitOf } from './host-row.js';
 import { type HostedReplica, routeOf } from './hosted-replica.js';
-import { lastSplitOf } from './split-order.js';
 
 /** Returns the local replica of the group whose range begins at `key`. */
 export function beginningAt(replicas: Iterable<HostedReplica>, key: Uint8Array): HostedReplica | undefined {

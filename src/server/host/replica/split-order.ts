@@ -15,6 +15,7 @@ import {
   type Member,
   NO_CONFIGURATION,
 } from '../../../store/state/group-meta.js';
+import { changedHostRow } from './host-row.js';
 
 /**
  * The child gets its replicas on the same nodes as the parent. The leader's node comes first, which makes it the preferred
@@ -74,7 +75,7 @@ export function halvesOf(
       members: meta.members,
       replicaCounter: meta.replicaCounter,
       configuration: meta.configuration,
-      host: pb.GroupHostRow.encode({ lastSplit }).finish(),
+      host: changedHostRow(meta, { lastSplit }),
     },
     child: {
       group: child,
@@ -96,10 +97,4 @@ function configurationOf(members: readonly Member[], ackQuorum: number): Configu
   const ids = (learner: boolean) =>
     members.filter((member) => member.learner === learner).map(({ replica }) => replica);
   return { ...NO_CONFIGURATION, voters: ids(false), learners: ids(true), ackQuorum };
-}
-
-/** Returns the record of the group's last split, which is reported to the placement driver, or undefined if it was never split. */
-export function lastSplitOf({ host }: GroupMeta): pb.SplitBirth.$Properties | undefined {
-  if (host.length === 0) return undefined;
-  return pb.GroupHostRow.decode(host).lastSplit ?? undefined;
 }

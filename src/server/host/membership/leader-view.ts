@@ -1,0 +1,68 @@
+/** Builds a leader's view of its group, on which it plans changes (plan-change.ts) and chooses a successor (leadership.ts). */
+import { replicaId } from '../../../raft/ids.js';
+import { type Rank, rankOf } from '../../../shard/replica-ranking.js';
+import type { NodeView } from '../node-view.js';
+import type { HostedReplica } from '../replica/hosted-replica.js';
+import { type GroupChange, namedNodes } from './group-change.js';
+import type { LeaderView } from './plan-change.js';
+
+export type RankingNode = Pick<NodeView, 'config' | 'liveness' | 'view' | 'condition'>;
+
+/** Ranks the group's replica on a node by the facts that this node has (see shard/replica-ranking.ts). */
+export function rankOn(own: RankingNode, group: number, node: string): Rank {
+  const { config, liveness, view } = own;
+  const isOwn = node === config.nodeId;
+  const condition = isOwn ? own.condition : liveness.conditionOf(node);
+  const unreachable = !liveness.isReachable(node);
+  return rankOf({
+    ...condition,
+    state: view.node(node)?.state ?? 'active',
+    lost: !unreachable && !liveness.responds(node, group),
+    unreachable,
+    impaired: condition.impaired || liveness.isOff(node),
+    behind: liveness.isSlow(node),
+  });
+}
+
+export function leaderView(own: RankingNode, replica: HostedReplica, change: GroupChange): LeaderView {
+  const { group, meta, raft } = replica;
+  const { view, liveness } = own;
+  const progress = raft.progress.map(
+    ({ id, match, state }) =>
+      [id, { match, unapplied: replica.backlogs.get(id) ?? 0, ready: state === 'replicate' }] as const,
+  );
+  const nodes = [...new Set([...meta.members.map(({ node }) => node), ...namedNodes(change)])];
+  const heard = nodes.filter((node) => liveness.isReachable(node));
+  const inState = (state: string | undefined): Set<string> =>
+    new Set(nodes.filter((node) => view.node(node)?.state === state));
+  return {
+    group,
+    leader: replica.id,
+    configuration: meta.configuration,
+    confVersion: meta.epoch.confVersion,
+    members: meta.members,
+    lastIndex: raft.lastIndex,
+    progress: new Map(progress),
+    heard: new Set(heard),
+    damaged: new Set(heard.filter((node) => !liveness.responds(node, group))),
+    unknown: inState(undefined),
+    removed: inState('removed'),
+    leaving: inState('decommissioning'),
+    rank: (node) => rankOn(own, group, node),
+    nextReplica: replicaId(meta.recoveryEpoch, meta.replicaCounter + 1),
+    split: undefined,
+  };
+}
+
+/** Returns the view as it will be once the group has left its joint configuration, which it does by itself. */
+export function afterJoint(picture: LeaderView): LeaderView {
+  const { configuration, members, confVersion } = picture;
+  if (configuration.votersOutgoing.length === 0) return picture;
+  const { voters, learners } = configuration;
+  return {
+    ...picture,
+    confVersion: confVersion + 1,
+    configuration: { ...configuration, votersOutgoing: [], ackQuorumOutgoing: 0, autoLeave: false },
+    members: members.filter(({ replica }) => voters.includes(replica) || learners.includes(replica)),
+  };
+}

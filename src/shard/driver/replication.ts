@@ -1,0 +1,53 @@
+/** Summarises the wanted and the actual replication of all groups for administrators. */
+import type { pb } from '../../proto/index.js';
+import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import type { Agenda } from './round.js';
+import type { SchedulerView } from './scheduler-view.js';
+import { votersOf } from './steps.js';
+
+const LISTED_MAX = 32;
+const GROUPS_PER_SHAPE_MAX = 8;
+
+export interface ReplicationParts {
+  readonly facts: { readonly defaultReplicas: number; readonly defaultAckQuorum: number };
+  readonly picture: SchedulerView;
+  readonly agenda: Agenda;
+  /** Monotonic time. */
+  readonly nowMs: number;
+}
+
+export function replicationStatus({
+  facts,
+  picture,
+  agenda,
+  nowMs,
+}: ReplicationParts): pb.Replication.$Properties {
+  const shapes = new Map<string, pb.ReplicationShape.$Properties & { count: number; groups: number[] }>();
+  const unexplained: pb.GroupLearner.$Properties[] = [];
+  for (const group of [...picture.groups()].sort((a, b) => a.group - b.group)) {
+    const numbers = {
+      voters: votersOf(group).length,
+      ackQuorum: group.ackQuorum,
+      wantedVoters: group.wanted,
+      wantedAckQuorum: group.wantedAckQuorum || group.ackQuorum,
+    };
+    const key = `${group.group === PLACEMENT_GROUP} ${Object.values(numbers).join()}`;
+    const shape = shapes.get(key) ?? { ...numbers, count: 0, groups: [] };
+    shapes.set(key, shape);
+    shape.count += 1;
+    if (shape.groups.length < GROUPS_PER_SHAPE_MAX) shape.groups.push(group.group);
+    for (const { node, learner } of group.members)
+      if (learner && !group.placementLearners.includes(node) && !group.wantedLearners.includes(node))
+        unexplained.push({ group: group.group, nodeId: node });
+  }
+  const stalled = [...agenda.stalled(nowMs)].sort(([a], [b]) => a - b);
+  return {
+    defaultReplicas: facts.defaultReplicas,
+    defaultAckQuorum: facts.defaultAckQuorum,
+    shapes: [...shapes.values()],
+    stalled: stalled.slice(0, LISTED_MAX).map(([group, text]) => ({ group, text })),
+    stalledCount: stalled.length,
+    unexplainedLearners: unexplained.slice(0, LISTED_MAX),
+    unexplainedCount: unexplained.length,
+  };
+}

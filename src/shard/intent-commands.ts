@@ -1,0 +1,240 @@
+/**
+ * Applies the commands that change the intent of groups (intent.ts). They are its only writers:
+ * - a request for one group, which the group's leader has validated and sent to group 0,
+ * - a request that the group recorded in its own log while group 0 had no leader,
+ * - new numbers for all groups.
+ *
+ * All functions are deterministic and accept any input. The texts in this file that end an operator are stored in replicated rows.
+ * Do not reword them, because replicas that run different versions compare the digests of their rows.
+ */
+import { fail } from '../env/invariant.js';
+import type { pb } from '../proto/index.js';
+import { PLACEMENT_GROUP } from '../proto/keys.js';
+import type { GroupId } from '../raft/ids.js';
+import { type PlacedGroup, wantedOf, withIntent } from './descriptor.js';
+import {
+  firstIntent,
+  type GroupIntent,
+  type GroupRequest,
+  isUnadopted,
+  requestFromWire,
+  runningRequest,
+  sameWanted,
+  type WantedState,
+  withRequest,
+} from './intent.js';
+import type { EntryEnvelope } from './node-commands.js';
+import { arrivals, deadlineOf } from './operator.js';
+import { beginOperator, checkNodes, endOperator, STEPS_MAX, TEXT_BYTES_MAX } from './operator-commands.js';
+import type { PlacementAnswer, ReplicationPlan } from './placement-answer.js';
+import { isText, type PlacementRefusal, REPLICAS_MAX, refuse } from './placement-check.js';
+import { placementReplicasFor, stayingNodes } from './placement-replicas.js';
+import type { PlacementState } from './placement-state.js';
+
+/** Records a request and starts its operator, in place of the group's running one. */
+export function changeGroup(
+  state: PlacementState,
+  wire: pb.GroupRequest.$Properties,
+  { timeMs }: EntryEnvelope,
+): PlacementAnswer {
+  const request = { ...requestFromWire(wire), direct: false };
+  const refusal = checkRequest(state, request);
+  if (refusal !== undefined) return refusal;
+  supersede(state, request.group, `superseded by a request of ${request.caller}: ${request.text}`, timeMs);
+  record(state, request, timeMs);
+  return { kind: 'noted', revision: state.head.revision };
+}
+
+/**
+ * A request is a compare-and-set on the intent and the epoch that the group's leader saw. A refusal is not sent back, because that
+ * leader plans the request again once it has the newer state. The descriptor may have an older configuration than the request.
+ */
+export function checkRequest(state: PlacementState, request: GroupRequest): PlacementRefusal | undefined {
+  const group = state.view.group(request.group);
+  if (group === undefined || !isValid(request))
+    return refuse('INVALID_REQUEST', `the request for group ${request.group} is malformed`);
+  const { intent, epoch } = group;
+  const isCurrent =
+    intent?.version === request.intentVersion &&
+    epoch.rangeVersion === request.epoch.rangeVersion &&
+    epoch.confVersion <= request.epoch.confVersion;
+  return isCurrent
+    ? checkNodes(state, request.steps)
+    : refuse('CHANGE_PENDING', `group ${request.group} has changed since the request was planned`);
+}
+
+const isValid = ({ id, caller, text, steps, wanted, before }: GroupRequest): boolean =>
+  [id, caller, text].every((each) => isText(each, TEXT_BYTES_MAX)) &&
+  steps.length >= 1 &&
+  steps.length <= STEPS_MAX &&
+  [wanted, before].every(({ voters, ackQuorum }) => voters >= 1 && ackQuorum >= 1);
+
+/** Whether a report would create the group's intent, or has a request to adopt. */
+export function reportChangesIntent(
+  held: PlacedGroup,
+  { migrate, direct }: pb.GroupReport.$Properties,
+): boolean {
+  if (direct == null) return migrate === true && held.intent === undefined;
+  const request = requestFromWire(direct);
+  return isValid(request) && isUnadopted(request, held.intent);
+}
+
+/**
+ * Adopts a request from the group's own log. It wins over everything that group 0 has accepted meanwhile, because the group may
+ * have carried it out already. This happens in the entry that records the group's new configuration version, so the placement
+ * driver never sees that version together with an older intent.
+ * @param children the groups that the same report has split off
+ */
+export function adoptFromReport(
+  state: PlacementState,
+  report: pb.GroupReport.$Properties,
+  children: readonly GroupId[],
+  timeMs: number,
+): void {
+  const id = report.group ?? 0;
+  const held = state.view.group(id);
+  if (held === undefined || !reportChangesIntent(held, report)) return;
+  if (report.direct == null) {
+    changeIntent(state, id, () => ({}));
+    return;
+  }
+  const request = { ...requestFromWire(report.direct), group: id, direct: true };
+  const why = `superseded by a request that ${request.caller} made while group 0 had no leader: ${request.text}`;
+  const isSame = runningRequest(held.intent)?.id === request.id;
+  supersede(state, id, isSame ? 'the group continued the request while group 0 had no leader' : why, timeMs);
+  const earlier = request.earlier.filter((each) => isValid(each) && isUnadopted(each, held.intent));
+  changeIntent(state, id, ({ requests }) => ({
+    adoptedConfVersion: request.epoch.confVersion,
+    requests: [
+      ...overridden(requests, [...earlier, request], why),
+      ...earlier.map((each) => ({ ...each, timeMs })),
+    ].reduce(withRequest, []),
+  }));
+  const group = known(state, id);
+  const abandoned = earlier.flatMap(({ steps }) => arrivals(steps));
+  state.putGroup({ ...group, placementLearners: [...new Set([...group.placementLearners, ...abandoned])] });
+  record(state, request, timeMs);
+  if (request.epoch.rangeVersion < group.epoch.rangeVersion)
+    for (const child of children) changeIntent(state, child, () => ({ wanted: request.wanted }));
+}
+
+/**
+ * Marks the finished requests that the group's leader had not seen when it made the direct ones, and whose numbers those
+ * overwrite. A request for all groups is finished as soon as it is stored, so it can be such a request.
+ */
+function overridden(
+  requests: readonly GroupRequest[],
+  direct: readonly GroupRequest[],
+  message: string,
+): GroupRequest[] {
+  const seen = Math.max(...direct.map(({ intentVersion }) => intentVersion));
+  const wanted = direct.at(-1)?.wanted ?? fail('there is no direct request');
+  return requests.map((each) =>
+    each.result === 'done' && !each.direct && each.intentVersion >= seen && !sameWanted(each.wanted, wanted)
+      ? { ...each, result: 'replaced', message }
+      : each,
+  );
+}
+
+function supersede(state: PlacementState, group: GroupId, message: string, timeMs: number): void {
+  const running = state.operators.ofGroup(group);
+  if (running !== undefined) endOperator(state, running.id, 'replaced', message, timeMs);
+}
+
+function record(state: PlacementState, request: GroupRequest, timeMs: number): void {
+  const { group, steps, caller, text, kind, wanted, epoch } = request;
+  const plan = {
+    kind: 'admin',
+    steps,
+    confVersion: epoch.confVersion,
+    reason: kind === 'other' ? text : `${text} (${kind}: ${wanted.voters} wanted)`,
+    deadlineMs: deadlineOf(steps, timeMs),
+  } as const;
+  const { id: operatorId } = beginOperator(state, known(state, group), plan, { timeMs, caller });
+  const running = { ...request, operatorId, timeMs, result: 'running', message: '' } as const;
+  changeIntent(state, group, ({ requests }) => ({ wanted, requests: withRequest(requests, running) }));
+}
+
+const known = (state: PlacementState, group: GroupId): PlacedGroup =>
+  state.view.group(group) ?? fail(`group ${group} is not known`);
+
+function changeIntent(
+  state: PlacementState,
+  id: GroupId,
+  change: (intent: GroupIntent) => Partial<GroupIntent>,
+): void {
+  const group = known(state, id);
+  const held = group.intent ?? firstIntent(wantedOf(group, state.head.defaultReplicas));
+  const intent = { ...held, ...change(held), version: held.version + 1 };
+  state.putGroup({ ...withIntent(group, intent), revision: state.touch() });
+}
+
+/** Validates a SetReplication command and computes its effect, without changing anything. */
+export function planReplication(
+  { head, view }: PlacementState,
+  asked: pb.SetReplicationRequest.$Properties,
+): ReplicationPlan | PlacementRefusal {
+  const replicas = asked.replicas || head.defaultReplicas;
+  const ackQuorum = asked.ackQuorum || Math.floor(replicas / 2) + 1;
+  const staying = stayingNodes(view.nodes());
+  if (replicas < 1 || replicas > REPLICAS_MAX)
+    return refuse('INVALID_REQUEST', `a group has 1 to ${REPLICAS_MAX} replicas, not ${replicas}`);
+  if (ackQuorum > replicas)
+    return refuse(
+      'ACK_QUORUM_INVALID',
+      `an ack quorum of ${ackQuorum} does not fit ${replicas} replicas: specify a value from 1 to ${replicas}, or more replicas (railkv replication set)`,
+    );
+  if (replicas > staying && (asked.all === true || replicas > head.defaultReplicas))
+    return refuse(
+      'NOT_ENOUGH_NODES',
+      `${replicas} replicas need ${replicas} nodes, and the cluster has ${staying}: join ${replicas - staying} more first (railkv serve --join)`,
+    );
+  const groups = new Map<GroupId, WantedState>();
+  for (const group of asked.all === true ? view.groups() : []) {
+    const now = wantedOf(group, head.defaultReplicas);
+    // A running request for a data group is superseded, so the new numbers apply to the state before it.
+    const base = runningRequest(group.intent)?.before ?? now;
+    if (group.group === PLACEMENT_GROUP) {
+      const voters = placementReplicasFor(replicas);
+      if (voters > now.voters) groups.set(group.group, { ...base, voters });
+    } else if (
+      now.voters !== replicas ||
+      now.ackQuorum !== ackQuorum ||
+      (group.ackQuorum > ackQuorum && !now.mayLower)
+    )
+      groups.set(group.group, {
+        ...base,
+        voters: replicas,
+        ackQuorum,
+        mayLower: Math.max(group.ackQuorum, now.ackQuorum) > ackQuorum,
+      });
+  }
+  const changed = groups.size > 0 || replicas !== head.defaultReplicas || ackQuorum !== head.defaultAckQuorum;
+  return { kind: 'replication', replicas, ackQuorum, changed, groups };
+}
+
+export function setReplication(
+  state: PlacementState,
+  asked: pb.SetReplicationRequest.$Properties,
+  { timeMs, caller }: EntryEnvelope,
+): PlacementAnswer {
+  const plan = planReplication(state, asked);
+  if (plan.kind === 'refused' || !plan.changed) return plan;
+  const { head, view } = state;
+  // A group without an intent may still refer to the default, and must keep its number when the default changes.
+  for (const group of view.groups())
+    if (group.wantedReplicas === 0)
+      state.putGroup({ ...group, wantedReplicas: head.defaultReplicas, revision: state.touch() });
+  const revision = state.touch({ defaultReplicas: plan.replicas, defaultAckQuorum: plan.ackQuorum });
+  const text = `want ${plan.replicas} voters and ack quorum ${plan.ackQuorum} in all groups`;
+  for (const [group, wanted] of plan.groups) {
+    if (runningRequest(known(state, group).intent) !== undefined)
+      supersede(state, group, `superseded by a request of ${caller}: ${text}`, timeMs);
+    changeIntent(state, group, ({ requests, wanted: before, version: intentVersion }) => {
+      const request = { ...requestFromWire({}), id: `all-${revision}`, group, caller, text, timeMs };
+      const done = { ...request, wanted, before, intentVersion, kind: 'resize', result: 'done' } as const;
+      return { wanted, requests: withRequest(requests, done) };
+    });
+  }
+  return plan;
+}

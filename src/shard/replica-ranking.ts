@@ -1,0 +1,76 @@
+/**
+ * The one ranking of replicas, and the one calculation of the failures that a group tolerates. The placement driver and the group
+ * leaders use them for every removal, leadership transfer, drain and shutdown, each with the facts that it has.
+ *
+ * - The replica with the worst rank is removed first, so a live voter never goes before a dead one.
+ * - A leadership goes to the replica with the best rank, and only if `canElect` holds.
+ * - An unfit leader stays unless another replica has a strictly better rank, so a leadership cannot circle between unfit nodes.
+ */
+import type { NodeState } from '../proto/placement-names.js';
+import { quorumSizes } from '../raft/quorum-sizes.js';
+
+/** A lower rank is better. */
+export const RANK = {
+  healthy: 0,
+  behind: 1,
+  lowOnDisk: 2,
+  draining: 3,
+  decommissioning: 4,
+  impaired: 5,
+  stopping: 6,
+  unreachable: 7,
+  lost: 8,
+} as const;
+export type Rank = (typeof RANK)[keyof typeof RANK];
+
+export interface ReplicaFacts {
+  readonly state: NodeState;
+  /** The replica is corrupt, or its node is down or was declared lost. */
+  readonly lost: boolean;
+  readonly unreachable: boolean;
+  /** The node is shutting down. Only group leaders know this. */
+  readonly stopping?: boolean;
+  /** The node's disk has stalled, its clock is wrong, or it is the only slow node. Only group leaders know this. */
+  readonly impaired?: boolean;
+  readonly lowOnDisk: boolean;
+  /** The replica lags behind its leader, or responds slowly. */
+  readonly behind: boolean;
+}
+
+export function rankOf(facts: ReplicaFacts): Rank {
+  if (facts.lost || facts.state === 'removed') return RANK.lost;
+  if (facts.unreachable) return RANK.unreachable;
+  if (facts.stopping) return RANK.stopping;
+  if (facts.impaired) return RANK.impaired;
+  if (facts.state !== 'active') return RANK[facts.state];
+  if (facts.lowOnDisk) return RANK.lowOnDisk;
+  return facts.behind ? RANK.behind : RANK.healthy;
+}
+
+/** Whether a replica with this rank can vote and acknowledge entries now. */
+export const isLive = (rank: Rank): boolean => rank < RANK.unreachable;
+
+export interface LiveVoters {
+  readonly voters: number;
+  readonly live: number;
+  readonly ackQuorum: number;
+}
+
+export const liveVoters = (ranks: readonly Rank[], ackQuorum: number): LiveVoters => ({
+  voters: ranks.length,
+  live: ranks.filter(isLive).length,
+  ackQuorum,
+});
+
+/** The votes that an election needs. With an ack quorum below a majority, that is more than a majority. */
+export const electionQuorum = ({ voters, ackQuorum }: Omit<LiveVoters, 'live'>): number =>
+  voters === 0 ? 1 : quorumSizes(voters, Math.max(1, Math.min(ackQuorum, voters))).elect;
+
+export const canElect = (group: LiveVoters): boolean => group.live >= electionQuorum(group);
+
+/**
+ * Returns how many more voters may fail, the leader included, without stopping the group's sales. It is negative if the group
+ * already cannot sell or cannot elect a leader.
+ */
+export const toleratedFailures = (group: LiveVoters): number =>
+  group.live - Math.max(group.ackQuorum, electionQuorum(group));
