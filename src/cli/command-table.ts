@@ -66,6 +66,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () 
   Operate: {
     node: async () => (await import('./commands/node/node.js')).addNode,
     group: async () => (await import('./commands/group/group.js')).addGroup,
+    replication: async () => (await import('./commands/replication.js')).addReplication,
     line: async () => (await import('./commands/line.js')).addLine,
     leaders: async () => (await import('./commands/leaders.js')).addLeaders,
     operator: async () => (await import('./commands/operator/operator.js')).addOperator,

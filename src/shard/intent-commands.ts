@@ -10,6 +10,7 @@
 import { fail } from '../env/invariant.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
+import { placementReplicasFor } from '../proto/placement-size.js';
 import type { GroupId } from '../raft/ids.js';
 import { type PlacedGroup, wantedOf, withIntent } from './descriptor.js';
 import {
@@ -28,7 +29,7 @@ import { arrivals, deadlineOf } from './operator.js';
 import { beginOperator, checkNodes, endOperator, STEPS_MAX, TEXT_BYTES_MAX } from './operator-commands.js';
 import type { PlacementAnswer, ReplicationPlan } from './placement-answer.js';
 import { isText, type PlacementRefusal, REPLICAS_MAX, refuse } from './placement-check.js';
-import { placementReplicasFor, stayingNodes } from './placement-replicas.js';
+import { stayingNodes } from './placement-replicas.js';
 import type { PlacementState } from './placement-state.js';
 
 /** Records a request and starts its operator, in place of the group's running one. */

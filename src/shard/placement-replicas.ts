@@ -4,9 +4,9 @@
  * A node that is merely unresponsive still counts, so only removing a node lowers the result.
  */
 import type { NodeState } from '../proto/placement-names.js';
+import { placementReplicasFor } from '../proto/placement-size.js';
 import type { PlacedNode } from './descriptor.js';
 
-const MOST = 5;
 const LEAST_ODD = 3;
 
 /**
@@ -16,12 +16,8 @@ const LEAST_ODD = 3;
 export function placementReplicaCount(asked: number, staying: number): number {
   if (staying >= asked) return asked;
   if (staying < LEAST_ODD) return Math.max(1, staying);
-  return staying >= MOST ? MOST : LEAST_ODD;
+  return placementReplicasFor(staying);
 }
-
-/** Returns the size to which group 0 grows when all groups get this many replicas. */
-export const placementReplicasFor = (replicas: number): number =>
-  replicas >= MOST ? MOST : replicas >= LEAST_ODD ? LEAST_ODD : 1;
 
 export const stays = (state: NodeState): boolean => state === 'active' || state === 'draining';
 

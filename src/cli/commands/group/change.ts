@@ -18,9 +18,12 @@ export interface ChangeValues {
   readonly ackQuorum?: string;
 }
 
-export function changeOptions(command: Command): Command {
+export function changeOptions(
+  command: Command,
+  noWait = 'return once the request is recorded; the cluster carries it out, even after a failover',
+): Command {
   return command
-    .option('--no-wait', 'return once the change has started; the leader continues in the background')
+    .option('--no-wait', noWait)
     .option('--dry-run', 'show the effect, or why it would be refused, without changing anything')
     .option('-y, --yes', 'do not ask for confirmation, even if fault tolerance drops');
 }
@@ -35,6 +38,13 @@ export function ackQuorumOf(text: string): number {
       `the ack quorum '${text}' is not a number`,
       'give the number of replicas that must store a sale, such as 2',
     );
+  return Number(text);
+}
+
+/** @throws UsageError if `text` is not a whole number of at least 1. The cluster checks the upper limit. */
+export function votersCountOf(text: string): number {
+  if (!/^[1-9]\d{0,8}$/.test(text))
+    throw new UsageError(`'${text}' is not a number of replicas`, 'give a number from 1 to 7, such as 3');
   return Number(text);
 }
 

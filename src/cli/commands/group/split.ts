@@ -45,7 +45,12 @@ export function addSplit(parent: Command, cli: Cli): void {
     .option('--train <train>', 'split before this train, by its published name')
     .option('--date <date>', 'split before this origin date of --train')
     .option('--plain-key <key>', 'split before this plain key (railkv kv), which need not exist');
-  clusterOptions(changeOptions(command))
+  clusterOptions(
+    changeOptions(
+      command,
+      'return once the split has started; it continues as long as the same replica leads',
+    ),
+  )
     .addHelpText(
       'after',
       examples(

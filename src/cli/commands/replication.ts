@@ -1,0 +1,256 @@
+/** `railkv replication [show|set]`: shows and changes the number of replicas and the ack quorum of new groups, or of all groups. */
+import type { Command } from 'commander';
+import type { RailkvClient, VoteCounts } from '../../client/index.js';
+import { verdictOf } from '../../health/operators.js';
+import { EXIT } from '../../proto/exit-codes.js';
+import { PLACEMENT_GROUP } from '../../proto/keys.js';
+import { placementReplicasFor } from '../../proto/placement-size.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { plural } from '../../text/format.js';
+import { type Cli, examples } from '../cli.js';
+import { confirmWorse } from '../confirm.js';
+import type { Invocation, Result } from '../invocation.js';
+import { clusterOptions } from '../options.js';
+import { renderTable, right } from '../output/table.js';
+import { ackQuorumOf, type ChangeValues, changeOptions, votersCountOf } from './group/change.js';
+import { describeVotes, losses, survivalOf } from './group/fault-tolerance.js';
+import { watch } from './operator/follow.js';
+
+interface SetValues extends ChangeValues {
+  readonly all?: true;
+}
+
+/** The groups that have the same actual and wanted numbers. */
+interface Shape {
+  readonly now: VoteCounts;
+  readonly wanted: VoteCounts;
+  readonly count: number;
+  /** The first few ids. */
+  readonly groups: readonly number[];
+}
+
+export interface Replication {
+  readonly defaults: VoteCounts;
+  readonly shapes: readonly Shape[];
+  readonly stalled: readonly { readonly group: number; readonly text: string }[];
+  readonly maintenance: boolean;
+}
+
+const NOTES = `Safe to repeat. Join the nodes first, because every replica of a group needs a node of its own.
+With --all, group 0 grows too, to 3 or 5 voters. It shrinks only when nodes are decommissioned.`;
+
+export function addReplication(parent: Command, cli: Cli): void {
+  const replication = parent
+    .command('replication')
+    .description('Show or set the number of replicas and the ack quorum, for new groups or for all.');
+  const show = replication
+    .command('show', { isDefault: true })
+    .description('Show the defaults, and the wanted and actual numbers of the groups. This is the default.');
+  clusterOptions(show)
+    .addHelpText('after', examples(['railkv replication', 'railkv replication show -o json']))
+    .action(() => cli.run(show, 'reads', showReplication));
+  const set = replication
+    .command('set')
+    .description('Set the number of replicas and the ack quorum of new groups, or with --all of every group.')
+    .argument('<replicas>', 'the number of voters, from 1 to 7')
+    .option('--ack-quorum <count>', 'how many of them must store a sale (default: a majority)')
+    .option('--all', 'also change every existing group, and wait until all have these numbers');
+  clusterOptions(changeOptions(set))
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv replication set 3 --all', 'railkv replication set 5 --ack-quorum 2 --dry-run'],
+        NOTES,
+      ),
+    )
+    .action((replicas: string, values: SetValues) =>
+      cli.run(set, 'changes', (invocation) => setReplication(invocation, replicas, values)),
+    );
+}
+
+/** @throws CommandFailed VERSION_TOO_OLD if the leader of group 0 does not report the replication. */
+export async function readReplication(client: RailkvClient, call: Invocation['call']): Promise<Replication> {
+  const { replication, settings } = await client.operations.nodes(call);
+  if (!replication)
+    throw new CommandFailed('VERSION_TOO_OLD', 'the leader of group 0 runs a version before 0.5', {
+      next: 'upgrade every node; until then, railkv group list shows the actual numbers',
+    });
+  return {
+    defaults: { voters: replication.defaultReplicas ?? 0, ackQuorum: replication.defaultAckQuorum ?? 0 },
+    shapes: (replication.shapes ?? []).map((shape) => ({
+      now: { voters: shape.voters ?? 0, ackQuorum: shape.ackQuorum ?? 0 },
+      wanted: { voters: shape.wantedVoters ?? 0, ackQuorum: shape.wantedAckQuorum ?? 0 },
+      count: shape.count ?? 0,
+      groups: shape.groups ?? [],
+    })),
+    stalled: (replication.stalled ?? []).map(({ group, text }) => ({ group: group ?? 0, text: text ?? '' })),
+    maintenance: settings?.maintenance?.on === true,
+  };
+}
+
+const same = (a: VoteCounts, b: VoteCounts): boolean => a.voters === b.voters && a.ackQuorum === b.ackQuorum;
+const isPlacement = ({ groups }: Shape): boolean => groups[0] === PLACEMENT_GROUP;
+const countOf = (shapes: readonly Shape[]): number => shapes.reduce((sum, { count }) => sum + count, 0);
+const votesJson = (votes: VoteCounts) => ({ ...votes, ...survivalOf(votes) });
+const numbers = ({ voters, ackQuorum }: VoteCounts): string =>
+  `${plural(voters, 'replica')} and ack quorum ${ackQuorum}`;
+
+async function showReplication(invocation: Invocation): Promise<Result> {
+  const { defaults, shapes, stalled } = await readReplication(await invocation.client(), invocation.call);
+  const { colours } = invocation;
+  const table = renderTable(
+    [right('GROUPS'), right('VOTERS'), right('WANTED'), right('ACK'), right('WANTED'), 'IDS'],
+    shapes.map(({ now, wanted, count, groups }) => [
+      ...[count, now.voters, wanted.voters, now.ackQuorum, wanted.ackQuorum].map(String),
+      `${groups.join(' ')}${count > groups.length ? ' ...' : ''}`,
+    ]),
+    colours,
+  );
+  const stalls = stalled.map(({ group, text }) => `${colours.red('stalled:')} group ${group}: ${text}\n`);
+  const [changing] = shapes.find(({ now, wanted }) => !same(now, wanted))?.groups ?? [];
+  return {
+    human: `new groups get ${describeVotes(defaults)}\n\n${table}${stalls.join('')}`,
+    ...(changing !== undefined && { next: `to see what a group waits for: railkv group why ${changing}` }),
+    json: {
+      defaults: votesJson(defaults),
+      shapes: shapes.map(({ now, wanted, count, groups }) => ({
+        now: votesJson(now),
+        wanted: votesJson(wanted),
+        count,
+        groups: [...groups],
+      })),
+      stalled: stalled.map((each) => ({ ...each })),
+    },
+  };
+}
+
+async function setReplication(invocation: Invocation, replicas: string, values: SetValues): Promise<Result> {
+  const all = values.all === true;
+  const dryRun = values.dryRun === true;
+  const asked = {
+    replicas: votersCountOf(replicas),
+    all,
+    ...(values.ackQuorum !== undefined && { ackQuorum: statedAckQuorumOf(values.ackQuorum) }),
+  };
+  const client = await invocation.client();
+  const plan = await client.operations.setReplication(asked, { ...invocation.call, dryRun: true });
+  const target = { voters: plan.replicas, ackQuorum: plan.ackQuorum };
+  const before = await readReplication(client, invocation.call);
+  const others = before.shapes.filter((shape) => !isPlacement(shape) && !same(shape.now, target));
+  const affected = [
+    ...(same(before.defaults, target) ? [] : [{ name: 'new groups', now: before.defaults }]),
+    ...(all ? others.map(({ count, now }) => ({ name: plural(count, 'group'), now })) : []),
+  ];
+  for (const { name, now } of affected) invocation.note(`now:   ${name} of ${describeVotes(now)}\n`);
+  if (affected.length > 0) invocation.note(`after: ${describeVotes(target)}\n`);
+  const placement = before.shapes.find(isPlacement)?.now.voters ?? 0;
+  if (all && placement < placementReplicasFor(target.voters))
+    invocation.note(`group 0 grows from ${placement} to ${placementReplicasFor(target.voters)} voters\n`);
+  const present = (human: string, done: boolean, next?: string): Result => ({
+    human: `${human}\n`,
+    ...(!all &&
+      others.length > 0 && {
+        aside: `existing groups keep their numbers, which differ in ${plural(countOf(others), 'group')}\n`,
+        next: `to change them too: railkv replication set ${target.voters} --ack-quorum ${target.ackQuorum} --all`,
+      }),
+    ...(next !== undefined && { next }),
+    json: {
+      before: votesJson(before.defaults),
+      defaults: votesJson(target),
+      all,
+      dryRun,
+      changed: plan.changed && !dryRun,
+      groups: plan.groups,
+      done,
+    },
+  });
+  const state = all ? `every group has ${numbers(target)}` : `new groups get ${numbers(target)}`;
+  if (!plan.changed && (!all || unfinished(before, target).length === 0))
+    return present(`nothing to do: ${state}`, true);
+  if (dryRun) {
+    const what = all ? `the defaults and ${plural(plan.groups, 'group')}` : 'the defaults';
+    return present(plan.changed ? `would set ${what}; nothing was changed` : 'already in progress', false);
+  }
+  if (plan.changed && values.yes !== true) {
+    const worse = affected.flatMap(({ name, now }) => losses(now, target).map((loss) => `${name}: ${loss}`));
+    await confirmWorse(invocation, worse, '; --dry-run shows the full effect');
+  }
+  const startedMs = invocation.terminal.now();
+  await client.operations.setReplication(asked, invocation.call);
+  const done = invocation.colours.green('done');
+  if (!all) return present(`${done} ${state}`, true);
+  if (!values.wait) {
+    const waits = before.maintenance ? ' once maintenance mode is off' : '';
+    return present(`recorded: every group gets ${numbers(target)}${waits}`, false, 'railkv replication');
+  }
+  await waitForAll(invocation, target);
+  return present(
+    `${done} ${state} (${((invocation.terminal.now() - startedMs) / 1_000).toFixed(1)} s)`,
+    true,
+  );
+}
+
+/** @throws CommandFailed for 0, which the SDK would take as a majority. */
+function statedAckQuorumOf(text: string): number {
+  const ackQuorum = ackQuorumOf(text);
+  if (ackQuorum > 0) return ackQuorum;
+  throw new CommandFailed('ACK_QUORUM_INVALID', 'an ack quorum of 0 would store a sale nowhere', {
+    next: 'give at least 1, or leave out --ack-quorum for a majority',
+  });
+}
+
+/** It compares with the target as well as the wanted numbers, because the placement driver learns those just after the write. */
+const unfinished = ({ shapes }: Replication, target: VoteCounts): Shape[] =>
+  shapes.filter(
+    (shape) =>
+      !same(shape.now, shape.wanted) ||
+      (isPlacement(shape)
+        ? shape.now.voters < placementReplicasFor(target.voters)
+        : !same(shape.now, target)),
+  );
+
+/** A stall that is reported this soon after the write may still refer to the earlier numbers. */
+const STALL_GRACE_MS = 2_000;
+
+/** @throws CommandFailed as soon as the groups cannot reach the target without an administrator. */
+async function waitForAll(invocation: Invocation, target: VoteCounts): Promise<void> {
+  const again = `railkv replication set ${target.voters} --ack-quorum ${target.ackQuorum} --all`;
+  const asked = { replicas: target.voters, ackQuorum: target.ackQuorum, all: true };
+  const stallsFromMs = invocation.terminal.now() + STALL_GRACE_MS;
+  const blocked = (why: string, next: string): CommandFailed =>
+    new CommandFailed('REPLICATION_STALLED', `the new numbers are recorded, but ${why}`, {
+      next: `${next}; the change then continues by itself, and this command waits for it: ${again}`,
+      exitCode: EXIT.unavailable,
+    });
+  await watch(invocation, {
+    what: 'the change of the replication',
+    again,
+    async look(client, call) {
+      const seen = await readReplication(client, call);
+      const open = unfinished(seen, target);
+      const total = countOf(seen.shapes);
+      if (open.length === 0) return { total, left: 0, first: 0, waits: '' };
+      if (seen.maintenance)
+        throw blocked('no replica moves in maintenance mode', 'end it with railkv maintenance off');
+      const mayInclude = (group: number): boolean =>
+        open.some(({ groups, count }) => groups.includes(group) || count > groups.length);
+      const stall = seen.stalled.find(({ group }) => mayInclude(group));
+      if (stall !== undefined && invocation.terminal.now() >= stallsFromMs)
+        throw blocked(
+          `group ${stall.group} is stalled: ${stall.text}`,
+          `remove the cause, which railkv group why ${stall.group} explains`,
+        );
+      if ((await client.operations.setReplication(asked, { ...call, dryRun: true })).groups > 0)
+        throw new CommandFailed('CHANGE_SUPERSEDED', 'a later request has given some groups other numbers', {
+          next: 'see the wanted numbers: railkv replication',
+        });
+      const first = open[0]?.groups[0] ?? 0;
+      const { checkers } = await client.operations.explainGroup(first, call);
+      const waits = checkers.find(({ verdict }) => verdictOf(verdict) === 'waits')?.text ?? '';
+      return { total, left: countOf(open), first, waits };
+    },
+    ended: ({ left }) => left === 0,
+    say: ({ total, left, first, waits }) =>
+      `${total - left} of ${plural(total, 'group')} done${waits && `; group ${first} waits: ${waits}`}`,
+  });
+}
