@@ -26,7 +26,14 @@ import {
 } from './intent.js';
 import type { EntryEnvelope } from './node-commands.js';
 import { arrivals, deadlineOf } from './operator.js';
-import { beginOperator, checkNodes, endOperator, STEPS_MAX, TEXT_BYTES_MAX } from './operator-commands.js';
+import {
+  beginOperator,
+  checkNodes,
+  endOperator,
+  prefer,
+  STEPS_MAX,
+  TEXT_BYTES_MAX,
+} from './operator-commands.js';
 import type { PlacementAnswer, ReplicationPlan } from './placement-answer.js';
 import { isText, type PlacementRefusal, REPLICAS_MAX, refuse } from './placement-check.js';
 import { stayingNodes } from './placement-replicas.js';
@@ -111,6 +118,8 @@ export function adoptFromReport(
       ...earlier.map((each) => ({ ...each, timeMs })),
     ].reduce(withRequest, []),
   }));
+  for (const { steps, result } of earlier)
+    if (result === 'done') for (const step of steps) prefer(state, id, step);
   const group = known(state, id);
   const abandoned = earlier.flatMap(({ steps }) => arrivals(steps));
   state.putGroup({ ...group, placementLearners: [...new Set([...group.placementLearners, ...abandoned])] });

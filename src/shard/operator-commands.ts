@@ -197,7 +197,7 @@ function checkSplit(
  * Carries out a `transferLeader` step by changing the group's preferred leader. A leader hands over to the preferred replica on
  * its own, so the choice also survives restarts.
  */
-function prefer(state: PlacementState, id: number, step: OperatorStep): void {
+export function prefer(state: PlacementState, id: number, step: OperatorStep): void {
   const group = state.view.group(id);
   if (step.kind !== 'transferLeader' || group === undefined) return;
   const voter = group.replicas.find((replica) => replica.node === step.node && !replica.learner);

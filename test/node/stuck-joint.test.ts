@@ -18,7 +18,13 @@ it('a stuck joint configuration is left once the lost node counts as down, and i
   await sale.buy(2);
   const leader = await cluster.waitForLeader(group);
   const gone = sale.carriers().find((node) => node !== leader && node !== cluster.leaderOf(0))!;
-  lose(gone);
+  // The node is lost after the leader has checked that it responds, and before it has stored the joint configuration.
+  const replica = leader.replica(group)!;
+  const propose = replica.proposeConfChange.bind(replica);
+  replica.proposeConfChange = (change) => {
+    if (gone.up) lose(gone);
+    return propose(change);
+  };
   await askChange(cluster, group, { setAckQuorum: { ackQuorum: 3 } });
   await cluster.run(3_000);
   const meta = () => cluster.leaderOf(group)?.replica(group)?.meta;
