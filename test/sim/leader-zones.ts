@@ -67,7 +67,9 @@ async function interrupt(cluster: Cluster, nodeId: string, random: SeededRandom)
     await cluster.finish(cluster.node(nodeId).start());
     return;
   }
-  await ask(cluster, (operations, caller) => operations.drainNode(caller, { nodeId }, Infinity));
+  await ask(cluster, (operations, caller) =>
+    operations.drainNode(caller, { nodeId, allowOutage: true }, Infinity),
+  );
   await cluster.run(forMs);
   await ask(cluster, (operations, caller) => operations.undrainNode(caller, { nodeId }, Infinity));
 }

@@ -6,10 +6,11 @@ import type { RailkvClient } from '../../src/client/api.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import type { NodeAddress } from '../../src/server/host/node-config.js';
+import { machinesMissing } from './as-requested.js';
 import type { Cluster } from './cluster.js';
-import { wantedCopies } from './full-strength.js';
 import type { Keeper } from './keeper.js';
 import type { OperatorWorld } from './operator.js';
+import type { RequestRecord } from './request-record.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { SimNode } from './sim-node.js';
 
@@ -41,6 +42,7 @@ export class Machines {
     private readonly cluster: Cluster,
     private readonly keeper: Keeper,
     private readonly world: OperatorWorld,
+    private readonly record: RequestRecord,
   ) {
     this.#lastId = cluster.nodes.length;
   }
@@ -163,8 +165,7 @@ export class Machines {
 
   /** How many more machines the group with the most replicas needs. Machines that are lost or leaving do not count. */
   get missing(): number {
-    const staying = this.cluster.nodes.filter(({ lost, leaving }) => !lost && !leaving).length;
-    return wantedCopies(this.cluster) - staying;
+    return machinesMissing(this.cluster, this.record);
   }
 
   /** Adds the missing machines, as `railkv group why` advises. */

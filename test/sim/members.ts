@@ -5,6 +5,7 @@ import type { GroupChange } from '../../src/client/routing/cluster-types.js';
 import { quorumSizes } from '../../src/raft/quorum-sizes.js';
 import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import type { Cluster } from './cluster.js';
+import type { Replication } from './request-record.js';
 import type { SeededRandom } from './seeded-random.js';
 import { lossBudget } from './shape.js';
 import type { SimNode } from './sim-node.js';
@@ -25,6 +26,8 @@ export function newestMetas(cluster: Cluster): Map<number, GroupMeta> {
 const isNewer = ({ epoch: a }: GroupMeta, { epoch: b }: GroupMeta): boolean =>
   a.confVersion > b.confVersion || (a.confVersion === b.confVersion && a.rangeVersion > b.rangeVersion);
 
+const REPLICAS_MAX = 5;
+
 /** Whether the node has its disk and is not being decommissioned. */
 const staysSound = (node: SimNode): boolean => !node.lost && !node.leaving;
 
@@ -37,7 +40,7 @@ export interface Carriers {
   readonly ackQuorum: number;
 }
 
-function carriersOf(cluster: Cluster, meta: GroupMeta): Carriers {
+export function carriersOf(cluster: Cluster, meta: GroupMeta): Carriers {
   const { configuration, members, group } = meta;
   const voters = members.filter(({ replica }) => configuration.voters.includes(replica));
   const learners = members.filter(({ replica }) => configuration.learners.includes(replica));
@@ -133,14 +136,31 @@ export class ChangeDrawer {
     return lost.length > 0 && this.random.chance(0.7) ? this.random.pick(lost) : this.random.pick(voters);
   }
 
+  /** Often states the wanted number of voters: the resulting one, or the present one, to which the placement driver then returns. */
+  #stated(now: Carriers, after: number): { readonly voters?: number } {
+    if (this.random.chance(0.6)) return {};
+    return { voters: this.sparesDisks || this.random.chance(0.7) ? after : now.voters.length };
+  }
+
+  /** Draws numbers for all groups that fit the machines. */
+  replication(): Replication | undefined {
+    const machines = Math.min(REPLICAS_MAX, this.cluster.nodes.filter(staysSound).length);
+    const sizes = Array.from({ length: machines }, (_, at) => at + 1).filter((size) => this.#fits(size));
+    if (sizes.length === 0) return undefined;
+    const replicas = this.random.pick(sizes);
+    return { kind: 'setReplication', replicas, ackQuorum: this.random.pick(this.#quorums(replicas)) };
+  }
+
   #removal(now: Carriers, node: string): GroupChange {
     const ackQuorum = this.#quorumFor(now, now.voters.length - 1);
-    return { kind: 'removeReplica', node, ...(ackQuorum !== undefined && { ackQuorum }) };
+    const stated = this.#stated(now, now.voters.length - 1);
+    return { kind: 'removeReplica', node, ...(ackQuorum !== undefined && { ackQuorum }), ...stated };
   }
 
   #addition(now: Carriers, node: string): GroupChange {
     const ackQuorum = this.#quorumFor(now, now.voters.length + 1);
-    return { kind: 'addReplica', node, ...(ackQuorum !== undefined && { ackQuorum }) };
+    const stated = this.#stated(now, now.voters.length + 1);
+    return { kind: 'addReplica', node, ...(ackQuorum !== undefined && { ackQuorum }), ...stated };
   }
 
   add(now: Carriers): GroupChange[] | undefined {

@@ -143,6 +143,13 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
     },
     { fault: 'two changes that do not know of each other', kinds: ['twoChanges'] },
     { fault: 'a leader cut off and told to remove all others', kinds: ['island'] },
+    {
+      fault:
+        'an administrator who leaves once the request is recorded, or states the wanted number of voters',
+      note: 'about a third of the changes each',
+    },
+    { fault: 'new replicas and a new ack quorum for all groups', kinds: ['setReplication'] },
+    { fault: 'two changes while group 0 has no leader', kinds: ['withoutPlacement'] },
   ],
   Splits: [
     {
@@ -173,6 +180,14 @@ const MENU: Readonly<Record<string, readonly Row[]>> = {
         'so many machines lost for good that groups, group 0 too, lose their quorum; an operator recovers them',
       kinds: ['lostQuorum'],
       note: 'once all else was judged, in the middle of a sale that a ledger of its own judges',
+    },
+  ],
+  'Faults that last': [
+    { fault: 'several nodes low on disk', kinds: ['lowDisk'], note: 'the number of elections is bounded' },
+    {
+      fault: 'a dead node that is declared lost, often while a rebalancing waits for another dead node',
+      kinds: ['deadNode'],
+      note: 'the time of the repair and the number of elections are bounded; skipped if the other faults have left no node to spare',
     },
   ],
   Clients: [

@@ -53,6 +53,8 @@ export class SimNetwork {
   /** For each direction, the number of its current connection. Frames of an earlier connection never arrive. */
   readonly #connection = new Map<string, number>();
   weather: NetworkWeather = CALM;
+  /** The group whose Raft messages every link drops. */
+  mutedGroup: number | undefined;
   /** The fraction of crashes that take down the whole machine, so that peers get no connection reset. */
   silentDeaths = 0;
   framesSent = 0;
@@ -144,6 +146,7 @@ export class SimNetwork {
   heal(): void {
     this.#cut.clear();
     this.#filters.clear();
+    this.mutedGroup = undefined;
     for (const direction of [...this.#clogs.keys()]) {
       const [from = '', to = ''] = direction.split('>');
       this.unclog(from, to);

@@ -1,12 +1,14 @@
 /**
- * A simulated administrator who changes the members, ack quorums and leaders of groups. Requests go through the SDK over the
- * faulty network, and are retried until each change is done or refused with a reason.
+ * Two simulated administrators who change the members, ack quorums and leaders of groups. They take turns, and each has a client of
+ * its own. Requests go through the SDK over the faulty network, are retried until each is acknowledged or refused with a reason, and
+ * are entered in the simulator's record.
  */
 
 import type { RailkvClient } from '../../src/client/api.js';
-import type { GroupChange } from '../../src/client/routing/cluster-types.js';
+import type { GroupChange, GroupChangeProgress } from '../../src/client/routing/cluster-types.js';
 import { describeKey } from '../../src/proto/boundary.js';
 import { RailkvError } from '../../src/proto/errors.js';
+import type { Replication, RequestRecord } from './request-record.js';
 
 export interface OperatorWorld {
   connect(caller: string): Promise<RailkvClient>;
@@ -14,6 +16,10 @@ export interface OperatorWorld {
 }
 
 export interface ChangeWatcher {
+  /** If true, the administrator leaves as soon as the last change is recorded, as with `--no-wait`. */
+  readonly leaves?: boolean;
+  /** True if the change removes a voter that has long been dead. */
+  readonly isRepair?: boolean;
   /** Asked before each retry and each later step, because the group may have changed meanwhile. If false, the change is given up. */
   stillWanted?(change: GroupChange): boolean;
   /** Called when a leader has accepted the change, or the change turns out to be done already. */
@@ -21,6 +27,9 @@ export interface ChangeWatcher {
   ended(what: string, refused: RailkvError | undefined): void;
 }
 
+export const SILENT: ChangeWatcher = { begun: () => undefined, ended: () => undefined };
+
+const ADMINISTRATORS = 2;
 /** The timeout of one attempt. The leader continues the change after the attempt has timed out. */
 const ATTEMPT_MS = 5_000;
 const AGAIN_MS = 300;
@@ -37,6 +46,7 @@ const PASSING: ReadonlySet<string> = new Set([
   'REPLICA_DAMAGED',
   'SHUTTING_DOWN',
   'SERVER_BUSY',
+  'UNKNOWN',
 ]);
 
 interface Open {
@@ -51,13 +61,13 @@ export class Operator {
   readonly #open = new Set<Open>();
   /** The sequences of changes that remove a replica and have not ended yet. */
   readonly #removals = new Set<{ readonly group: number }>();
-  #client: Promise<RailkvClient> | undefined;
-  /** The nodes to which this administrator added or moved a replica, or tried to. */
-  readonly brought = new Set<string>();
-  done = 0;
-  refused = 0;
+  readonly #clients: Promise<RailkvClient>[] = [];
+  #turns = 0;
 
-  constructor(private readonly world: OperatorWorld) {}
+  constructor(
+    private readonly world: OperatorWorld,
+    readonly record: RequestRecord,
+  ) {}
 
   /** The unfinished changes, each with what it is waiting for. */
   get open(): readonly string[] {
@@ -76,7 +86,8 @@ export class Operator {
     try {
       for (const [step, change] of changes.entries()) {
         if (step > 0 && watcher.stillWanted?.(change) === false) return false;
-        if (!(await this.#one(group, change, watcher))) return false;
+        const leaves = watcher.leaves === true && step === changes.length - 1;
+        if (!(await this.#one(group, change, { ...watcher, leaves }))) return false;
       }
       return true;
     } finally {
@@ -84,59 +95,90 @@ export class Operator {
     }
   }
 
+  /** Sets the numbers of all groups, and returns false if they are refused. */
+  async setReplication(asked: Replication): Promise<boolean> {
+    const request = this.record.open(undefined, asked);
+    const { replicas, ackQuorum } = asked;
+    const result = await this.#insist(request.text, (client) =>
+      client.operations.setReplication({ replicas, ackQuorum, all: true }, { timeoutMs: ATTEMPT_MS }),
+    );
+    const accepted = !(result instanceof RailkvError);
+    this.record.close(request, accepted ? { done: true } : undefined);
+    return accepted;
+  }
+
   async #one(group: number, change: GroupChange, watcher: ChangeWatcher): Promise<boolean> {
     const what = `group ${group}: ${describeChange(change)}`;
-    const open: Open = { what, waits: 'nobody was asked yet' };
-    if (change.kind === 'addReplica') this.brought.add(change.node);
-    if (change.kind === 'moveReplica') this.brought.add(change.to);
-    this.#open.add(open);
+    const request = change.kind === 'split' ? undefined : this.record.open(group, change, watcher.isRepair);
     let begun = false;
     const begin = (): void => {
       if (!begun) watcher.begun(what);
       begun = true;
     };
-    for (;;) {
-      try {
-        this.#client ??= this.world.connect('operator');
-        const client = await this.#client;
-        await client.cluster.changeGroup(group, change, {
-          timeoutMs: ATTEMPT_MS,
-          onProgress: ({ doing }) => {
-            open.waits = doing;
-            begin();
-          },
-        });
+    const send = async (client: RailkvClient, open: Open): Promise<GroupChangeProgress> => {
+      const onProgress = ({ doing }: GroupChangeProgress): void => {
+        open.waits = doing;
         begin();
-        this.done += 1;
-        this.#open.delete(open);
-        watcher.ended(what, undefined);
-        return true;
-      } catch (error) {
-        if (!(error instanceof RailkvError)) throw error;
-        open.waits = `${error.reason}: ${error.message}`;
-        if (!PASSING.has(error.reason) || watcher.stillWanted?.(change) === false) {
-          this.refused += 1;
-          this.#open.delete(open);
-          watcher.ended(what, error);
-          return false;
-        }
+      };
+      const options = { timeoutMs: ATTEMPT_MS, onProgress };
+      if (watcher.leaves === true) {
+        const progress = await client.cluster.changeGroup(group, change, { ...options, wait: false });
+        // A change that is not recorded needs its caller until it is done.
+        if (progress.done || progress.request !== undefined) return progress;
       }
-      await new Promise<void>((resolve) => this.world.after(AGAIN_MS, resolve));
+      return await client.cluster.changeGroup(group, change, options);
+    };
+    const result = await this.#insist(what, send, () => watcher.stillWanted?.(change) !== false);
+    const isRefused = result instanceof RailkvError;
+    // A request that is given up after a temporary error may still be recorded, so it stays open.
+    if (request !== undefined && !(isRefused && PASSING.has(result.reason)))
+      this.record.close(request, isRefused ? undefined : result);
+    if (!isRefused) begin();
+    watcher.ended(what, isRefused ? result : undefined);
+    return !isRefused;
+  }
+
+  /** Lets the next administrator repeat a call until it succeeds, is refused or is not wanted any more. */
+  async #insist<Answer>(
+    what: string,
+    call: (client: RailkvClient, open: Open) => Promise<Answer>,
+    isWanted = (): boolean => true,
+  ): Promise<Answer | RailkvError> {
+    const open: Open = { what, waits: 'no node was asked yet' };
+    const turn = this.#turns % ADMINISTRATORS;
+    this.#turns += 1;
+    this.#open.add(open);
+    this.#clients[turn] ??= this.world.connect(`administrator-${turn + 1}`);
+    const client = await this.#clients[turn];
+    try {
+      for (;;) {
+        try {
+          return await call(client, open);
+        } catch (error) {
+          if (!(error instanceof RailkvError)) throw error;
+          open.waits = `${error.reason}: ${error.message}`;
+          if (!PASSING.has(error.reason) || !isWanted()) return error;
+        }
+        await new Promise<void>((resolve) => this.world.after(AGAIN_MS, resolve));
+      }
+    } finally {
+      this.#open.delete(open);
     }
   }
 }
 
 function describeChange(change: GroupChange): string {
   const d = 'ackQuorum' in change && change.ackQuorum !== undefined ? `, ack quorum ${change.ackQuorum}` : '';
+  const stated = 'voters' in change ? `, ${change.voters} voters wanted` : '';
   switch (change.kind) {
     case 'setAckQuorum':
       return `ack quorum ${change.ackQuorum}`;
     case 'transferLeader':
       return `${change.node} leads`;
     case 'addReplica':
-      return `a ${change.learner === true ? 'learner' : 'voter'} on ${change.node}${d}`;
+      return `a ${change.learner === true ? 'learner' : 'voter'} on ${change.node}${d}${stated}`;
     case 'removeReplica':
-      return `none on ${change.node}${d}`;
+      return `none on ${change.node}${d}${stated}`;
     case 'split':
       return `split at ${describeKey(change.key)}`;
     case 'moveReplica':

@@ -117,10 +117,10 @@ export class SimTransport implements PeerTransport {
     const end = network.reach(this.nodeId, node);
     if (end === undefined || !this.#greet(node, end)) return false;
     const swallowed = network.swallows(this.nodeId, node);
-    const messages = this.#messagesOf(frame, swallowed);
+    const messages = this.#messagesOf(frame, swallowed).filter(({ group }) => group !== network.mutedGroup);
     for (const { group, message } of messages) network.events?.sent(this.nodeId, node, group, message);
     const sent =
-      swallowed === undefined || !frame.messages
+      (swallowed === undefined && network.mutedGroup === undefined) || !frame.messages
         ? frame
         : { ...frame, messages: messages.map(({ wire }) => wire) };
     const bytes = pb.PeerFrame.encode(sent).finish();

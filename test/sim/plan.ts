@@ -56,12 +56,19 @@ export const FAULT_CLASSES = {
   silence: ['silence'],
   versions: ['upgrade'],
   forwarding: ['clientsCutFromLeader'],
+  requests: ['setReplication', 'withoutPlacement'],
+  steady: ['lowDisk', 'deadNode'],
 } as const;
 
 export type FaultClass = keyof typeof FAULT_CLASSES;
 export type FaultKind = (typeof FAULT_CLASSES)[FaultClass][number];
 
 export const FAULT_KINDS: readonly FaultKind[] = Object.values(FAULT_CLASSES).flat();
+
+/** The faults that run one by one, after all others have ended and the cluster has been checked. */
+export type LateFaultKind = 'lostQuorum' | (typeof FAULT_CLASSES.steady)[number];
+export const runsLate = (kind: FaultKind): kind is LateFaultKind =>
+  kind === 'lostQuorum' || isOf(kind, 'steady');
 
 export interface Fault {
   /** The number by which `--keep` selects this fault. */
@@ -125,9 +132,12 @@ const LASTS: Partial<Record<FaultKind, readonly [number, number]>> = {
   oldCopy: [500, 3_000],
   clockDrift: [5_000, 60_000],
   silence: [500, 20_000],
+  withoutPlacement: [8_000, 16_000], // A leader takes the direct path only after several election timeouts.
   clientsCutFromLeader: [4_000, 15_000], // A client forwards only after an attempt has timed out.
 };
 const LASTS_DEFAULT = [100, 8_000] as const;
+/** How long before the end of the fault phase a fault must begin, in order to have its effect. */
+const LEAD_MS: Partial<Record<FaultKind, number>> = { oldCopy: 3_500, withoutPlacement: 8_000 };
 
 /** The machines needed to change members if every group must always tolerate a lost disk. One machine must have no replica. */
 const SPARING_MACHINES = 4;
@@ -137,7 +147,9 @@ const CHANGEABLE_MACHINES = 2;
 const isOf = (kind: FaultKind, group: FaultClass): boolean =>
   (FAULT_CLASSES[group] as readonly FaultKind[]).includes(kind);
 
-const isMember = (kind: FaultKind): boolean => isOf(kind, 'members');
+const isMember = (kind: FaultKind): boolean => isOf(kind, 'members') || isOf(kind, 'requests');
+/** These kinds are drawn from a stream of their own, so that they change no other fault of a regression seed. */
+const isExtra = (kind: FaultKind): boolean => isOf(kind, 'requests') || isOf(kind, 'steady');
 
 /** The network faults that last for the whole fault phase. */
 const WEATHER: ReadonlySet<FaultKind> = new Set(FAULT_CLASSES.weather);
@@ -155,14 +167,19 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   const forFaults = random.fork();
   const drawnMs = random.between(3, 15) * 1_000;
   const durationMs = options.durationMs ?? drawnMs;
-  const kinds = options.kinds ?? drawKinds(forKinds);
+  const forExtras = new SeededRandom(seed ^ 0xad31);
+  const kinds = options.kinds ?? withExtras(forExtras, drawKinds(forKinds));
   const shape = drawShape(forShape, kinds.some(isMember));
   const possible = kinds.filter((kind) => canHappen(kind, shape, kinds));
   const members = possible.some(isMember);
   const disks = lossBudget(shape);
   const disksToLose = members ? Math.min(1, disks) : disks;
   const sparesDisks = possible.some(costsDisk);
-  const all = drawFaults(forFaults, withinBudget(random, possible, disksToLose), durationMs);
+  const usual = withinBudget(random, possible, disksToLose).filter((kind) => !isExtra(kind));
+  const all = [
+    ...drawFaults(forFaults, usual, durationMs),
+    ...possible.filter(isExtra).map((kind) => drawFault(forExtras, kind, durationMs)),
+  ].map((fault, id) => ({ id, ...fault }));
   const faults = options.keep === undefined ? all : all.filter(({ id }) => options.keep?.includes(id));
   const leastAckQuorum = members ? Math.min(shape.ackQuorum, sparesDisks ? 2 : 1) : shape.ackQuorum;
   // These draws have their own stream, so that they change no other part of a regression seed.
@@ -192,6 +209,8 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
 function canHappen(kind: FaultKind, shape: Shape, kinds: readonly FaultKind[]): boolean {
   const sparesDisks = lossBudget(shape) > 0;
   if (costsDisk(kind)) return sparesDisks;
+  if (kind === 'deadNode') return sparesDisks && !kinds.some(costsDisk) && !kinds.includes('lostQuorum');
+  if (kind === 'lowDisk') return shape.nodes > 1 && !kinds.some(costsDisk);
   if (kind === 'lostQuorum') return shape.replicas >= 3 && !kinds.some(costsDisk) && !kinds.some(isMember);
   if (isMember(kind)) {
     if (shape.nodes === 1) return false;
@@ -245,13 +264,35 @@ function drawStoreLimits(random: SeededRandom): Partial<StoreLimits> {
 function drawKinds(random: SeededRandom): FaultKind[] {
   const kinds: FaultKind[] = [];
   for (const kindsOfClass of Object.values(FAULT_CLASSES)) {
-    if (random.chance(0.5)) continue;
+    if (kindsOfClass.some(isExtra) || random.chance(0.5)) continue;
     for (const kind of kindsOfClass) if (random.chance(0.4)) kinds.push(kind);
   }
-  return kinds.length > 0 || random.chance(0.2) ? kinds : [random.pick(FAULT_KINDS)];
+  return kinds.length > 0 || random.chance(0.2)
+    ? kinds
+    : [random.pick(FAULT_KINDS.filter((kind) => !isExtra(kind)))];
 }
 
-function drawFaults(random: SeededRandom, kinds: readonly FaultKind[], durationMs: number): Fault[] {
+function withExtras(random: SeededRandom, kinds: readonly FaultKind[]): FaultKind[] {
+  const requests = kinds.some(isMember) ? FAULT_CLASSES.requests.filter(() => random.chance(0.35)) : [];
+  return [...kinds, ...requests, ...FAULT_CLASSES.steady.filter(() => random.chance(0.12))];
+}
+
+function drawFault(random: SeededRandom, kind: FaultKind, durationMs: number): Omit<Fault, 'id'> {
+  const [least, most] = LASTS[kind] ?? LASTS_DEFAULT;
+  const lastMs = durationMs - (LEAD_MS[kind] ?? 0);
+  return {
+    kind,
+    atMs: random.between(0, Math.max(0, lastMs)),
+    forMs: Math.round(least + (most - least) * random.next() ** 2),
+    dice: random.uint32(),
+  };
+}
+
+function drawFaults(
+  random: SeededRandom,
+  kinds: readonly FaultKind[],
+  durationMs: number,
+): Omit<Fault, 'id'>[] {
   const drawn: Omit<Fault, 'id'>[] = [];
   const dice = (): number => random.uint32();
   for (const kind of kinds)
@@ -262,13 +303,7 @@ function drawFaults(random: SeededRandom, kinds: readonly FaultKind[], durationM
     const struck = new Set<FaultKind>();
     for (let at = 0; at < count; at += 1) {
       const kind = random.pick(strikes);
-      const [least, most] = LASTS[kind] ?? LASTS_DEFAULT;
-      const fault = {
-        kind,
-        atMs: random.between(0, kind === 'oldCopy' ? Math.max(0, durationMs - 3_500) : durationMs),
-        forMs: Math.round(least + (most - least) * random.next() ** 2),
-        dice: dice(),
-      };
+      const fault = drawFault(random, kind, durationMs);
       if (ONCE.has(kind) && struck.has(kind)) continue;
       struck.add(kind);
       drawn.push(fault);
@@ -280,6 +315,5 @@ function drawFaults(random: SeededRandom, kinds: readonly FaultKind[], durationM
     const [atMs, forMs] = [random.between(thirdMs >> 1, thirdMs), random.between(1, thirdMs)];
     drawn.push({ kind: 'upgrade', atMs, forMs, dice: dice() });
   }
-  drawn.sort((a, b) => a.atMs - b.atMs || a.dice - b.dice);
-  return drawn.map((fault, id) => ({ id, ...fault }));
+  return drawn.sort((a, b) => a.atMs - b.atMs || a.dice - b.dice);
 }

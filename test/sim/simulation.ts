@@ -4,12 +4,12 @@
  */
 
 import type { RailkvClient } from '../../src/client/api.js';
-import { connectOver } from '../../src/client/connect.js';
 import { silentLogger } from '../../src/env/env.js';
+import { notAsRequested, weakened } from './as-requested.js';
 import { ChangedReplicas } from './changed-replicas.js';
 import { createCheckers } from './checkers/index.js';
-import { CLUSTER_NAME } from './client-transport.js';
 import { Cluster } from './cluster.js';
+import { connect } from './connect.js';
 import { apart, differing, hanging } from './convergence.js';
 import { Dialogue } from './dialogue.js';
 import { Disaster } from './disaster.js';
@@ -17,25 +17,31 @@ import { EventHash } from './event-hash.js';
 import { FAULTS } from './faults/index.js';
 import { OLD_VERSIONS, unmigrated } from './faults/versions.js';
 import { Figures } from './figures.js';
-import { weakened } from './full-strength.js';
 import { Keeper } from './keeper.js';
-import { isLate } from './late-command.js';
+import { checkGroupTimes } from './late-command.js';
 import { preferZones } from './leader-zones.js';
-import { machineIsMissing } from './machine-missing.js';
 import { Machines } from './machines.js';
 import { unsettled } from './machines-settled.js';
 import { afterLosses } from './members.js';
 import { CALM } from './network.js';
-import { Operator } from './operator.js';
-import { drawPlan, FAULT_CLASSES, type Fault, type FaultKind, type Plan, type PlanOptions } from './plan.js';
+import { Operator, SILENT } from './operator.js';
+import {
+  drawPlan,
+  FAULT_CLASSES,
+  type Fault,
+  type FaultKind,
+  type Plan,
+  type PlanOptions,
+  runsLate,
+} from './plan.js';
 import { RememberingRoutes } from './remembering-routes.js';
-import { RoamingTransport } from './roaming-transport.js';
+import { RequestRecord } from './request-record.js';
 import { SeededRandom } from './seeded-random.js';
 import { servedOtherwise } from './served-rows.js';
 import { PROMPT_DISK, ROOM_AGAIN_BYTES } from './sim-disk.js';
+import { deadNode, lowDisk } from './steady-faults.js';
 import { EPOCH_MS, NodeClock } from './virtual-clock.js';
 import { createWorkload } from './workload/index.js';
-import { runs } from './workload/timetable.js';
 import { type Checker, PropertyViolation, type SimEvent, type Workload, type World } from './world.js';
 
 export interface Failure {
@@ -59,8 +65,6 @@ export interface SimulationOptions extends PlanOptions {
 }
 
 const DIALOGUE_LINES = 120;
-/** The fraction of clients that are given only the cluster's DNS name, and no node addresses. */
-const ONLY_THE_NAME = 0.3;
 /** How long the fault phase may be extended so that each planned kind of fault is injected at least once. */
 const STRUCK_WITHIN_MS = 120_000;
 const BEGIN_AGAIN_MS = 250;
@@ -78,7 +82,6 @@ const CHANGED_WITHIN_MS = 120_000;
 const TOGETHER_WITHIN_MS = 60_000;
 const WHOLE_WITHIN_MS = 180_000;
 const SETTLED_WITHIN_MS = 60_000;
-const TIME_BACK_WITHIN_MS = 10_000;
 const CLOCK_FAULTS: readonly FaultKind[] = FAULT_CLASSES.clock;
 
 export async function simulate(seed: number, options: SimulationOptions = {}): Promise<Outcome> {
@@ -99,7 +102,8 @@ class Simulation implements World {
   readonly #workload: Workload;
   readonly #clients: RailkvClient[] = [];
   readonly #routes: RememberingRoutes[] = [];
-  readonly #operator = new Operator(this);
+  readonly #record: RequestRecord;
+  readonly #operator: Operator;
   readonly #machines: Machines;
   #violation: PropertyViolation | undefined;
   #over = false;
@@ -129,9 +133,11 @@ class Simulation implements World {
     this.#keeper = new Keeper(this.cluster, this.#random.fork(), plan.disksToLose, (property, message) =>
       this.#note(property, message),
     );
-    this.#machines = new Machines(this.cluster, this.#keeper, this);
+    this.#record = new RequestRecord(this.cluster, plan.shape, plan.startsOld);
+    this.#operator = new Operator(this, this.#record);
+    this.#machines = new Machines(this.cluster, this.#keeper, this, this.#record);
     const checkers = options.checkers ?? (() => createCheckers(excuses));
-    this.#checkers = checkers();
+    this.#checkers = [...checkers(), this.#record];
     this.#stepping = this.#checkers.filter(({ step }) => step !== undefined);
     this.#seeing = this.#checkers.filter(({ see }) => see !== undefined);
   }
@@ -179,32 +185,11 @@ class Simulation implements World {
   }
 
   async connect(caller: string): Promise<RailkvClient> {
-    const { cluster } = this;
-    const clock = this.clock();
-    const random = this.random();
-    const env = { clock, random: this.random(), log: silentLogger };
-    // Every client gets the DNS name, because all machines that it knows may be gone before it refreshes its addresses.
-    const addresses = random.chance(ONLY_THE_NAME) ? [] : cluster.nodes.map(({ address }) => address);
-    const seeds = [...addresses, CLUSTER_NAME];
     const routes = new RememberingRoutes();
-    for (;;) {
-      try {
-        const client = await connectOver(
-          new RoamingTransport(cluster, this.random()),
-          env,
-          {
-            seeds,
-            caller,
-          },
-          routes,
-        );
-        this.#routes.push(routes);
-        this.#clients.push(client);
-        return client;
-      } catch {
-        await new Promise<void>((resolve) => this.after(500, resolve));
-      }
-    }
+    const client = await connect(this, this.cluster, caller, routes);
+    this.#routes.push(routes);
+    this.#clients.push(client);
+    return client;
   }
 
   emit(event: SimEvent): void {
@@ -305,7 +290,8 @@ class Simulation implements World {
     const salesBefore = this.#workload.sales;
     await this.#until(() => false, CALM_WORK_MS);
     this.#mendLosses();
-    if (this.plan.faults.some(({ kind }) => CLOCK_FAULTS.includes(kind))) await this.#askTheTime();
+    if (this.plan.faults.some(({ kind }) => CLOCK_FAULTS.includes(kind)))
+      await checkGroupTimes(this, this.cluster);
     await this.#until(() => this.#workload.sales > salesBefore, SALE_WITHIN_MS);
     this.#workload.wind();
     await this.#eventually('Liveness', ANSWERED_WITHIN_MS, () =>
@@ -323,8 +309,13 @@ class Simulation implements World {
       // A change that was still in progress when the lost machines were replaced may have raised a group's number of replicas.
       if (!this.#failed() && this.#machines.missing > 0)
         await this.cluster.finish(this.#machines.replaceDead(this.random()));
-      await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(this.cluster));
+      await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(this.cluster, this.#record));
     }
+    await this.#eventually('RequestsAreKept', WHOLE_WITHIN_MS, () => {
+      const wrong = notAsRequested(this.cluster, this.#record);
+      if (wrong !== undefined) this.#addWhereMissing();
+      return wrong ?? hanging(this.cluster);
+    });
     await this.#eventually('MigrationEnds', CHANGED_WITHIN_MS, () => unmigrated(this.cluster));
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(this.cluster));
     await this.#eventually('MachinesSettle', SETTLED_WITHIN_MS, () =>
@@ -338,9 +329,11 @@ class Simulation implements World {
     for (const checker of this.#checkers) await checker.finish?.();
     if (this.#failed()) return;
     this.#checkNotVacuous(this.#workload.sales - salesBefore);
+    await this.#steadyFaults();
+    if (this.#failed()) return;
     if (this.plan.faults.some(({ kind }) => kind === 'lostQuorum')) await this.#loseQuorum();
     for (const client of this.#clients) await client.close();
-    if (this.#disaster === undefined && !this.#failed())
+    if (this.#disaster === undefined && this.#figures.byKind.deadNode === undefined && !this.#failed())
       await preferZones(this.cluster, this.random(), (withinMs, missing) =>
         this.#eventually('LeadersInPreferredZone', withinMs, missing),
       );
@@ -356,23 +349,9 @@ class Simulation implements World {
     await this.#eventually('PaidIsKept', COMES_ABOUT_WITHIN_MS, () => this.#workload.unsettled);
   }
 
-  /** Checks, once all clocks are correct again, that no group rejects a fresh command as expired. */
-  async #askTheTime(): Promise<void> {
-    const { cluster } = this;
-    const client = await cluster.finish(this.connect('timekeeper'));
-    const endMs = this.nowMs + TIME_BACK_WITHIN_MS;
-    for (const run of runs()) {
-      for (let late = true; late && !this.#failed(); ) {
-        late = await cluster.finish(isLate(client, run));
-        if (late && this.nowMs >= endMs)
-          this.fail('GroupTimeComesBack', `${run.train} ${run.date}: a command is late that was just sent`);
-      }
-    }
-  }
-
   /** Adds a machine if a replica has no node to go to, as the placement driver advises. Machines are added one at a time. */
   #addWhereMissing(): void {
-    if (this.#machines.open.length > 0 || !machineIsMissing(this.cluster, this.#operator.brought)) return;
+    if (this.#machines.open.length > 0 || this.#machines.missing <= 0) return;
     this.#machines
       .join(this.random())
       .catch((error: unknown) => this.#note('MachinesAreLetIn', String(error)));
@@ -380,7 +359,27 @@ class Simulation implements World {
 
   #mendLosses(): void {
     for (const { group, change } of afterLosses(this.cluster))
-      void this.#operator.carryOut(group, [change], { begun() {}, ended() {} });
+      void this.#operator.carryOut(group, [change], SILENT);
+  }
+
+  async #steadyFaults(): Promise<void> {
+    for (const { kind, dice } of this.plan.faults) {
+      if ((kind !== 'lowDisk' && kind !== 'deadNode') || this.#failed()) continue;
+      await { lowDisk, deadNode }[kind]({
+        cluster: this.cluster,
+        machines: this.#machines,
+        operator: this.#operator,
+        random: new SeededRandom(dice),
+        tell: (detail) => this.#tell(kind, detail),
+        eventually: (property, withinMs, missing) => this.#eventually(property, withinMs, missing),
+      });
+    }
+    await this.#eventually('RequestsAreKept', SETTLED_WITHIN_MS, () => this.#record.forgotten());
+  }
+
+  #tell(kind: FaultKind, detail: string): void {
+    this.#figures.struck(kind);
+    this.emit({ kind: 'fault', what: kind, detail, excuses: [] });
   }
 
   async #loseQuorum(): Promise<void> {
@@ -388,14 +387,13 @@ class Simulation implements World {
     cluster.time.afterEvent = undefined;
     const random = this.random();
     this.#disaster = new Disaster(this, cluster, this.#keeper, this.#machines, random);
-    const tell = (detail: string): void => {
-      this.#figures.struck('lostQuorum');
-      this.emit({ kind: 'fault', what: 'lostQuorum', detail, excuses: [] });
-    };
-    await this.#disaster.run(tell, () => this.#mendLosses());
+    await this.#disaster.run(
+      (detail) => this.#tell('lostQuorum', detail),
+      () => this.#mendLosses(),
+    );
     await this.#eventually('ChangesEnd', CHANGED_WITHIN_MS, () => this.#operator.open[0]);
     await cluster.finish(this.#machines.replaceDead(random));
-    await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(cluster));
+    await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(cluster, this.#record));
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(cluster));
     const difference = this.#failed() ? undefined : differing(cluster);
     if (difference !== undefined) this.fail('SameState', difference);
@@ -407,7 +405,7 @@ class Simulation implements World {
    */
   #begin(fault: Fault, random = new SeededRandom(fault.dice)): void {
     const { kind, forMs } = fault;
-    if (this.calm || kind === 'lostQuorum') return;
+    if (this.calm || runsLate(kind)) return;
     const { cluster } = this;
     const label = `${kind} #${fault.id}`;
     const undo = FAULTS[kind]({
@@ -455,12 +453,9 @@ class Simulation implements World {
     this.#keeper.startAll();
   }
 
-  /**
-   * Returns the planned kinds of fault that were not injected yet. `lostQuorum` is left out, because it runs later and has its
-   * own check.
-   */
+  /** Returns the planned kinds of fault that were not injected yet, except those that run late. */
   #unstruck(): FaultKind[] {
-    const drawn = new Set(this.plan.faults.map(({ kind }) => kind).filter((kind) => kind !== 'lostQuorum'));
+    const drawn = new Set(this.plan.faults.map(({ kind }) => kind).filter((kind) => !runsLate(kind)));
     return [...drawn].filter((kind) => this.#figures.byKind[kind] === undefined);
   }
 

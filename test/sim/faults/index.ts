@@ -1,5 +1,5 @@
 /** Lists by name every kind of fault that can overlap with others. */
-import type { FaultKind } from '../plan.js';
+import type { FaultKind, LateFaultKind } from '../plan.js';
 import * as clients from './clients.js';
 import * as clocks from './clocks.js';
 import * as disks from './disks.js';
@@ -11,12 +11,13 @@ import * as memory from './memory.js';
 import * as partitions from './partitions.js';
 import * as placement from './placement.js';
 import * as processes from './processes.js';
+import * as requests from './requests.js';
 import * as splits from './splits.js';
 import { upgrade } from './versions.js';
 import * as weather from './weather.js';
 
-/** `lostQuorum` is not listed, because it runs after all other faults have ended. See `disaster.ts`. */
-export const FAULTS: Readonly<Record<Exclude<FaultKind, 'lostQuorum'>, Begin>> = {
+/** The faults of `disaster.ts` and `steady-faults.ts` are not listed, because they run after all other faults have ended. */
+export const FAULTS: Readonly<Record<Exclude<FaultKind, LateFaultKind>, Begin>> = {
   ...weather,
   ...partitions,
   ...links,
@@ -25,6 +26,7 @@ export const FAULTS: Readonly<Record<Exclude<FaultKind, 'lostQuorum'>, Begin>> =
   ...disks,
   ...clients,
   ...members,
+  ...requests,
   ...memory,
   ...splits,
   ...placement,

@@ -4,9 +4,12 @@
  */
 import type { GroupChange } from '../../../src/client/routing/cluster-types.js';
 import { type Carriers, ChangeDrawer } from '../members.js';
+import { SILENT } from '../operator.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO } from './fault.js';
 
 const DRAW_AGAIN_MS = 400;
+/** The fraction of changes whose administrator does not wait for the end. */
+const LEAVES = 0.35;
 
 type Draw = (drawer: ChangeDrawer, now: Carriers) => GroupChange[] | undefined;
 
@@ -43,6 +46,7 @@ export function attempt(
   if (context.sparesDisks && operator.overlapsRemoval(group, changes)) return false;
   let struck = false;
   const watcher = {
+    leaves: context.random.chance(LEAVES),
     stillWanted: (change: GroupChange) => drawerOf(context).sparesEnough(group, change),
     begun: (what: string) => {
       if (!struck) {
@@ -52,7 +56,7 @@ export function attempt(
       struck = true;
     },
     ended: (what: string, refused: Error | undefined) =>
-      context.prepared(`${what}: ${refused === undefined ? 'done' : `refused: ${refused.message}`}`),
+      context.prepared(`${what}: ${refused === undefined ? 'acknowledged' : `refused: ${refused.message}`}`),
   };
   void operator.carryOut(group, changes, watcher).then(() => {
     if (!struck) again();
@@ -97,8 +101,6 @@ export const twoChanges: Begin = (context) => {
 
 const ASK_AGAIN_MS = 200;
 
-const SILENT = { begun: () => undefined, ended: () => undefined };
-
 /** A leader is cut off from all other nodes, and is then asked to remove them from its group. */
 export const island: Begin = (context) => {
   const { cluster, random } = context;
@@ -118,6 +120,9 @@ export const island: Begin = (context) => {
     network.cutOneWay(other, leader.id);
   }
   context.tell(`${leader.id} leads group ${now.group}, alone, and is told to remove all others`);
+  // The outcomes of these requests are never learned, so they stay open in the record.
+  for (const node of now.voters.filter((id) => id !== leader.id))
+    context.operator.record.open(now.group, { kind: 'removeReplica', node, ackQuorum: 1 });
   let over = false;
   const ask = (): void => {
     if (over || context.keeper.over || leader.life !== life || !leader.up || leader.paused) return;

@@ -69,10 +69,12 @@ export const drain: Begin = (context) => {
   const staying = context.cluster.nodes.filter(({ leaving }) => !leaving);
   if (staying.length === 0) return undefined;
   const { id: nodeId } = context.random.pick(staying);
-  context.tell(`${nodeId} for ${context.forMs} ms`);
+  // Without `allowOutage`, a drain that would stop sales is refused, and the undrain then changes nothing.
+  const allowOutage = context.random.chance(0.7);
+  context.tell(`${nodeId} for ${context.forMs} ms${allowOutage ? '' : ', unless sales would stop'}`);
   forAWhile(
     context,
-    (operations) => operations.drainNode(OPERATOR, { nodeId }, FOREVER_MS),
+    (operations) => operations.drainNode(OPERATOR, { nodeId, allowOutage }, FOREVER_MS),
     (operations) => operations.undrainNode(OPERATOR, { nodeId }, FOREVER_MS),
   );
   return NOTHING_TO_UNDO;
