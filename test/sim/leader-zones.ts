@@ -5,6 +5,7 @@
 import type { Cluster } from './cluster.js';
 import { hanging } from './convergence.js';
 import { ask } from './operators.js';
+import type { RequestRecord } from './request-record.js';
 import type { SeededRandom } from './seeded-random.js';
 
 const SHARE_OF_SEEDS = 0.3;
@@ -17,6 +18,7 @@ type Eventually = (withinMs: number, missing: () => string | undefined) => Promi
 
 export async function preferZones(
   cluster: Cluster,
+  record: RequestRecord,
   random: SeededRandom,
   eventually: Eventually,
 ): Promise<void> {
@@ -46,6 +48,8 @@ export async function preferZones(
     if (view === undefined) return 'group 0 has no leader';
     for (const placed of view.groups()) {
       const { node } = view.groupsForLine(line).includes(placed) ? ofLine : ofCluster;
+      // No replica is moved into the zone for an hour after an administrator has chosen the group's replicas or its leader.
+      if (record.hasChoice(placed.group) && !placed.replicas.some((each) => each.node === node)) continue;
       const leader = cluster.leaderOf(placed.group)?.id ?? 'no node';
       if (leader !== node) return `${leader} leads group ${placed.group}, which prefers the zone of ${node}`;
     }

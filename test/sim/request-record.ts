@@ -168,6 +168,11 @@ export class RequestRecord implements Checker {
     });
   }
 
+  /** Whether an administrator has tried to choose a replica or the leader of the group. */
+  hasChoice(group: number): boolean {
+    return this.#entries(group).some(({ request }) => !request.asked.kind.startsWith('set'));
+  }
+
   /** The numbers of voters that the group may end with. Group 0 may also end with fewer, in a cluster that is too small. */
   voters(group: number): number[] {
     const { nodes, withoutPlacement, replicas } = this.shape;

@@ -44,6 +44,20 @@ describe('a simulated cluster', () => {
     PATIENCE_MS,
   );
 
+  it.each<FaultKind[]>([
+    ['twoChanges', 'addLearner', 'setReplication', 'withoutPlacement'],
+    ['lowDisk', 'deadNode'],
+  ])(
+    'keeps every request, and bounds repairs and elections, under %s and %s',
+    async (...kinds) => {
+      const options = { ...ALONE, kinds, durationMs: kinds.includes('withoutPlacement') ? 8_000 : 1_000 };
+      const outcome = await simulate(first, options);
+      expect(complaint(outcome, options)).toBeUndefined();
+      expect(Object.keys(outcome.figures.byKind)).toEqual(expect.arrayContaining(kinds.slice(-2)));
+    },
+    PATIENCE_MS,
+  );
+
   it(
     'settles linked orders and serves waiters in order under splits, crashes and evictions',
     async () => {

@@ -334,7 +334,7 @@ class Simulation implements World {
     if (this.plan.faults.some(({ kind }) => kind === 'lostQuorum')) await this.#loseQuorum();
     for (const client of this.#clients) await client.close();
     if (this.#disaster === undefined && this.#figures.byKind.deadNode === undefined && !this.#failed())
-      await preferZones(this.cluster, this.random(), (withinMs, missing) =>
+      await preferZones(this.cluster, this.#record, this.random(), (withinMs, missing) =>
         this.#eventually('LeadersInPreferredZone', withinMs, missing),
       );
   }
