@@ -4,8 +4,10 @@ import { describeStep, stepFromWire } from '../proto/operator-steps.js';
 import { OPERATOR_KINDS, OPERATOR_RESULTS } from '../proto/placement-names.js';
 
 export const kindOf = ({ kind }: PlacementOperator): string => OPERATOR_KINDS[kind ?? 0] ?? `kind ${kind}`;
-export const resultOf = ({ result }: PlacementOperator): string =>
+export const resultOf = ({ result }: Pick<PlacementOperator, 'result'>): string =>
   OPERATOR_RESULTS[result ?? 0] ?? `result ${result}`;
+/** Returns a result in the words of the text output. JSON keeps the name `replaced`. */
+export const describeResult = (result: string): string => (result === 'replaced' ? 'superseded' : result);
 export const isRunning = (operator: PlacementOperator): boolean => resultOf(operator) === 'running';
 export const isOfNode = (operator: PlacementOperator): boolean => (operator.nodeId ?? '') !== '';
 

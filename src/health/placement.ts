@@ -5,6 +5,7 @@
  */
 import { type NodeInfo, type PlacementOperator, type RailkvClient, RailkvError } from '../client/index.js';
 import { NODE_TIMEOUT_MS } from './cluster-view.js';
+import { type Replication, replicationOf } from './replication.js';
 
 export interface PlacementStatus {
   /** The placement driver's view of each node, by node id. */
@@ -21,6 +22,8 @@ export interface PlacementStatus {
   readonly running: readonly PlacementOperator[];
   /** True if more operators are in progress than `operators` says, because counting stops at OPERATORS_COUNTED. */
   readonly more: boolean;
+  /** Absent if the placement driver runs a version before 0.5. */
+  readonly replication?: Replication | undefined;
 }
 
 export interface PlacementUnavailable {
@@ -55,6 +58,7 @@ export async function askPlacement(
       operators: running.operators.length,
       running: running.operators,
       more: running.more,
+      replication: replicationOf(listed),
     };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;

@@ -18,6 +18,7 @@ import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
 import { outboxProblems } from './outbox.js';
 import type { Problem } from './problem.js';
+import { type Replication, replicationNotes, stalledProblems } from './replication.js';
 import { isTimetableNote, type SalesView, salesProblems } from './sales.js';
 
 /**
@@ -32,6 +33,8 @@ const RELOAD_SHARE_MAX = 0.2;
 const NOTES: readonly string[] = [
   'versions-differ',
   'leaders-outside-zone',
+  'single-replica',
+  'learner-unexplained',
   'nothing-on-sale',
   'window-short',
   'run-suspended',
@@ -50,10 +53,12 @@ const NOTES: readonly string[] = [
  */
 export const needsAttention = ({ kind }: { readonly kind: string }): boolean => !NOTES.includes(kind);
 
-export const problemsOf = (view: SalesView): Problem[] => [
+export const problemsOf = (view: SalesView, replication?: Replication): Problem[] => [
   ...nodeProblems(view),
+  ...stalledProblems(view, replication),
   ...salesProblems(view),
   ...outboxProblems(view),
+  ...replicationNotes(view, replication),
 ];
 
 /**
@@ -234,7 +239,7 @@ function lowDisk({ node, status }: NodeView): Problem[] {
     {
       kind: 'low-disk',
       subject: node.nodeId,
-      message: `${node.nodeId} is low on disk space and is transferring its leaderships`,
+      message: `${node.nodeId} is low on disk space: it gets no new replicas, and transfers its leaderships if a better node can take them`,
       next: `free some space on the disk of ${status.dataDirectory}`,
     },
   ];

@@ -33,7 +33,7 @@ export async function askStatus(
 }
 
 export function statusOf(view: SalesView, placement: PlacementStatus | PlacementUnavailable): ClusterStatus {
-  const problems = problemsOf(view).map((problem) => ({
+  const problems = problemsOf(view, ifAvailable(placement)?.replication).map((problem) => ({
     ...problem,
     next: nextOfLeaving(problem, ifAvailable(placement)) ?? problem.next,
   }));

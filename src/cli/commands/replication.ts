@@ -1,12 +1,19 @@
 /** `railkv replication [show|set]`: shows and changes the number of replicas and the ack quorum of new groups, or of all groups. */
 import type { Command } from 'commander';
-import type { RailkvClient, VoteCounts } from '../../client/index.js';
+import type { OperationsApi, RailkvClient, VoteCounts } from '../../client/index.js';
 import { verdictOf } from '../../health/operators.js';
+import {
+  groupsIn,
+  type Replication,
+  type ReplicationShape,
+  replicationOf,
+} from '../../health/replication.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import { placementReplicasFor } from '../../proto/placement-size.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
+import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import { confirmWorse } from '../confirm.js';
 import type { Invocation, Result } from '../invocation.js';
@@ -18,22 +25,6 @@ import { watch } from './operator/follow.js';
 
 interface SetValues extends ChangeValues {
   readonly all?: true;
-}
-
-/** The groups that have the same actual and wanted numbers. */
-interface Shape {
-  readonly now: VoteCounts;
-  readonly wanted: VoteCounts;
-  readonly count: number;
-  /** The first few ids. */
-  readonly groups: readonly number[];
-}
-
-export interface Replication {
-  readonly defaults: VoteCounts;
-  readonly shapes: readonly Shape[];
-  readonly stalled: readonly { readonly group: number; readonly text: string }[];
-  readonly maintenance: boolean;
 }
 
 const NOTES = `Safe to repeat. Join the nodes first, because every replica of a group needs a node of its own.
@@ -69,28 +60,20 @@ export function addReplication(parent: Command, cli: Cli): void {
 }
 
 /** @throws CommandFailed VERSION_TOO_OLD if the leader of group 0 does not report the replication. */
-export async function readReplication(client: RailkvClient, call: Invocation['call']): Promise<Replication> {
-  const { replication, settings } = await client.operations.nodes(call);
-  if (!replication)
+async function readReplication(client: RailkvClient, call: Invocation['call']) {
+  const listed = await client.operations.nodes(call);
+  const replication = replicationOf(listed);
+  if (replication === undefined)
     throw new CommandFailed('VERSION_TOO_OLD', 'the leader of group 0 runs a version before 0.5', {
       next: 'upgrade every node; until then, railkv group list shows the actual numbers',
     });
-  return {
-    defaults: { voters: replication.defaultReplicas ?? 0, ackQuorum: replication.defaultAckQuorum ?? 0 },
-    shapes: (replication.shapes ?? []).map((shape) => ({
-      now: { voters: shape.voters ?? 0, ackQuorum: shape.ackQuorum ?? 0 },
-      wanted: { voters: shape.wantedVoters ?? 0, ackQuorum: shape.wantedAckQuorum ?? 0 },
-      count: shape.count ?? 0,
-      groups: shape.groups ?? [],
-    })),
-    stalled: (replication.stalled ?? []).map(({ group, text }) => ({ group: group ?? 0, text: text ?? '' })),
-    maintenance: settings?.maintenance?.on === true,
-  };
+  // The placement driver brings a group to its numbers by repairs, which maintenance mode may allow.
+  const { on, repairs } = listed.settings?.maintenance ?? {};
+  return { ...replication, isPaused: on === true && repairs !== true };
 }
 
 const same = (a: VoteCounts, b: VoteCounts): boolean => a.voters === b.voters && a.ackQuorum === b.ackQuorum;
-const isPlacement = ({ groups }: Shape): boolean => groups[0] === PLACEMENT_GROUP;
-const countOf = (shapes: readonly Shape[]): number => shapes.reduce((sum, { count }) => sum + count, 0);
+const isPlacement = ({ groups }: ReplicationShape): boolean => groups[0] === PLACEMENT_GROUP;
 const votesJson = (votes: VoteCounts) => ({ ...votes, ...survivalOf(votes) });
 const numbers = ({ voters, ackQuorum }: VoteCounts): string =>
   `${plural(voters, 'replica')} and ack quorum ${ackQuorum}`;
@@ -150,7 +133,7 @@ async function setReplication(invocation: Invocation, replicas: string, values: 
     human: `${human}\n`,
     ...(!all &&
       others.length > 0 && {
-        aside: `existing groups keep their numbers, which differ in ${plural(countOf(others), 'group')}\n`,
+        aside: `existing groups keep their numbers, which differ in ${plural(groupsIn(others), 'group')}\n`,
         next: `to change them too: railkv replication set ${target.voters} --ack-quorum ${target.ackQuorum} --all`,
       }),
     ...(next !== undefined && { next }),
@@ -180,7 +163,7 @@ async function setReplication(invocation: Invocation, replicas: string, values: 
   const done = invocation.colours.green('done');
   if (!all) return present(`${done} ${state}`, true);
   if (!values.wait) {
-    const waits = before.maintenance ? ' once maintenance mode is off' : '';
+    const waits = before.isPaused ? ' once maintenance mode is off' : '';
     return present(`recorded: every group gets ${numbers(target)}${waits}`, false, 'railkv replication');
   }
   await waitForAll(invocation, target);
@@ -200,7 +183,7 @@ function statedAckQuorumOf(text: string): number {
 }
 
 /** It compares with the target as well as the wanted numbers, because the placement driver learns those just after the write. */
-const unfinished = ({ shapes }: Replication, target: VoteCounts): Shape[] =>
+const unfinished = ({ shapes }: Replication, target: VoteCounts): ReplicationShape[] =>
   shapes.filter(
     (shape) =>
       !same(shape.now, shape.wanted) ||
@@ -208,6 +191,28 @@ const unfinished = ({ shapes }: Replication, target: VoteCounts): Shape[] =>
         ? shape.now.voters < placementReplicasFor(target.voters)
         : !same(shape.now, target)),
   );
+
+/** Returns what keeps a group from its next step, or '' if it is making progress. */
+function waitOf({
+  operator,
+  checkers,
+  group,
+  wantedReplicas,
+}: Awaited<ReturnType<OperationsApi['explainGroup']>>): string {
+  if (operator) return operator.waitsFor ?? '';
+  const voters = (group?.replicas ?? []).filter(({ learner }) => learner !== true).length;
+  const word = checkers.find(
+    ({ checker }) => checker === (voters === wantedReplicas ? 'ack-quorum' : 'repair'),
+  );
+  const isAckQuorumOpen =
+    word?.checker === 'ack-quorum' &&
+    group?.group !== PLACEMENT_GROUP &&
+    group?.intent?.wanted?.ackQuorum !== group?.ackQuorum;
+  const verdict = verdictOf(word?.verdict);
+  return verdict === 'waits' || verdict === 'blocked' || (verdict === 'fine' && isAckQuorumOpen)
+    ? (word?.text ?? '')
+    : '';
+}
 
 /** A stall that is reported this soon after the write may still refer to the earlier numbers. */
 const STALL_GRACE_MS = 2_000;
@@ -228,9 +233,9 @@ async function waitForAll(invocation: Invocation, target: VoteCounts): Promise<v
     async look(client, call) {
       const seen = await readReplication(client, call);
       const open = unfinished(seen, target);
-      const total = countOf(seen.shapes);
+      const total = groupsIn(seen.shapes);
       if (open.length === 0) return { total, left: 0, first: 0, waits: '' };
-      if (seen.maintenance)
+      if (seen.isPaused)
         throw blocked('no replica moves in maintenance mode', 'end it with railkv maintenance off');
       const mayInclude = (group: number): boolean =>
         open.some(({ groups, count }) => groups.includes(group) || count > groups.length);
@@ -245,9 +250,13 @@ async function waitForAll(invocation: Invocation, target: VoteCounts): Promise<v
           next: 'see the wanted numbers: railkv replication',
         });
       const first = open[0]?.groups[0] ?? 0;
-      const { checkers } = await client.operations.explainGroup(first, call);
-      const waits = checkers.find(({ verdict }) => verdictOf(verdict) === 'waits')?.text ?? '';
-      return { total, left: countOf(open), first, waits };
+      const waits = waitOf(await client.operations.explainGroup(first, call));
+      const [away] = seen.unavailable;
+      const remedy =
+        waits && away
+          ? `; start ${away}, or if its disk is lost: railkv node decommission ${shellWord(away)} --lost`
+          : '';
+      return { total, left: groupsIn(open), first, waits: `${waits}${remedy}` };
     },
     ended: ({ left }) => left === 0,
     say: ({ total, left, first, waits }) =>

@@ -67,7 +67,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
     'start or undrain the other nodes first (railkv status), or accept the outage with --allow-outage',
   NODE_STATE_CONFLICT: "check the node's state: railkv node show NODE",
   NOT_ENOUGH_NODES:
-    'add a machine: railkv serve --join HOST:PORT --data DIR --peer HOST:PORT --client HOST:PORT; for a restart, railkv node drain NODE is enough',
+    'add a machine: railkv serve --join HOST:PORT --data DIR --peer HOST:PORT --client HOST:PORT; if you only want to restart a node, railkv node drain NODE is enough',
   VERSION_TOO_OLD: 'finish the upgrade: railkv status names the nodes that run an older version',
   OPERATOR_NOT_FOUND: 'list the operators: railkv operator list, railkv operator history',
   // --- refusals of the state machine ---

@@ -54,6 +54,7 @@ export function nodeJson(picture: NodeInfo): { readonly [name: string]: Json } {
     nodeId: node?.nodeId ?? '',
     state: stateOf(node),
     health: healthOf(node),
+    lost: node?.lost ?? false,
     labels: Object.fromEntries(labelsOf(node)),
     clientAddress: node?.clientAddress ?? '',
     peerAddress: node?.peerAddress ?? '',

@@ -36,6 +36,7 @@ interface Fault {
   readonly group?: (group: number, replica: 1 | 2 | 3) => Partial<GroupStatus> | undefined;
   readonly without?: (group: number, replica: 1 | 2 | 3) => boolean;
   readonly node?: Partial<NodeStatus>;
+  readonly replication?: object;
 }
 
 function apisOf(fault: Fault): FakeApis {
@@ -50,6 +51,10 @@ function apisOf(fault: Fault): FakeApis {
           .map((group) => status(group, replica, fault.group?.(group, replica)));
         return Promise.resolve(sampleNode(node, groups, fault.node));
       },
+    },
+    operations: {
+      nodes: () => Promise.resolve({ nodes: [], replication: fault.replication } as never),
+      operators: () => Promise.resolve({ operators: [], more: false } as never),
     },
     tickets: {
       ...sampleTimetable(),
@@ -160,6 +165,12 @@ describe('doctor', () => {
     expect(await found({ group: late })).toEqual(['holds-expired group 2']);
     const due = (id: number) => (id === 2 ? { nextDeadlineMs: now - 1_000 } : undefined);
     expect(await found({ group: due })).toEqual([]);
+  });
+
+  it('finds a stalled repair', async () => {
+    expect(await found({ replication: { stalled: [{ group: 2, text: 'add a node' }] } })).toEqual([
+      'group-stalled group 2',
+    ]);
   });
 
   it('includes the problems of status: disk space, versions and clocks', async () => {

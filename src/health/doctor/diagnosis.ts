@@ -1,6 +1,7 @@
 /** Lists the checks of `railkv doctor`, most important first, and runs them. */
 import { outboxProblems } from '../outbox.js';
 import { nodeProblems } from '../problems.js';
+import { stalledProblems } from '../replication.js';
 import { isTimetableNote, salesProblems } from '../sales.js';
 import type { Examination } from './examination.js';
 import type { Finding } from './finding.js';
@@ -31,7 +32,10 @@ const CHECKS: readonly Check[] = [
   {
     claim: 'replicas are where they belong, and the same at the same index',
     title: 'replicas are on the right nodes, and identical at the same log index',
-    run: checkReplicas,
+    run: (examination) => [
+      ...checkReplicas(examination),
+      ...stalledProblems(examination.view, examination.replication),
+    ],
   },
   { claim: 'holds ended at their deadlines', title: 'holds expired at their deadlines', run: checkHolds },
   {

@@ -1,6 +1,8 @@
 /** Collects the input of `railkv doctor`: the view that `status` shows, the placement group's routes, and the lines. */
 import type { RailkvClient, Route } from '../../client/index.js';
 import { viewCluster } from '../cluster-view.js';
+import { askPlacement, ifAvailable } from '../placement.js';
+import type { Replication } from '../replication.js';
 import { type SalesView, viewSales } from '../sales.js';
 import { withUnseen } from '../unseen-groups.js';
 
@@ -10,6 +12,8 @@ export interface Examination {
   readonly routes: readonly Route[];
   /** The ids of all registered railway lines. */
   readonly lines: readonly string[];
+  /** Absent if the placement driver does not report it. */
+  readonly replication?: Replication | undefined;
 }
 
 /** @throws RailkvError if the list of nodes and groups cannot be read. */
@@ -21,6 +25,14 @@ export async function examine(
   // which is normal and is not reported as a problem.
   const routes = await client.cluster.routes(undefined, call);
   const lines = await client.tickets.lines(call);
-  const view = await viewSales(client, withUnseen(await viewCluster(client, call), routes), call);
-  return { view, routes, lines: lines.map(({ line }) => line) };
+  const [view, placement] = await Promise.all([
+    viewCluster(client, call).then((taken) => viewSales(client, withUnseen(taken, routes), call)),
+    askPlacement(client, call),
+  ]);
+  return {
+    view,
+    routes,
+    lines: lines.map(({ line }) => line),
+    replication: ifAvailable(placement)?.replication,
+  };
 }

@@ -31,7 +31,7 @@ export function differencesOf(
         where,
         file: String(file),
         cluster: String(real),
-        next: `write ${real} into the file, because the setting applies only to a new cluster; to change an existing group: railkv group --help`,
+        next: `write ${real} into the file, which only bootstraps a cluster; or change the default for new groups: railkv replication set ${config.cluster.replicas} --ack-quorum ${config.cluster.ackQuorum}; add --all for the existing groups`,
       });
   };
   compareNumber('cluster.replicas', config.cluster.replicas, cluster.defaultReplicas);

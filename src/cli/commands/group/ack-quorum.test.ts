@@ -26,6 +26,9 @@ class Cluster {
   readonly groups = new Map<number, Held>();
   readonly changed: number[] = [];
   away = new Set<number>();
+  defaultAckQuorum = 1;
+  /** Why the default cannot be set. */
+  failure: RailkvError | undefined;
   underWay = 0;
   mostAtOnce = 0;
 
@@ -36,6 +39,15 @@ class Cluster {
 
   get apis(): FakeApis {
     return {
+      operations: {
+        nodes: () =>
+          Promise.resolve({ nodes: [], replication: { defaultAckQuorum: this.defaultAckQuorum } } as never),
+        setReplication: ({ ackQuorum = 0 }, options) => {
+          if (this.failure) return Promise.reject(this.failure);
+          if (options?.dryRun !== true) this.defaultAckQuorum = ackQuorum;
+          return Promise.resolve({} as never);
+        },
+      },
       cluster: {
         routes: (query) =>
           Promise.resolve(
@@ -153,6 +165,29 @@ describe('railkv group set-ack-quorum for many groups', () => {
     expect((await cluster.run('1', '--all', '--yes')).code).toBe(EXIT.ok);
     expect(cluster.ackQuorums()).toEqual([2, 1, 1, 1, 1, 1]);
   });
+
+  it('sets the default with --all only, even if no group changes, and never lowers it with --only-raise', async () => {
+    const cluster = new Cluster([[3, 3, 2]]);
+    await cluster.run('2', '--groups', '1,2');
+    await cluster.run('2', '--all', '--dry-run');
+    await cluster.run('3', '--all');
+    expect(cluster.defaultAckQuorum).toBe(1);
+    expect((await cluster.run('2', '--all')).code).toBe(EXIT.ok);
+    await cluster.run('1', '--all', '--only-raise');
+    expect(cluster.defaultAckQuorum).toBe(2);
+  });
+
+  it.each(['VERSION_TOO_OLD', 'NO_LEADER', 'ACK_QUORUM_INVALID'] as const)(
+    'changes the groups if setting the default fails with %s',
+    async (reason) => {
+      const cluster = new Cluster([[3, 3, 1]]);
+      cluster.failure = new RailkvError(reason, 'no');
+      const ran = await cluster.run('2', '--all', '--yes');
+      expect(ran.code).toBe(EXIT.ok);
+      expect(ran.stderr).toContain('note: the default for new groups');
+      expect(cluster.ackQuorums()).toEqual([1, 2, 2]);
+    },
+  );
 
   it('only prints the planned changes in a dry run', async () => {
     const cluster = new Cluster([

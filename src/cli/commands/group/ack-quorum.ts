@@ -21,6 +21,7 @@ import type { Invocation, Result } from '../../invocation.js';
 import { type ErrorReport, errorReportOf } from '../../output/errors.js';
 import { startProgress } from '../../output/progress.js';
 import { ackQuorumOf, type ChangeValues, runChange } from './change.js';
+import { setDefaultAckQuorum } from './default-ack-quorum.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 
 export interface AckQuorumValues extends ChangeValues {
@@ -100,13 +101,15 @@ async function changeMany(
   let changed = 0;
   let begun = 0;
   const startedMs = invocation.terminal.now();
+  if (values.dryRun !== true && values.yes !== true)
+    await confirmWorse(
+      invocation,
+      worseOf(plans),
+      '; --dry-run shows the full effect; --only-raise never lowers a quorum',
+    );
+  // The default goes first, so that a group that is created while the others change gets the new number.
+  const byDefault = values.all && (await setDefaultAckQuorum(invocation, ackQuorum, values));
   if (values.dryRun !== true && plans.length > 0) {
-    if (values.yes !== true)
-      await confirmWorse(
-        invocation,
-        worseOf(plans),
-        '; --dry-run shows the full effect; --only-raise never lowers a quorum',
-      );
     await each(
       invocation,
       'changing',
@@ -136,6 +139,7 @@ async function changeMany(
       : `${refused.size === 0 ? colours.green('done') : colours.red('not all done')}: ${plural(changed, 'group')} changed${begun > 0 ? `, ${begun} continuing in the background` : ''}, ${same} had it already${higher > 0 ? `, ${higher} with a higher one left alone` : ''}, ${refused.size} refused (${seconds} s)\n`;
   return {
     human: `${renderRefused(refused, invocation)}${summary}`,
+    ...(byDefault && { aside: `${byDefault.text}\n` }),
     ...(refused.size > 0 && {
       next: 'fix the causes and repeat the command; groups that were already changed are skipped',
     }),
@@ -145,6 +149,7 @@ async function changeMany(
       dryRun: values.dryRun === true,
       changed,
       begun,
+      ...(byDefault && { default: { ...byDefault } }),
       alreadySo: same,
       leftHigher: higher,
       wouldChange: values.dryRun === true ? plans.map(({ route }) => route.group) : [],

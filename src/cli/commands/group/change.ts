@@ -9,6 +9,7 @@ import { confirmWorse } from '../../confirm.js';
 import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
+import { describeWanted, effectiveVotes } from './intent.js';
 import { leaderOf } from './route-format.js';
 
 export interface ChangeValues {
@@ -16,6 +17,7 @@ export interface ChangeValues {
   readonly yes?: true;
   readonly dryRun?: true;
   readonly ackQuorum?: string;
+  readonly voters?: string;
 }
 
 export function changeOptions(
@@ -67,12 +69,18 @@ export async function runChange(
   if (plan.done) return present(group, plan, `nothing to do: ${done}\n`, false);
   const votes = change.kind !== 'transferLeader' && change.kind !== 'split';
   if (votes) invocation.note(`now:   ${describeVotes(plan.now)}\nafter: ${describeVotes(plan.after)}\n`);
+  const wanted = plan.request && effectiveVotes(group, plan.request.wanted);
+  if (votes && wanted)
+    invocation.note(`wanted: ${describeWanted(wanted)}${KINDS[plan.request?.kind ?? 'other']}\n`);
   if (values.dryRun === true) return present(group, plan, `would begin: ${plan.doing || done}\n`, false);
   const worse = losses(plan.now, plan.after);
+  // With --voters, the placement driver continues from the result of this change to the stated number.
+  if (values.voters !== undefined && wanted)
+    worse.push(...losses(plan.now, wanted).filter((loss) => !worse.includes(loss)));
   if (change.kind === 'removeReplica') worse.push(`the replica on ${change.node} is deleted`);
   if (values.yes !== true) await confirmWorse(invocation, worse, '; --dry-run shows the full effect');
   const startedMs = invocation.terminal.now();
-  const last = await client.cluster.changeGroup(group, change, {
+  const last = await client.cluster.changeGroup(group, asShown(change, plan), {
     ...options,
     wait: values.wait,
     onProgress: ({ doing }) => {
@@ -83,12 +91,44 @@ export async function runChange(
     return present(
       group,
       last,
-      `started: ${last.doing}\n`,
+      `started: ${last.doing}${recordOf(last)}\n`,
       true,
       `railkv group show ${group}; repeat this command to wait for completion`,
     );
   const seconds = ((invocation.terminal.now() - startedMs) / 1_000).toFixed(1);
-  return present(group, last, `${invocation.colours.green('done')} ${done} (${seconds} s)\n`, true);
+  return present(
+    group,
+    last,
+    `${invocation.colours.green('done')} ${done} (${seconds} s)${recordOf(last)}\n`,
+    true,
+  );
+}
+
+const KINDS = {
+  repair: ' (a repair, which keeps the wanted number of voters)',
+  resize: ' (a resize, which changes the wanted number of voters)',
+  other: '',
+} as const;
+
+/**
+ * States the wanted number that the dry run has shown. A voter that fails or returns in between would otherwise turn a confirmed
+ * repair into a resize, or the reverse.
+ */
+function asShown(change: GroupChange, { request }: GroupChangeProgress): GroupChange {
+  const countsVoters =
+    change.kind === 'removeReplica' || (change.kind === 'addReplica' && change.learner !== true);
+  return countsVoters && request ? { ...change, voters: request.wanted.voters } : change;
+}
+
+function recordOf({ request }: GroupChangeProgress): string {
+  if (request === undefined) return '';
+  const { kind, direct, operatorId } = request;
+  const where = direct
+    ? "in the group's own log, because group 0 had no leader"
+    : operatorId
+      ? `with operator ${operatorId}`
+      : '';
+  return where && `; recorded ${kind === 'other' ? '' : `as a ${kind} `}${where}`;
 }
 
 function present(
@@ -98,7 +138,7 @@ function present(
   changed: boolean,
   next?: string,
 ): Result {
-  const { route } = progress;
+  const { route, request } = progress;
   return {
     human,
     ...(next !== undefined && { next }),
@@ -109,6 +149,14 @@ function present(
       doing: progress.doing,
       now: { ...progress.now, ...survivalOf(progress.now) },
       after: { ...progress.after, ...survivalOf(progress.after) },
+      request: request
+        ? {
+            kind: request.kind,
+            wanted: { ...effectiveVotes(group, request.wanted) },
+            operator: request.operatorId || null,
+            direct: request.direct,
+          }
+        : null,
       epoch: { ...route.epoch },
       leader: leaderOf(route) ?? null,
       replicas: route.replicas.map((replica) => ({ ...replica })),

@@ -5,6 +5,7 @@ import { boundaryKey } from '../../../proto/boundary.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { lineKey, plainKey, prefixEnd, trainKey } from '../../../proto/keys.js';
 import { FakeTerminal, runWith } from '../../testing/fakes.js';
+import { sampleCluster, sampleGroup, sampleNode } from '../../testing/samples.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
 
 const ROUTE = {
@@ -55,6 +56,76 @@ describe('the fault tolerance of a group', () => {
       'with any voter down no leader can be elected',
     ]);
     expect(describeVotes({ voters: 3, ackQuorum: 2 })).toContain('sells with 1 down');
+  });
+});
+
+describe('the wanted number of voters', () => {
+  const request = {
+    kind: 'repair',
+    wanted: { voters: 3, ackQuorum: 2 },
+    operatorId: 9,
+    direct: false,
+  } as const;
+  const run = async (plan: Partial<GroupChangeProgress>, line: string) => {
+    const { asked, changeGroup } = cluster(plan);
+    const ran = await runWith(['group', ...line.split(' ')], { cluster: { changeGroup } });
+    return { ...ran, stated: asked.map(({ change }) => ('voters' in change ? change.voters : undefined)) };
+  };
+
+  it('is recorded as the dry run has shown it, except for a learner and in an older cluster', async () => {
+    const ran = await run({ request }, 'remove-replica 2 --node n2 --yes');
+    expect(ran.stated).toEqual([undefined, 3]);
+    expect(ran.stdout).toContain('recorded as a repair with operator 9');
+    expect((await run({ request }, 'add-replica 2 --node n4 --learner')).stated).toEqual([
+      undefined,
+      undefined,
+    ]);
+    expect((await run({}, 'add-replica 2 --node n4')).stated).toEqual([undefined, undefined]);
+  });
+
+  it('can be stated, and needs a confirmation if it lowers the fault tolerance', async () => {
+    const ran = await run({ request }, 'add-replica 2 --node n4 --voters 3 -o json');
+    expect(ran.stated).toEqual([3, 3]);
+    expect(JSON.parse(ran.stdout)).toMatchObject({ request: { kind: 'repair', operator: 9, direct: false } });
+    const fewer = { request: { ...request, wanted: { voters: 2, ackQuorum: 2 } } };
+    expect((await run(fewer, 'add-replica 2 --node n4 --voters 2')).stderr).toContain('CONFIRMATION_NEEDED');
+    expect((await run({}, 'add-replica 2 --node n4 --voters 0')).code).toBe(EXIT.usage);
+  });
+});
+
+describe('railkv group show', () => {
+  const intent = {
+    wanted: { voters: 5, ackQuorum: 3, learners: ['n4'] },
+    pinnedUntilMs: sampleNode('n1', []).wallClockMs + 60_000,
+    requests: [{ text: 'move the replica on n1 to n4', caller: 'ann', result: 3, message: 'bob was later' }],
+  };
+  const show = (placementLeader: number, explainGroup: () => Promise<unknown>) =>
+    runWith(['group', 'show', '2'], {
+      cluster: {
+        describe: () => Promise.resolve(sampleCluster),
+        nodeStatus: (node) => {
+          const replica = Number(node.slice(1)) as 1 | 2 | 3;
+          return Promise.resolve(
+            sampleNode(node, [sampleGroup(0, replica, placementLeader), sampleGroup(2, replica, 1)]),
+          );
+        },
+      },
+      operations: { explainGroup: explainGroup as never },
+    });
+
+  it('prints the wanted state, the pin and the requests', async () => {
+    const { stdout } = await show(1, () => Promise.resolve({ wantedReplicas: 5, group: { intent } }));
+    expect(stdout).toContain('5 voters, ack quorum 3, a learner on n4');
+    expect(stdout).toContain('not rebalanced until');
+    expect(stdout).toMatch(/ann +- +superseded +move the replica on n1 to n4: bob was later/);
+  });
+
+  it('works in an older cluster, and does not ask group 0 while it has no leader', async () => {
+    const older = await show(1, () => Promise.resolve({ wantedReplicas: 3, group: { ackQuorum: 2 } }));
+    expect(older.stdout).toMatch(/wanted +3 voters, ack quorum 2\n/);
+    const leaderless = await show(0, () => Promise.reject(new Error('group 0 must not be asked')));
+    expect(leaderless.code).toBe(EXIT.ok);
+    expect(leaderless.stdout).toMatch(/wanted +unknown/);
   });
 });
 

@@ -4,7 +4,7 @@ import { type Cli, examples } from '../../cli.js';
 import { groupNumber } from '../../group-number.js';
 import { clusterOptions } from '../../options.js';
 import { type AckQuorumValues, setAckQuorum } from './ack-quorum.js';
-import { ackQuorumOf, type ChangeValues, changeOptions, runChange } from './change.js';
+import { ackQuorumOf, type ChangeValues, changeOptions, runChange, votersCountOf } from './change.js';
 import { listGroups, locateKey, showGroup } from './show.js';
 import { addSplit } from './split.js';
 import { explainGroup } from './why.js';
@@ -32,7 +32,9 @@ function addReadCommands(parent: Command, cli: Cli): void {
     .action(() => cli.run(list, 'reads', listGroups));
   const show = parent
     .command('show')
-    .description("Show one group's voters, ack quorum, fault tolerance and replicas.")
+    .description(
+      "Show one group's actual and wanted voters and ack quorum, its replicas, and the latest requests.",
+    )
     .argument(...GROUP);
   clusterOptions(show)
     .addHelpText('after', examples(['railkv group show 2']))
@@ -65,7 +67,7 @@ function addReadCommands(parent: Command, cli: Cli): void {
 const FOR_MANY = `With --all, --line or --groups, give only the count. --all includes the groups of plain keys, but not group 0, which always
 uses a majority of its replicas. The command first shows the combined effect and asks for confirmation once. Groups that already
 have this ack quorum are skipped. A group that refuses is listed with a next step and does not block the others. The exit code
-is then 1, or 4 if all refusals are temporary.`;
+is then 1, or 4 if all refusals are temporary. --all also sets the ack quorum of new groups (see railkv replication).`;
 
 function addSetAckQuorum(parent: Command, cli: Cli): void {
   const command = parent
@@ -75,7 +77,7 @@ function addSetAckQuorum(parent: Command, cli: Cli): void {
     )
     .usage('[options] <group> <count>\n       railkv group set-ack-quorum [options] <count> --all')
     .argument('<number...>', 'a group and its count, from 1 to the number of voters; or the count alone')
-    .option('--all', 'every group but the placement driver (group 0)')
+    .option('--all', 'every group but the placement driver (group 0), and the default for new groups')
     .option('--line <line,...>', 'all groups of these lines')
     .option('--groups <group,...>', 'these groups')
     .option('--only-raise', 'with --all, --line or --groups: skip groups that have a higher ack quorum');
@@ -119,6 +121,17 @@ const ACK_QUORUM = ['--ack-quorum <count>', 'the new ack quorum (default: unchan
 const withAckQuorum = ({ ackQuorum }: ChangeValues): { readonly ackQuorum?: number } =>
   ackQuorum === undefined ? {} : { ackQuorum: ackQuorumOf(ackQuorum) };
 
+const VOTERS = [
+  '--voters <count>',
+  'the number of voters to maintain from then on (default: unchanged for a repair, otherwise the resulting number)',
+] as const;
+const REPAIR_OR_RESIZE = `Removing an unreachable voter, or adding one beside it, is a repair and keeps the wanted number of voters. So is a change that
+brings the group closer to that number. Any other change of the number of voters is a resize, which sets it.
+${SAFE}`;
+
+const withVoters = ({ voters }: ChangeValues): { readonly voters?: number } =>
+  voters === undefined ? {} : { voters: votersCountOf(voters) };
+
 function addAddReplica(parent: Command, cli: Cli): void {
   const command = parent
     .command('add-replica')
@@ -126,14 +139,21 @@ function addAddReplica(parent: Command, cli: Cli): void {
     .argument(...GROUP)
     .requiredOption('--node <node>', 'a node that has no replica of the group')
     .option('--learner', 'keep it as a learner, which never votes')
+    .option(...VOTERS)
     .option(...ACK_QUORUM);
   clusterOptions(changeOptions(command))
-    .addHelpText('after', examples(['railkv group add-replica 2 --node n4'], SAFE))
+    .addHelpText('after', examples(['railkv group add-replica 2 --node n4'], REPAIR_OR_RESIZE))
     .action((group: string, values: ChangeValues & { readonly node: string; readonly learner?: true }) =>
       cli.run(command, 'changes', (invocation) => {
         const { node } = values;
         const learner = values.learner === true;
-        const change = { kind: 'addReplica', node, learner, ...withAckQuorum(values) } as const;
+        const change = {
+          kind: 'addReplica',
+          node,
+          learner,
+          ...withAckQuorum(values),
+          ...withVoters(values),
+        } as const;
         const done = `${node} hosts a replica of group ${group}`;
         return runChange(invocation, groupNumber(group), change, values, done);
       }),
@@ -146,13 +166,28 @@ function addRemoveReplica(parent: Command, cli: Cli): void {
     .description('Remove a replica from the group. Its node then deletes the data.')
     .argument(...GROUP)
     .requiredOption('--node <node>', 'the node whose replica is removed; it may be down')
+    .option(...VOTERS)
     .option(...ACK_QUORUM);
   clusterOptions(changeOptions(command))
-    .addHelpText('after', examples(['railkv group remove-replica 2 --node n1 --ack-quorum 2'], SAFE))
+    .addHelpText(
+      'after',
+      examples(
+        [
+          'railkv group remove-replica 2 --node n1 --ack-quorum 2',
+          'railkv group remove-replica 2 --node n1 --voters 3',
+        ],
+        REPAIR_OR_RESIZE,
+      ),
+    )
     .action((group: string, values: ChangeValues & { readonly node: string }) =>
       cli.run(command, 'changes', (invocation) => {
         const { node } = values;
-        const change = { kind: 'removeReplica', node, ...withAckQuorum(values) } as const;
+        const change = {
+          kind: 'removeReplica',
+          node,
+          ...withAckQuorum(values),
+          ...withVoters(values),
+        } as const;
         const done = `${node} hosts no replica of group ${group}`;
         return runChange(invocation, groupNumber(group), change, values, done);
       }),

@@ -11,6 +11,7 @@ import { unknownGroup } from '../../group-number.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { renderFacts, renderTable, right } from '../../output/table.js';
 import { describeVotes, survivalOf } from './fault-tolerance.js';
+import { askIntent, intentFacts, renderRequests } from './intent.js';
 import { leaderOf, nodesOf, votersOf } from './route-format.js';
 
 const routeJson = (route: Route) => ({
@@ -49,7 +50,8 @@ export async function listGroups(invocation: Invocation): Promise<Result> {
 
 export async function showGroup(invocation: Invocation, group: number): Promise<Result> {
   const client = await invocation.client();
-  const { groups, nodes } = await viewCluster(client, invocation.call);
+  const cluster = await viewCluster(client, invocation.call);
+  const { groups, nodes } = cluster;
   const view = groups.find((each) => each.group === group);
   if (view === undefined) {
     if (nodes.every(({ status }) => status !== undefined)) throw unknownGroup(group);
@@ -57,6 +59,7 @@ export async function showGroup(invocation: Invocation, group: number): Promise<
       next: 'check which nodes are down: railkv status; and list the groups: railkv group list',
     });
   }
+  const intent = await askIntent(client, cluster, group, invocation);
   const shown = view.leader ?? view.replicas[0];
   const configuration = shown?.status.configuration;
   const votes = {
@@ -69,6 +72,7 @@ export async function showGroup(invocation: Invocation, group: number): Promise<
     ['holds', view.holds],
     ['leader', view.leader?.nodeId ?? colours.red('none')],
     ['votes', describeVotes(votes)],
+    ...intentFacts(intent),
     [
       'epoch',
       `${shown?.status.epoch.confVersion ?? 0} (members), ${shown?.status.epoch.rangeVersion ?? 0} (range)`,
@@ -77,7 +81,7 @@ export async function showGroup(invocation: Invocation, group: number): Promise<
   if (joint)
     facts.push(['change', 'in progress (joint configuration): both the old and the new voters must agree']);
   return {
-    human: `group ${colours.bold(String(group))}\n${renderFacts(facts, invocation.colours, invocation.terminal.columns)}\n${copies(view, invocation)}`,
+    human: `group ${colours.bold(String(group))}\n${renderFacts(facts, invocation.colours, invocation.terminal.columns)}\n${copies(view, invocation)}${intent ? renderRequests(intent, invocation) : ''}`,
     json: {
       group,
       holds: view.holds,
@@ -92,6 +96,7 @@ export async function showGroup(invocation: Invocation, group: number): Promise<
       },
       replicas: view.replicas.map(replicaJson),
       members: [...view.members],
+      ...(intent ?? { wanted: null, pinnedUntil: null, requests: null }),
     },
   };
 }

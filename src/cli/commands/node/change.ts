@@ -3,8 +3,10 @@
  * if the change cannot be undone, and then shows the progress until the change is complete.
  */
 import { type NodeChangeOptions, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
+import { labelsOf, stateOf } from '../../../health/node-state.js';
+import { isRunning } from '../../../health/operators.js';
 import type { NodeState } from '../../../proto/placement-names.js';
+import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
@@ -24,6 +26,8 @@ export interface ChangeValues {
   readonly reason?: string;
   /** For a decommission: the node's disk is permanently lost. */
   readonly lost?: true;
+  /** For a drain: proceed even if stopping the node would stop sales. */
+  readonly allowOutage?: true;
 }
 
 /** Describes the node after each change. */
@@ -49,9 +53,9 @@ export async function changeNode(
   values: ChangeValues,
 ): Promise<Result> {
   const client = await invocation.client();
-  const lost = values.lost === true && { lost: true };
+  const flags = { ...(values.lost && { lost: true }), ...(values.allowOutage && { allowOutage: true }) };
   const ask = (options: NodeChangeOptions) =>
-    client.operations[verb](id, { ...invocation.call, ...lost, ...options });
+    client.operations[verb](id, { ...invocation.call, ...flags, ...options });
   let plan: Answer;
   try {
     plan = await ask({ dryRun: true });
@@ -61,13 +65,13 @@ export async function changeNode(
       return present(id, { state: 'removed', changed: false, human: `nothing to do: ${id} was removed\n` });
     throw error;
   }
-  // --lost may be added to a decommission in progress. That counts as a new change unless the node is already marked as down.
-  const already =
-    stateOf(plan.node) === STATE[verb] && (values.lost !== true || healthOf(plan.node) === 'down');
+  // --lost may be added to a decommission in progress. That counts as a new change unless the node was already declared lost.
+  const already = stateOf(plan.node) === STATE[verb] && (values.lost !== true || plan.node?.lost === true);
   const running = plan.operatorId;
+  if (!already || outageOf(plan) !== '') await say(invocation, verb, id, plan);
+  refuseOutage(plan, values, already ? `${id} is drained, but must not be stopped` : 'nothing was changed');
   if (already && running === 0)
-    return present(id, { ...of(plan), human: `nothing to do: ${DONE[verb](id)}\n` });
-  if (!already) await say(invocation, verb, id, plan);
+    return present(id, { ...of(plan), human: `nothing to do: ${describeDone(verb, id, plan)}\n` });
   if (values.dryRun === true)
     return present(id, {
       ...of(plan),
@@ -83,6 +87,12 @@ export async function changeNode(
   const startedMs = invocation.terminal.now();
   const begun = already ? plan : await ask({ ...(values.reason !== undefined && { reason: values.reason }) });
   const operator = begun.operatorId;
+  // Another node may fail while the leaderships move, so the effect of a stop is computed again.
+  const checkDrain = async (call: NodeChangeOptions): Promise<Answer> => {
+    const seen = await ask({ ...call, dryRun: true });
+    refuseOutage(seen, values, `${id} is draining, but must not be stopped`);
+    return seen;
+  };
   if (operator !== 0) {
     const again = `railkv operator show ${operator} --wait`;
     const waiting = values.lost === true ? (plan.arithmetic?.groups ?? []).filter(hasNoPlace).length : 0;
@@ -101,11 +111,16 @@ export async function changeNode(
     invocation.note(
       `${already ? 'already in progress' : 'started'}: operator ${operator}; it continues if this command is interrupted (${again})\n`,
     );
-    requireDone(
-      await follow(invocation, operator, again),
-      `check the node: railkv node show ${shellWord(id)}; then repeat this command`,
-    );
+    const isStuck = async (call: NodeChangeOptions): Promise<boolean> => {
+      const seen = await checkDrain(call);
+      const { leaders, blocked } = seen.arithmetic ?? {};
+      return outageOf(seen) !== '' && (leaders ?? 0) > 0 && leaders === blocked;
+    };
+    const ended = await follow(invocation, operator, again, verb === 'drain' ? isStuck : undefined);
+    if (!isRunning(ended))
+      requireDone(ended, `check the node: railkv node show ${shellWord(id)}; then repeat this command`);
   }
+  const last = verb === 'drain' ? await checkDrain({}) : begun;
   const seconds = ((invocation.terminal.now() - startedMs) / 1_000).toFixed(1);
   const took = operator === 0 ? '' : ` (${seconds} s)`;
   const next = NEXT[verb]?.(id);
@@ -113,9 +128,27 @@ export async function changeNode(
     ...of(begun),
     state: verb === 'decommission' ? 'removed' : STATE[verb],
     changed: !already,
-    human: `${invocation.colours.green('done')} ${DONE[verb](id)}${took}\n`,
+    outage: outageOf(last),
+    human: `${invocation.colours.green('done')} ${describeDone(verb, id, last)}${took}\n`,
     ...(next !== undefined && { next }),
   });
+}
+
+const outageOf = ({ arithmetic }: Answer): string => arithmetic?.outage ?? '';
+
+/** @throws CommandFailed WOULD_STOP_SALES */
+function refuseOutage(answer: Answer, { allowOutage }: ChangeValues, state: string): void {
+  if (outageOf(answer) !== '' && allowOutage !== true)
+    throw new CommandFailed('WOULD_STOP_SALES', `${outageOf(answer)}: ${state}`);
+}
+
+function describeDone(verb: Verb, id: string, answer: Answer): string {
+  const { groups, leaders } = answer.arithmetic ?? {};
+  if (verb !== 'drain' || (groups ?? []).every(({ goesOn }) => goesOn === true)) return DONE[verb](id);
+  const leads = leaders
+    ? `still leads ${plural(leaders, 'group')} that no other node can lead`
+    : 'leads no groups';
+  return `${id} gets no new replicas and ${leads}; ${outageOf(answer) || 'some of its groups cannot sell while it is stopped'}`;
 }
 
 const hasNoPlace = (sum: GroupImpact): boolean => !goesSomewhere(sum);
@@ -149,6 +182,7 @@ interface Outcome {
   readonly changed: boolean;
   readonly operator?: number;
   readonly sums?: readonly GroupImpact[];
+  readonly outage?: string;
   readonly human: string;
   readonly next?: string;
 }
@@ -158,6 +192,7 @@ const of = (answer: Answer) => ({
   changed: answer.changed,
   operator: answer.operatorId,
   sums: answer.arithmetic?.groups ?? [],
+  outage: outageOf(answer),
 });
 
 /** Prints what the change means for the node's groups. */
@@ -243,6 +278,7 @@ function present(node: string, outcome: Outcome): Result {
     changed: outcome.changed,
     operator: outcome.operator || null,
     groups: (outcome.sums ?? []).map(impactJson),
+    outage: outcome.outage || null,
   };
   return { human: outcome.human, ...(outcome.next !== undefined && { next: outcome.next }), json };
 }

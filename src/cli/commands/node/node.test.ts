@@ -75,7 +75,49 @@ describe('railkv node', () => {
     expect(ran.stderr).toContain('they tolerate 0 more failures');
     expect(ran.stderr).toContain('2 left');
     expect(ran.stdout).toContain('done n2 leads no groups');
-    expect(asked).toEqual([true, false]);
+    expect(asked.filter((dryRun) => !dryRun)).toHaveLength(1);
+  });
+
+  const outage = 'stopping n2 would stop group 2, because n3 is unavailable';
+  const STOPPING = { outage, leaders: 1, blocked: 1, groups: [{ ...ARITHMETIC.groups[0], goesOn: false }] };
+
+  it.each([
+    [0, []],
+    [0, ['--dry-run']],
+    [1, []],
+  ])('refuses a drain that would stop sales, in state %i with %j', async (state, flags) => {
+    const drain: OperationsApi['drain'] = (_node, options) => {
+      expect(options?.dryRun).toBe(true);
+      return answer({ node: { nodeId: 'n2', state }, arithmetic: STOPPING });
+    };
+    const ran = await runWith(['node', 'drain', 'n2', ...flags], { operations: { drain } });
+    expect(ran).toMatchObject({ code: EXIT.refused, stdout: '' });
+    expect(ran.stderr).toContain('at least one of them cannot sell');
+    expect(ran.stderr).toContain('WOULD_STOP_SALES');
+  });
+
+  it.each([0, 1])('does not approve the stop if a node dies during the drain (result %i)', async (result) => {
+    let isRecorded = false;
+    const drain: OperationsApi['drain'] = (_node, options) => {
+      isRecorded ||= options?.dryRun !== true;
+      return answer(isRecorded ? { operatorId: 7, arithmetic: STOPPING } : { arithmetic: ARITHMETIC });
+    };
+    const operations = { ...changing('drain', () => ({ result })).operations, drain };
+    const ran = await runWith(['node', 'drain', 'n2'], { operations });
+    expect(ran).toMatchObject({ code: EXIT.refused, stdout: '' });
+    expect(ran.stderr).toContain('n2 is draining, but must not be stopped');
+  });
+
+  it('drains with --allow-outage, without waiting for leaderships that cannot move', async () => {
+    const drain: OperationsApi['drain'] = (_node, options) => {
+      expect(options?.allowOutage).toBe(true);
+      return answer({ operatorId: options?.dryRun ? 0 : 7, arithmetic: STOPPING });
+    };
+    const operations = { ...changing('drain', () => ({ result: 0 })).operations, drain };
+    const ran = await runWith(['node', 'drain', 'n2', '--allow-outage'], { operations });
+    expect(ran.code).toBe(EXIT.ok);
+    expect(ran.stdout).toContain(`still leads 1 group that no other node can lead; ${outage}`);
+    expect(ran.stdout).not.toContain('can be stopped');
   });
 
   it('starts nothing in a dry run, and prints the operator with --no-wait', async () => {

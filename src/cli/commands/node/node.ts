@@ -74,6 +74,11 @@ function addChange(parent: Command, cli: Cli, verb: Verb, description: string): 
         'print the operator id and return immediately; the placement driver continues in the background',
       )
       .option('--reason <text>', 'a note that is stored with the operator');
+  if (verb === 'drain')
+    command.option(
+      '--allow-outage',
+      'drain the node even if stopping it would stop the sales of some groups',
+    );
   if (verb === 'decommission')
     command
       .option(

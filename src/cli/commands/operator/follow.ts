@@ -3,7 +3,14 @@
  * errors are retried, and every error names the command that resumes watching.
  */
 import { type PlacementOperator, type RailkvClient, RailkvError } from '../../../client/index.js';
-import { describeProgress, isOfNode, isRunning, resultOf, subjectOf } from '../../../health/operators.js';
+import {
+  describeProgress,
+  describeResult,
+  isOfNode,
+  isRunning,
+  resultOf,
+  subjectOf,
+} from '../../../health/operators.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import type { Invocation } from '../../invocation.js';
@@ -78,23 +85,31 @@ interface Seen {
   readonly operator: PlacementOperator;
   /** If `operator` drains or decommissions a node: the per-group operations that move leaders or replicas off that node. */
   readonly parts: readonly PlacementOperator[];
+  readonly stuck?: true;
 }
 
 /**
  * Waits until the operator `id` (a multi-step change run by the placement driver) finishes, and returns its final state.
  * @param again The command that resumes watching.
+ * @param isStuck Called at every poll. If it returns true, the wait ends although the operator is still running.
  */
-export async function follow(invocation: Invocation, id: number, again: string): Promise<PlacementOperator> {
+export async function follow(
+  invocation: Invocation,
+  id: number,
+  again: string,
+  isStuck?: (call: { readonly timeoutMs: number }) => Promise<boolean>,
+): Promise<PlacementOperator> {
   const { operator } = await watch<Seen>(invocation, {
     what: `operator ${id}`,
     again,
     async look(client, call) {
       const operator = await client.operations.operator(id, call);
       if (!isOfNode(operator) || !isRunning(operator)) return { operator, parts: [] };
+      if (await isStuck?.(call)) return { operator, parts: [], stuck: true };
       const { operators } = await client.operations.operators({ node: operator.nodeId ?? '' }, call);
       return { operator, parts: operators.filter((each) => each.operatorId !== id) };
     },
-    ended: ({ operator }) => !isRunning(operator),
+    ended: ({ operator, stuck }) => stuck === true || !isRunning(operator),
     say: ({ operator, parts }) =>
       [describeProgress(operator), ...waiting(operator), ...saysOf(parts)].join('; '),
   });
@@ -116,7 +131,7 @@ export function requireDone(operator: PlacementOperator, next: string): void {
   if (result === 'done') return;
   throw new CommandFailed(
     `OPERATOR_${result.replace('-', '_').toUpperCase()}`,
-    `operator ${operator.operatorId ?? 0} of ${subjectOf(operator)} did not complete (${result})${operator.message ? `: ${operator.message}` : ''}`,
+    `operator ${operator.operatorId ?? 0} of ${subjectOf(operator)} did not complete (${describeResult(result)})${operator.message ? `: ${operator.message}` : ''}`,
     { next },
   );
 }

@@ -1,13 +1,13 @@
 /** Formats the kind, progress and result of operators (multi-step changes run by the placement driver) as text and JSON. */
 import type { PlacementOperator } from '../../../client/index.js';
-import { isOfNode, kindOf, resultOf, stepsOf } from '../../../health/operators.js';
+import { describeResult, isOfNode, kindOf, resultOf, stepsOf } from '../../../health/operators.js';
 import { plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
 import type { Json } from '../../output/json.js';
 
 export function paintResult(result: string, colours: Colours): string {
   if (result === 'done') return colours.green(result);
-  return result === 'failed' || result === 'timed-out' ? colours.red(result) : result;
+  return result === 'failed' || result === 'timed-out' ? colours.red(result) : describeResult(result);
 }
 
 export function operatorJson(operator: PlacementOperator): { readonly [name: string]: Json } {

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { OperationsApi, PlacementOperator, RailkvClient } from '../../../client/index.js';
 import {
   describeProgress,
+  describeResult,
   isRunning,
   kindOf,
   resultOf,
@@ -195,7 +196,7 @@ function presentOperator(operator: PlacementOperator, invocation: Invocation): R
           : '    ';
     return `  ${mark}  ${step}\n`;
   });
-  const head = `operator ${operator.operatorId ?? 0}: ${kindOf(operator)} of ${subjectOf(operator)}, ${
+  const head = `operator ${operator.operatorId ?? 0}: ${kindOf(operator) === 'admin' ? "an administrator's request for" : `${kindOf(operator)} of`} ${subjectOf(operator)}, ${
     running
       ? `in progress since ${isoIn(timezone, operator.startedMs ?? 0)}`
       : `${paintResult(resultOf(operator), colours)} ${isoIn(timezone, operator.endedMs ?? 0)}`
@@ -234,7 +235,7 @@ function addCancel(parent: Command, cli: Cli): void {
         const ended: Partial<NonNullable<typeof operator>> = operator ?? {};
         if (!changed)
           return {
-            human: `nothing to do: operator ${id} has already finished (${resultOf(ended)})\n`,
+            human: `nothing to do: operator ${id} has already finished (${describeResult(resultOf(ended))})\n`,
             json: { ...operatorJson(ended), changed },
           };
         const group = ended.group ?? 0;

@@ -6,6 +6,7 @@ import { html } from 'hono/html';
 import type { PlacementOperator } from '../../../client/index.js';
 import {
   describeProgress,
+  describeResult,
   isOfNode,
   kindOf,
   resultOf,
@@ -97,7 +98,7 @@ const RESULT_TONES: Readonly<Record<string, Tone>> = { done: 'good', failed: 'ba
 function history(page: Page, moves: readonly PlacementOperator[]): Html {
   if (moves.length === 0) return empty('No move has finished.');
   const result = (move: PlacementOperator): Content => [
-    pill({ text: resultOf(move), tone: RESULT_TONES[resultOf(move)] ?? 'quiet' }),
+    pill({ text: describeResult(resultOf(move)), tone: RESULT_TONES[resultOf(move)] ?? 'quiet' }),
     html`<small>${resultOf(move) === 'done' ? stepsOf(move).join('; ') : move.message}</small>`,
   ];
   return table('Finished moves', moves, idOf, [

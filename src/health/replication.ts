@@ -1,0 +1,129 @@
+/** The wanted and the actual replication of the groups, as the placement driver reports it, and the problems that it shows. */
+import type { OperationsApi, VoteCounts } from '../client/index.js';
+import { LEVEL_OF } from '../proto/versions.js';
+import { plural } from '../text/format.js';
+import { shellWord } from '../text/shell-word.js';
+import { type ClusterView, clusterLevel } from './cluster-view.js';
+import { healthOf, stateOf } from './node-state.js';
+import type { Problem } from './problem.js';
+
+/** The groups that have the same actual and wanted numbers. */
+export interface ReplicationShape {
+  readonly now: VoteCounts;
+  readonly wanted: VoteCounts;
+  readonly count: number;
+  /** The first few ids. */
+  readonly groups: readonly number[];
+}
+
+export interface Replication {
+  readonly defaults: VoteCounts;
+  /** Group 0 has a shape of its own. */
+  readonly shapes: readonly ReplicationShape[];
+  /** The first few groups whose repair or drain needs an administrator. */
+  readonly stalled: readonly { readonly group: number; readonly text: string }[];
+  readonly stalledCount: number;
+  /** The first few learners whose purpose was never recorded. */
+  readonly unexplained: readonly { readonly group: number; readonly node: string }[];
+  /** The number of nodes that are neither removed nor being decommissioned. */
+  readonly stayingNodes: number;
+  /** The ids of those among them that do not report to the placement driver. */
+  readonly unavailable: readonly string[];
+}
+
+/** @returns undefined if the leader of group 0 runs a version before 0.5. */
+export function replicationOf({
+  replication,
+  nodes,
+}: Awaited<ReturnType<OperationsApi['nodes']>>): Replication | undefined {
+  if (!replication) return undefined;
+  const { defaultReplicas, defaultAckQuorum, shapes, stalled, unexplainedLearners } = replication;
+  const staying = nodes
+    .map(({ node }) => node)
+    .filter((node) => ['active', 'draining'].includes(stateOf(node)));
+  return {
+    defaults: { voters: defaultReplicas ?? 0, ackQuorum: defaultAckQuorum ?? 0 },
+    shapes: (shapes ?? []).map((shape) => ({
+      now: { voters: shape.voters ?? 0, ackQuorum: shape.ackQuorum ?? 0 },
+      wanted: { voters: shape.wantedVoters ?? 0, ackQuorum: shape.wantedAckQuorum ?? 0 },
+      count: shape.count ?? 0,
+      groups: shape.groups ?? [],
+    })),
+    stalled: (stalled ?? []).map(({ group, text }) => ({ group: group ?? 0, text: text ?? '' })),
+    stalledCount: replication.stalledCount ?? 0,
+    unexplained: (unexplainedLearners ?? []).map(({ group, nodeId }) => ({
+      group: group ?? 0,
+      node: nodeId ?? '',
+    })),
+    stayingNodes: staying.length,
+    unavailable: staying.flatMap((node) => (healthOf(node) === 'up' ? [] : [node?.nodeId ?? ''])),
+  };
+}
+
+export const groupsIn = (shapes: readonly ReplicationShape[]): number =>
+  shapes.reduce((sum, { count }) => sum + count, 0);
+
+/** A group without a leader is left out, because it is reported as `group-without-leader`. */
+export function stalledProblems({ groups }: ClusterView, replication: Replication | undefined): Problem[] {
+  if (replication === undefined) return [];
+  const led = new Map(
+    groups.flatMap(({ group, leader, holds }) => (leader ? [[group, holds] as const] : [])),
+  );
+  const problems = replication.stalled
+    .filter(({ group }) => led.has(group))
+    .map(
+      ({ group, text }): Problem => ({
+        kind: 'group-stalled',
+        subject: `group ${group}`,
+        message: `the repair or drain of group ${group} (${led.get(group)}) is stalled: ${text}`,
+        next: `remove that cause, and it continues by itself; for the details: railkv group why ${group}`,
+      }),
+    );
+  const unlisted = replication.stalledCount - replication.stalled.length;
+  if (unlisted > 0 && problems.length > 0)
+    problems.push({
+      kind: 'group-stalled',
+      subject: 'cluster',
+      message: `the repair or drain of ${plural(unlisted, 'more group')} is stalled`,
+      next: 'resolve the listed groups first, because the cause is often the same',
+    });
+  return problems;
+}
+
+export function replicationNotes(view: ClusterView, replication: Replication | undefined): Problem[] {
+  // Below this level, the suggested commands cannot record anything.
+  if (replication === undefined || (clusterLevel(view.nodes) ?? 0) < LEVEL_OF.intents) return [];
+  return [
+    ...singleReplicas(replication),
+    ...replication.unexplained.map(({ group, node }): Problem => {
+      const which = `${group} --node ${shellWord(node)}`;
+      return {
+        kind: 'learner-unexplained',
+        subject: `group ${group} on ${node}`,
+        message: `group ${group} has a learner on ${node} whose purpose was never recorded, so a repair may make it a voter`,
+        next: `keep it as a learner: railkv group add-replica ${which} --learner; or remove it: railkv group remove-replica ${which}`,
+      };
+    }),
+  ];
+}
+
+/** The smallest number of replicas that survives the loss of a node. */
+const REDUNDANT = 3;
+
+function singleReplicas({ defaults, shapes, stayingNodes }: Replication): Problem[] {
+  const count = groupsIn(shapes.filter(({ wanted }) => wanted.voters === 1));
+  const facts = [
+    ...(count > 0 ? [`${plural(count, 'group')} ${count === 1 ? 'has' : 'have'} one replica`] : []),
+    ...(defaults.voters === 1 ? ['new groups get one replica'] : []),
+  ];
+  if (stayingNodes < REDUNDANT || facts.length === 0) return [];
+  const replicas = Math.min(stayingNodes, Math.max(REDUNDANT, defaults.voters));
+  return [
+    {
+      kind: 'single-replica',
+      subject: 'cluster',
+      message: `${facts.join(', and ')}, although the cluster has ${stayingNodes} nodes: one lost disk loses such a group`,
+      next: `railkv replication set ${replicas} --all`,
+    },
+  ];
+}
