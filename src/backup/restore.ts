@@ -36,7 +36,7 @@ export interface RestoreValues {
   readonly data?: string;
 }
 
-export interface Restored {
+export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened'> {
   readonly config: ClusterFile['config'];
   /** The folder that contains the nodes' directories. */
   readonly data: string;
@@ -136,6 +136,8 @@ export async function restoreSnapshot(
     manifest: snapshot.manifest,
     recoveryEpoch: plan.recoveryEpoch,
     groups: plan.groups.length,
+    defaults: plan.defaults,
+    weakened: plan.weakened,
     nodes: nodesRestored,
   };
 }

@@ -4,6 +4,7 @@ import type { pb } from '../../src/proto/index.js';
 import { plainKey } from '../../src/proto/keys.js';
 import { restoreKey } from '../../src/proto/restore-record.js';
 import { replicaId } from '../../src/raft/ids.js';
+import { unadoptedRequestOf } from '../../src/server/host/replica/host-row.js';
 import {
   groupsOfRows,
   planRestore,
@@ -205,6 +206,28 @@ it('a new cluster has every sale acknowledged before the save, keeps selling, an
   const [other = 0] = await next.registerLines([lineEntry('jingguang')]);
   expect(other).toBeGreaterThan(line);
   await next.waitForLeader(other);
+});
+
+it('a group keeps the numbers of a request in its own log, and that request is never adopted again', async () => {
+  cluster = await Cluster.start({ seed: 3 });
+  const files = new Map([[0, await save(0)]]);
+  await changeGroup(cluster, 1, { setAckQuorum: { ackQuorum: 1 } });
+  const leader = await cluster.waitForLeader(1);
+  const others = cluster.nodes.filter((node) => node !== leader);
+  for (const node of others) node.kill();
+  await cluster.run(10_000);
+  // Group 0 has no leader, so the request is recorded in the log of group 1, which commits alone.
+  await changeGroup(cluster, 1, { removeReplica: { nodeId: others[0]!.id } });
+  files.set(1, await save(1));
+  const { next, metas } = await restore(files);
+  expect(unadoptedRequestOf(metas[1]!, { group: () => undefined })?.direct).toBe(true);
+  await next.run(30_000);
+  const placed = (await next.waitForLeader(0)).running.core.view.group(1);
+  expect(placed).toMatchObject({
+    ackQuorum: 1,
+    replicas: { length: 3 },
+    intent: { wanted: { voters: 3, ackQuorum: 1 }, requests: [] },
+  });
 });
 
 it('a file that is truncated, changed in any byte or extended is refused with the location of the fault', async () => {

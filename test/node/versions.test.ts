@@ -191,6 +191,22 @@ describe('the entry format of corrections', () => {
   });
 });
 
+describe('a cluster that does not record requests', () => {
+  it('changes groups during the upgrade, and wants their numbers once the level has risen', async () => {
+    const made = await onSale({ versions: { ...VERSIONS, level: LEVEL_OF.intents - 1 } });
+    cluster = made.cluster;
+    const intents = () => cluster.live().map((node) => node.running.core.view.group(made.group)?.intent);
+    for (const id of ['n1', 'n2']) await restart(id, VERSIONS);
+    await changeGroup(cluster, made.group, { setAckQuorum: { ackQuorum: 3 } });
+    await cluster.run(3_000);
+    expect(intents()).toEqual([undefined, undefined, undefined]);
+    await restart('n3', VERSIONS);
+    await cluster.until(() => intents().every(Boolean), 'every node knows the intent');
+    for (const intent of intents()) expect(intent?.wanted).toMatchObject({ voters: 3, ackQuorum: 3 });
+    for (const node of cluster.live()) expect([...node.running.core.damaged]).toEqual([]);
+  });
+});
+
 describe('a result of GetOutcome', () => {
   const ahead = (ms: number): number => EPOCH_MS + cluster.time.nowMs + ms;
   const ask = (askedRequestId: string, askedNotAfterMs: number) => ({

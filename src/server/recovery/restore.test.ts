@@ -1,25 +1,110 @@
 /** Tests which parts of group 0's state a restored cluster gets. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { salesToWire } from '../../proto/placement-names.js';
+import { LEVEL_OF } from '../../proto/versions.js';
+import { type PlacedGroup, wantedOf } from '../../shard/descriptor.js';
+import { requestFromWire, requestToWire, wantedState } from '../../shard/intent.js';
 import { PlacementState } from '../../shard/placement-state.js';
-import { apply, bootstrapped, line, MemoryBucket } from '../../shard/testing/machine.js';
+import { apply, BOOTSTRAP, line, MemoryBucket, machineOn } from '../../shard/testing/machine.js';
+import type { GroupMeta } from '../../store/state/group-meta.js';
+import { firstMeta } from '../host/new-group.js';
 import { planRestore } from './restore.js';
 
-/** Returns group 0's state in a cluster that is restored after these commands. */
-function restoredAfter(...commands: Parameters<typeof apply>[1][]): PlacementState {
-  const store = new MemoryBucket();
-  const machine = bootstrapped(store);
-  for (const command of commands) apply(machine, command, 1);
-  machine.flush();
-  const nodes = [
-    { nodeId: 'new', peerAddress: 'new:1', clientAddress: 'new:2', labels: {}, placement: true },
-  ];
-  const config = { clusterId: 'restored', nodes, defaultReplicas: 1, defaultAckQuorum: 1 };
-  const metas = machine.view.groups().map((group) => ({ ...group, recoveryEpoch: 0 }));
-  return PlacementState.fromRows(
-    planRestore(config, metas as never, store.rows, { savedMs: 0, restoredMs: 0 }).placementRows,
-  );
+type Command = Parameters<typeof apply>[1];
+
+interface Scene {
+  readonly commands?: readonly Command[];
+  readonly level?: number;
+  /** The nodes, replicas and ack quorum of the new cluster file. */
+  readonly file: readonly [number, number, number];
+  /** Changes a group between the snapshot of group 0 and its own. */
+  readonly later?: (group: PlacedGroup) => PlacedGroup;
 }
+
+/** Saves a cluster of four nodes with the defaults 3 and 2, and plans its restore. */
+function restore({ commands = [], level = LEVEL_OF.intents, file, later = (group) => group }: Scene) {
+  const store = new MemoryBucket();
+  const machine = machineOn(store);
+  for (const command of [{ bootstrap: { ...BOOTSTRAP, level } }, ...commands])
+    expect(apply(machine, command, 1).kind).not.toBe('refused');
+  machine.flush();
+  const [count, defaultReplicas, defaultAckQuorum] = file;
+  const nodes = Array.from({ length: count }, (_, at) => ({
+    nodeId: `new${at}`,
+    peerAddress: `new${at}:1`,
+    clientAddress: `new${at}:2`,
+    labels: {},
+    placement: at === 0,
+  }));
+  const config = { clusterId: 'restored', nodes, defaultReplicas, defaultAckQuorum };
+  const metas = machine.view
+    .groups()
+    .map((group) => firstMeta(later(group), group.replicas[0]!.node) as GroupMeta);
+  const plan = planRestore(config, metas, store.rows, { savedMs: 0, restoredMs: 0 });
+  const state = PlacementState.fromRows(plan.placementRows);
+  const numbers = plan.groups.slice(1).map(({ replicas, ackQuorum }) => `${replicas.length}/${ackQuorum}`);
+  return { ...plan, state, numbers };
+}
+
+const restoredAfter = (...commands: Command[]): PlacementState =>
+  restore({ commands, file: [1, 1, 1] }).state;
+
+describe('the voters and the ack quorum', () => {
+  /** Group 1 has 3 voters and an ack quorum of 2, and group 2 has the defaults 4 and 3. */
+  const raised = [
+    { setReplication: { replicas: 4, ackQuorum: 3 } },
+    { registerLines: { lines: [line('coast')] } },
+  ];
+
+  it('of a group are kept, and defaults become the stronger of the saved ones and the cluster file', () => {
+    expect(restore({ commands: raised, file: [5, 3, 2] })).toMatchObject({
+      numbers: ['3/2', '4/3'],
+      state: { head: { defaultReplicas: 4, defaultAckQuorum: 3 } },
+      weakened: [],
+    });
+    expect(restore({ commands: raised, file: [5, 5, 2] }).numbers).toEqual(['3/2', '5/3']);
+  });
+
+  it('are reduced to a smaller cluster, in which a group still sells without one voter, and such groups are listed', () => {
+    expect(restore({ commands: raised, file: [3, 1, 1] })).toMatchObject({
+      numbers: ['3/2', '3/2'],
+      defaults: { voters: 3, ackQuorum: 2 },
+      weakened: [{ group: 2, saved: { voters: 4, ackQuorum: 3 }, restored: { voters: 3, ackQuorum: 2 } }],
+    });
+    const { weakened } = restore({ commands: raised, file: [1, 1, 1] });
+    expect(weakened.map(({ group }) => group)).toEqual([0, 1, 2]);
+  });
+
+  it('of group 0 stay wanted if the cluster file starts it on fewer nodes', () => {
+    const { groups } = restore({ file: [3, 3, 2] });
+    expect(groups[0]).toMatchObject({ replicas: { length: 1 }, intent: { wanted: { voters: 3 } } });
+  });
+
+  it('of a running request count only if the group had carried it out', () => {
+    const request = requestToWire({
+      ...requestFromWire({ id: 'lower', group: 1, caller: 'test', text: 'lower', intentVersion: 1 }),
+      steps: [{ kind: 'setAckQuorum', ackQuorum: 1 }],
+      wanted: wantedState(3, 1),
+      before: wantedState(3, 2),
+      epoch: { confVersion: 1, rangeVersion: 1 },
+    });
+    const scene: Scene = { commands: [{ changeGroup: request }], file: [3, 3, 2] };
+    expect(restore(scene).numbers).toEqual(['3/2']);
+    const { numbers, groups } = restore({ ...scene, later: (group) => ({ ...group, ackQuorum: 1 }) });
+    expect(numbers).toEqual(['3/1']);
+    expect(groups[1]?.intent?.requests).toEqual([]);
+  });
+
+  it('are kept without an intent below the cluster level of intents', () => {
+    const { groups } = restore({
+      level: LEVEL_OF.intents - 1,
+      file: [5, 5, 3],
+      later: (group) => ({ ...group, ackQuorum: 3 }),
+    });
+    expect(groups.map(({ intent }) => intent)).toEqual([undefined, undefined]);
+    expect(wantedOf(groups[1]!, 5)).toMatchObject({ voters: 3, ackQuorum: 3 });
+  });
+});
 
 it('keeps a waiting room, so that its runs are not sold to all at once', () => {
   const { view } = restoredAfter(

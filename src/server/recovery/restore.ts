@@ -8,7 +8,7 @@ import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
 import { inRange, PLACEMENT_GROUP, plainKey } from '../../proto/keys.js';
 import { type RestoreRecord, restoreKey } from '../../proto/restore-record.js';
-import { ENTRY_FORMAT, formatsOf, SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
+import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
 import { type GroupId, replicaId } from '../../raft/ids.js';
 import {
   decodeGroup,
@@ -19,7 +19,9 @@ import {
   PLACEMENT_BUCKET,
   type PlacedGroup,
   placementGroup,
+  withIntent,
 } from '../../shard/descriptor.js';
+import { firstIntent, wantedState } from '../../shard/intent.js';
 import { Loads, placeGroup } from '../../shard/place-group.js';
 import {
   decodeHead,
@@ -39,12 +41,23 @@ import { CommandEntry } from '../../store/tickets/commands/command-entry.js';
 import { NOT_AFTER_AHEAD_MS_MAX } from '../../store/tickets/limits.js';
 import { firstMeta } from '../host/new-group.js';
 import type { NodeConfig } from '../host/node-config.js';
+import { isWeaker, type Replication, RestoredReplication, savedReplication } from './restored-replication.js';
+
+/** A group for whose numbers the new cluster has too few nodes. */
+export interface WeakenedGroup {
+  readonly group: GroupId;
+  readonly saved: Replication;
+  readonly restored: Replication;
+}
 
 export interface RestorePlan {
   readonly recoveryEpoch: number;
   readonly groups: readonly PlacedGroup[];
   /** The same groups by id. A cluster may have 131,072 groups, so a linear search for each restored replica would be too slow. */
   readonly groupsById: ReadonlyMap<number, PlacedGroup>;
+  /** The numbers that new groups get. */
+  readonly defaults: Replication;
+  readonly weakened: readonly WeakenedGroup[];
   readonly placementRows: Rows;
   /** The log entry that writes the restore record, and the group that owns its key. */
   readonly record: { readonly group: number; readonly data: Uint8Array };
@@ -108,18 +121,29 @@ export function planRestore(
   );
   const placement = placementGroup(nodes);
   const loads = new Loads(nodes, [placement]);
-  const made = { ackQuorum: config.defaultAckQuorum, revision, createdAtMs: 0 };
+  const replication = new RestoredReplication(defaultsOf(head), defaultsOf(config), nodes.length);
+  const { defaults } = replication;
+  const weakened: WeakenedGroup[] = [];
   const metaOf = new Map(metas.map((meta) => [meta.group, meta]));
   const groups = groupsOfRows(rows).map((old): PlacedGroup => {
     const meta = metaOf.get(old.group);
     if (meta === undefined) fail(`group ${old.group} was not saved`);
+    const saved = savedReplication(old, meta, head.defaultReplicas);
+    const restored =
+      old.group === PLACEMENT_GROUP
+        ? replication.ofPlacement(saved, placement.replicas.length)
+        : replication.ofGroup(saved);
+    if (isWeaker(restored, saved)) weakened.push({ group: old.group, saved, restored });
+    const made = { ackQuorum: restored.ackQuorum, revision, createdAtMs: 0 };
+    // Group 0 starts on the nodes that the cluster file names, and the placement driver adds any further voters.
     const fresh =
       old.group === PLACEMENT_GROUP
         ? { ...placement, revision }
-        : placeGroup(old.group, old.range, config.defaultReplicas, loads, made);
+        : placeGroup(old.group, old.range, restored.voters, loads, made);
     const confVersion = Math.max(old.epoch.confVersion, meta.epoch.confVersion) + 1;
-    return {
+    const group = {
       ...fresh,
+      wantedReplicas: restored.voters,
       createdAtMs: old.createdAtMs,
       epoch: { confVersion, rangeVersion: meta.epoch.rangeVersion },
       replicas: fresh.replicas.map((replica, at) => ({
@@ -127,8 +151,12 @@ export function planRestore(
         replica: replicaId(recoveryEpoch, at + 1),
       })),
     };
+    if (head.level < LEVEL_OF.intents) return group;
+    // The group's snapshot may carry a direct request about the old nodes, which must count as adopted.
+    const intent = firstIntent(wantedState(restored.voters, restored.ackQuorum));
+    return withIntent(group, { ...intent, adoptedConfVersion: confVersion });
   });
-  const { clusterId, defaultReplicas, defaultAckQuorum } = config;
+  const { clusterId } = config;
   const placementRows = new Map<string, Uint8Array>();
   for (const [key, value] of rows) if (IS_COPIED[parseRow(key).kind]) placementRows.set(key, value);
   placementRows.set(
@@ -137,8 +165,8 @@ export function planRestore(
       ...head,
       clusterId,
       revision,
-      defaultReplicas,
-      defaultAckQuorum,
+      defaultReplicas: defaults.voters,
+      defaultAckQuorum: defaults.ackQuorum,
       // The new cluster has its own nodes, so none of them is lost, and placement already knows every group.
       recoveries: [],
       reconciledEpoch: recoveryEpoch,
@@ -153,10 +181,17 @@ export function planRestore(
     recoveryEpoch,
     groups,
     groupsById,
+    defaults,
+    weakened,
     placementRows,
     record: recordEntry(clusterId, record, groups, head.level),
   };
 }
+
+const defaultsOf = (from: Pick<NodeConfig, 'defaultReplicas' | 'defaultAckQuorum'>): Replication => ({
+  voters: from.defaultReplicas,
+  ackQuorum: from.defaultAckQuorum,
+});
 
 function addressesOf(rows: Rows): string[] {
   const nodes = [...rows].flatMap(([key, value]) =>

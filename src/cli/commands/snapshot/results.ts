@@ -10,6 +10,7 @@ import { renderTable, right } from '../../output/table.js';
 
 /** The steps have the numbers that they have in docs/operations.md, where the restore itself is the second. */
 const FIRST_REMAINING_STEP = 3;
+const GROUPS_NAMED_MAX = 20;
 
 const jobOf = (invocation: Invocation): SaveJob => ({
   version: invocation.host.version,
@@ -88,12 +89,14 @@ export async function restore(
   values: RestoreValues,
 ): Promise<Result> {
   const restored = await restoreSnapshot(jobOf(invocation), directory, values);
-  const { config, data, clusterId, manifest, recoveryEpoch, groups, nodes } = restored;
+  const { config, data, clusterId, manifest, recoveryEpoch, groups, nodes, defaults, weakened } = restored;
   const steps = remainingSteps(config, clusterId, manifest.clusterId);
   return {
     human: [
       `${invocation.colours.green('restored')} ${plural(groups, 'group')} of cluster ${manifest.clusterId}, saved at ${manifest.savedAt}, as cluster ${clusterId}\n`,
       ...nodes.map((node) => `  ${node.id}  ${node.directory}  ${plural(node.groups, 'group')}\n`),
+      `new groups get ${describeNumbers(defaults)}\n`,
+      ...describeWeakened(weakened).map((line) => `${invocation.colours.yellow('weakened')} ${line}\n`),
       'audited: every replica matches the snapshot\n',
       'the remaining steps (docs/operations.md#restoring):\n',
       ...steps.map((step, at) => `  ${at + FIRST_REMAINING_STEP}. ${step}\n`),
@@ -105,9 +108,34 @@ export async function restore(
       recoveryEpoch,
       groups,
       data,
+      defaults: { ...defaults },
+      weakened: weakened.map((each) => ({
+        ...each,
+        saved: { ...each.saved },
+        restored: { ...each.restored },
+      })),
       steps,
     },
   };
+}
+
+const describeNumbers = ({ voters, ackQuorum }: Restored['defaults']): string =>
+  `${plural(voters, 'voter')} and an ack quorum of ${ackQuorum}`;
+
+/** Returns one line for each set of groups with the same saved and restored numbers. */
+function describeWeakened(weakened: Restored['weakened']): string[] {
+  const groupsByChange = new Map<string, number[]>();
+  for (const { group, saved, restored } of weakened) {
+    const change = `from ${describeNumbers(saved)} to ${describeNumbers(restored)}`;
+    const groups = groupsByChange.get(change) ?? [];
+    groups.push(group);
+    groupsByChange.set(change, groups);
+  }
+  return [...groupsByChange].map(([change, groups]) => {
+    const more = groups.length - GROUPS_NAMED_MAX;
+    const named = `${groups.slice(0, GROUPS_NAMED_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+    return `${groups.length === 1 ? 'group' : 'groups'} ${named} ${change}: join more nodes, then run railkv replication set`;
+  });
 }
 
 /** Returns the steps that follow the restore of the data. The list `formerly` keeps the clusters that earlier restores replaced. */
