@@ -65,6 +65,17 @@ describe('a drain', () => {
     expect((await cluster.finish(client.operations.drain('n1', { allowOutage: true }))).changed).toBe(true);
   });
 
+  it('sees a drain or an undrain that was acknowledged just before it', async () => {
+    const { cluster, client } = await start({ nodes: 3 });
+    const inTurn = async () => {
+      await client.operations.drain('n1');
+      await client.operations.undrain('n1');
+      await client.operations.drain('n2');
+      return client.operations.drain('n3').catch((error) => error);
+    };
+    expect(await cluster.finish(inTurn())).toMatchObject({ reason: 'WOULD_STOP_SALES' });
+  });
+
   it('of two of three nodes at the same time succeeds only for one', async () => {
     const { cluster, client } = await start({ nodes: 3 });
     const results = await cluster.finish(

@@ -41,12 +41,13 @@ export class NodeOperationsService implements OperationsService {
     const { core } = this.node;
     const facts = placementLeader(core).machine;
     const { driving, receivedReports, env } = core;
+    const nowMs = env.clock.monotonicMs();
+    driving.driver.refresh(nowMs, env.clock.wallMs());
     const { picture, agenda, sinceMs } = driving.driver;
     if (picture === undefined || agenda === undefined || sinceMs === undefined)
       throw new RailkvError('NO_LEADER', 'the leader of group 0 was only just elected: try again', {
         retryAfterMs: 500,
       });
-    const nowMs = env.clock.monotonicMs();
     const times = { nowMs, sinceMs, wallMs: env.clock.wallMs() };
     const readiness = driving.driver.readiness(nowMs);
     return { facts, picture, agenda, hearing: receivedReports, times, readiness, nowMs };

@@ -126,6 +126,11 @@ export class PlacementDriver {
 
   // --- Accessors for status queries ---
 
+  /** Brings the view up to date between two turns, so that a query sees every write that was acknowledged before it. */
+  refresh(nowMs: number, wallMs: number): void {
+    if (this.#live !== undefined) this.#upToDate(nowMs, wallMs);
+  }
+
   /** The scheduler's view of the cluster, or undefined while this node is not the leader of group 0. */
   get picture(): SchedulerView | undefined {
     return this.#live?.picture;

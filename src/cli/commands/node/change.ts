@@ -45,8 +45,6 @@ const STATE: Readonly<Record<Verb, NodeState>> = {
   recommission: 'active',
 };
 const SUMS_SHOWN = 5;
-/** The placement driver's view lags a write by less than this, so a node that was just undrained may still count as stopped. */
-const VIEW_LAG_MS = 1_500;
 
 export async function changeNode(
   invocation: Invocation,
@@ -61,10 +59,6 @@ export async function changeNode(
   let plan: Answer;
   try {
     plan = await ask({ dryRun: true });
-    if (outageOf(plan) !== '' && values.allowOutage !== true) {
-      await invocation.terminal.pause(VIEW_LAG_MS);
-      plan = await ask({ dryRun: true });
-    }
   } catch (error) {
     // An earlier run of this command has already removed the node.
     if (verb === 'decommission' && error instanceof RailkvError && error.reason === 'NODE_REMOVED')

@@ -108,12 +108,6 @@ describe('railkv node', () => {
     expect(ran.stderr).toContain('n2 is draining, but must not be stopped');
   });
 
-  it('does not refuse because of a node that was undrained a moment ago', async () => {
-    const impacts = [STOPPING];
-    const drain = () => answer({ arithmetic: impacts.pop() ?? ARITHMETIC });
-    expect((await runWith(['node', 'drain', 'n2'], { operations: { drain } })).code).toBe(EXIT.ok);
-  });
-
   it('drains with --allow-outage, without waiting for leaderships that cannot move', async () => {
     const drain: OperationsApi['drain'] = (_node, options) => {
       expect(options?.allowOutage).toBe(true);
