@@ -311,6 +311,9 @@ class Simulation implements World {
         await this.cluster.finish(this.#machines.replaceDead(this.random()));
       await this.#eventually('FullStrength', WHOLE_WITHIN_MS, () => weakened(this.cluster, this.#record));
     }
+    // A request may wait for a lost machine until that counts as down, which takes half an hour by default.
+    if (this.nodes.some(({ lost }) => lost) && notAsRequested(this.cluster, this.#record) !== undefined)
+      void this.#machines.hurry();
     await this.#eventually('RequestsAreKept', WHOLE_WITHIN_MS, () => {
       const wrong = notAsRequested(this.cluster, this.#record);
       if (wrong !== undefined) this.#addWhereMissing();
