@@ -6,6 +6,7 @@ import { PLACEMENT_GROUP } from '../../src/proto/keys.js';
 import type { Cluster } from './cluster.js';
 import type { Keeper } from './keeper.js';
 import type { Machines } from './machines.js';
+import type { RequestRecord } from './request-record.js';
 import type { SimNode } from './sim-node.js';
 
 /** @returns a description of the first condition that is not met yet, or undefined if all are met */
@@ -15,7 +16,7 @@ export function unsettled(cluster: Cluster, machines: Machines, keeper: Keeper):
     if (missing !== undefined) return missing;
   }
   for (const node of machines.joined) {
-    const missing = node.leaving || node.lost ? undefined : notServing(cluster, node);
+    const missing = node.leaving || node.lost ? undefined : notServing(cluster, node, machines.record);
     if (missing !== undefined) return missing;
   }
   return undefined;
@@ -30,7 +31,7 @@ function stillThere(cluster: Cluster, node: SimNode, keeper: Keeper): string | u
   return `node ${node.id} is decommissioned, and still ${state}`;
 }
 
-function notServing(cluster: Cluster, node: SimNode): string | undefined {
+function notServing(cluster: Cluster, node: SimNode, record: RequestRecord): string | undefined {
   if (node.transport?.live !== true) return `node ${node.id} joined, and does not run`;
   const reason = node.running.notReady();
   if (reason !== undefined) return `node ${node.id} joined, and does not serve: ${reason}`;
@@ -41,15 +42,15 @@ function notServing(cluster: Cluster, node: SimNode): string | undefined {
       other.running.core.view.node(node.id)?.state !== 'active'
     )
       return `node ${other.id} does not know of node ${node.id}, which joined`;
-  return hasLittle(cluster, node);
+  return hasLittle(cluster, node, record);
 }
 
 /**
  * Checks that the node hosts its share of voters. If every node could host any group, the counts may differ by at most one. Two
- * kinds of group cannot be moved to the node: the placement group (group 0), which is never rebalanced, and a group for which an
- * administrator has already put a learner on the node.
+ * kinds of group cannot be moved to the node: the placement group (group 0), which is never rebalanced, and a group whose
+ * replicas or leader an administrator has chosen, which is not rebalanced for an hour.
  */
-function hasLittle(cluster: Cluster, node: SimNode): string | undefined {
+function hasLittle(cluster: Cluster, node: SimNode, record: RequestRecord): string | undefined {
   if (cluster.nodes.some(({ lost }) => lost)) return undefined;
   const view = cluster.leaderOf(0)?.running.core.view;
   if (view === undefined) return 'nobody leads group 0';
@@ -60,9 +61,10 @@ function hasLittle(cluster: Cluster, node: SimNode): string | undefined {
       .map(({ group }) => group);
   const votes = groupsOn(node.id, false).length;
   const carried = new Set([PLACEMENT_GROUP, ...groupsOn(node.id, true)]);
+  const canMove = (group: number): boolean => !carried.has(group) && !record.hasChoice(group);
   for (const { node: id, state } of view.nodes()) {
     const groups = groupsOn(id, false);
-    if (state === 'active' && groups.length > votes + 1 && groups.some((each) => !carried.has(each)))
+    if (state === 'active' && groups.length > votes + 1 && groups.some(canMove))
       return `node ${node.id} joined and votes in ${votes} groups, ${id} in ${groups.length}`;
   }
   return undefined;

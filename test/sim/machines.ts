@@ -42,7 +42,7 @@ export class Machines {
     private readonly cluster: Cluster,
     private readonly keeper: Keeper,
     private readonly world: OperatorWorld,
-    private readonly record: RequestRecord,
+    readonly record: RequestRecord,
   ) {
     this.#lastId = cluster.nodes.length;
   }
