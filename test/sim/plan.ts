@@ -212,6 +212,8 @@ function canHappen(kind: FaultKind, shape: Shape, kinds: readonly FaultKind[]): 
   if (kind === 'deadNode') return sparesDisks && !kinds.some(costsDisk) && !kinds.includes('lostQuorum');
   if (kind === 'lowDisk') return shape.nodes > 1 && !kinds.some(costsDisk);
   if (kind === 'lostQuorum') return shape.replicas >= 3 && !kinds.some(costsDisk) && !kinds.some(isMember);
+  // A node that is lost during an upgrade keeps the cluster at a level that has no such command.
+  if (kind === 'setReplication' && kinds.includes('upgrade') && kinds.some(costsDisk)) return false;
   if (isMember(kind)) {
     if (shape.nodes === 1) return false;
     if (!sparesDisks || !kinds.some(costsDisk)) return true;
