@@ -106,8 +106,8 @@ class Run {
       directory: this.directory,
       nodes: scenario.nodes,
       zones: scenario.zones,
-      replicas: 3,
-      ackQuorum: scenario.ackQuorum ?? 2,
+      replicas: Math.min(scenario.nodes, 3),
+      ackQuorum: scenario.ackQuorum ?? Math.min(scenario.nodes, 2),
       ...(scenario.limits === undefined ? {} : { limits: scenario.limits }),
       ...(scenario.networked === undefined ? {} : { networked: scenario.networked }),
     });

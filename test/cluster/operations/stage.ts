@@ -85,7 +85,7 @@ export interface Scenario {
   readonly summary: string;
   readonly nodes: number;
   readonly zones: number;
-  /** 2 when it is absent. */
+  /** Absent: 2, or 1 in a cluster of one node. */
   readonly ackQuorum?: number;
   /** In network namespaces, with TLS. */
   readonly networked?: boolean;

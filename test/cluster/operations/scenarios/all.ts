@@ -3,6 +3,7 @@ import type { Scenario } from '../stage.js';
 import { ackQuorum } from './ack-quorum.js';
 import { deadNode } from './dead-node.js';
 import { decommissioning, decommissioningUnderKill } from './decommission.js';
+import { growAndShrink } from './grow-and-shrink.js';
 import { join } from './join.js';
 import { move } from './move.js';
 import { partition } from './partition.js';
@@ -16,6 +17,7 @@ export const ALL_SCENARIOS: readonly Scenario[] = [
   join,
   decommissioning,
   decommissioningUnderKill,
+  growAndShrink,
   deadNode,
   zones,
   split,
