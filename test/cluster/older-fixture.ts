@@ -71,19 +71,23 @@ const withoutRestoreRecord = (_: string, value: unknown): unknown =>
     ? value.filter((row: { key?: string } | null) => row?.key?.startsWith(restoreKey('')) !== true)
     : value;
 
-/** A cluster of one node in a temporary directory. Both are removed when the test finishes. */
+/** A cluster in a temporary directory. Both are removed when the test finishes. */
 export class OlderFixture {
   private constructor(
     readonly directory: string,
     readonly cluster: NodeProcesses,
   ) {}
 
-  /** @param names the entries of the commit's `files.tar.gz` to unpack */
-  static async unpack(commit: string, ...names: string[]): Promise<OlderFixture> {
+  /** @param names the entries of the commit's `files.tar.gz` to unpack for a cluster of one node */
+  static unpack(commit: string, ...names: string[]): Promise<OlderFixture> {
+    return OlderFixture.unpackFor(1, commit, names);
+  }
+
+  static async unpackFor(nodes: number, commit: string, names: readonly string[]): Promise<OlderFixture> {
     const directory = mkdtempSync(join(tmpdir(), 'railkv-older-'));
     const cluster = await NodeProcesses.create({
       directory,
-      nodes: 1,
+      nodes,
       replicas: 1,
       ackQuorum: 1,
       made: () => {},

@@ -19,6 +19,7 @@ import { Stage } from '../orders/stage.js';
 import type { SoldJourney } from '../orders/wishes.js';
 import { sdkOf } from '../sdk-of-build.js';
 import { checkBuyers } from './buyer-lists.js';
+import { ARRIVING, checkShapes, type GroupShapes, LEAVING, writeShapes } from './group-shapes.js';
 import { KeyWriters, keyAt } from './key-writers.js';
 import { RunHistory } from './run-history.js';
 
@@ -36,7 +37,7 @@ const program = developmentCommand('demo upgrade')
   .description(
     'Upgrades three nodes of an older build one by one while they sell, splits the plain keys, and upgrades the services. ' +
       'Clients stay on the older build. Exit code 1 when an order, a list, a contact, a key or a request id is missing, or when an ' +
-      'amended run, the archive or a waiting room has changed.',
+      'amended run, the archive, a waiting room or the replicas of a group have changed.',
   )
   .requiredOption('--from <tree>', 'a checkout of commit 1eea501 or later in which npm ci has run')
   .option('--orders <n>', 'passengers in each round of the sale', count, 200)
@@ -58,7 +59,7 @@ const secondsSince = (startMs: number): string => `${((Date.now() - startMs) / 1
 /** The fields that this demo reads from the output of `railkv status -o json`. */
 interface Status {
   readonly level: number;
-  readonly problems: readonly { readonly kind: string }[];
+  readonly problems: readonly { readonly kind: string; readonly subject?: string }[];
   readonly migratingGroups: readonly number[];
 }
 
@@ -67,6 +68,8 @@ class Upgrade {
   readonly #wrong: string[] = [];
   /** Undefined if the older build has no amendments, archive and waiting rooms. */
   #history: RunHistory | undefined;
+  /** Undefined if the older build is from before release 0.4. */
+  #shapes: GroupShapes | undefined;
 
   /**
    * @param old a client of the older SDK
@@ -86,6 +89,12 @@ class Upgrade {
     await Promise.all([this.#keys.seed(), this.#sale('before').run()]);
     if (level >= LEVEL_OF.rooms) this.#history = await RunHistory.write(this.stage, this.old, this.journeys);
     await this.#check('before the upgrade');
+    if (level >= LEVEL_OF.leaderZones) {
+      this.#shapes = await writeShapes(this.stage.nodes, this.old, this.journeys[0]!.trip.run.line);
+      say(
+        `group ${this.#shapes.learning} has a learner, group 1 has 4 voters and an ack quorum of 3, and ${this.#shapes.moves.length} moves wait for ${ARRIVING}`,
+      );
+    }
     await this.#whileSelling('during', (sale) => this.#upgradeNodes(sale));
     await this.#check('after the upgrade of the nodes');
     await this.#whileSelling('split', (sale) => this.#splitKeys(sale));
@@ -127,12 +136,16 @@ class Upgrade {
       const inFlight = await sale.inFlight();
       const startMs = Date.now();
       const code = await nodes.end(id, 'SIGTERM');
-      if (code !== 0) throw new Error(`${id} exited with code ${code}:\n${nodes.logTail(id)}`);
+      if (code !== 0 && id !== ARRIVING)
+        throw new Error(`${id} exited with code ${code}:\n${nodes.logTail(id)}`);
       nodes.upgraded.add(id);
       nodes.start(id);
       await nodes.ready([id]);
       await this.#until(`${id} is healthy`, ({ problems }) =>
-        problems.every(({ kind }) => ['versions-differ', 'cache-too-small'].includes(kind)),
+        problems.every(
+          ({ kind, subject }) =>
+            ['versions-differ', 'cache-too-small'].includes(kind) || subject === ARRIVING,
+        ),
       );
       say(`upgraded ${id} in ${secondsSince(startMs)}, with ${inFlight} passengers in flight`);
       await this.#history?.changeTrain();
@@ -143,6 +156,21 @@ class Upgrade {
       ({ level, migratingGroups }) => level === VERSIONS.level && migratingGroups.length === 0,
     );
     say(`level ${VERSIONS.level}, and the plain keys migrated, ${secondsSince(startMs)} later`);
+    if (this.#shapes !== undefined) await this.#checkShapes(this.#shapes);
+  }
+
+  async #checkShapes(shapes: GroupShapes): Promise<void> {
+    const { nodes, railkv: client } = this.stage;
+    await this.#until(`${LEAVING} is removed`, () => !nodes.running.has(LEAVING));
+    const wrong = await checkShapes(client, shapes);
+    const { out } = await this.#cli('status');
+    const note = out.split('\n').find((line) => line.includes('learner'));
+    if (note === undefined) wrong.push(`railkv status does not note the learner:\n${out}`);
+    else say(`railkv status: ${note.trim()}`);
+    say(
+      `the learner, the ack quorum and the moves: ${wrong.length === 0 ? 'all are kept' : wrong.join('; ')}`,
+    );
+    this.#wrong.push(...wrong);
   }
 
   async #upgradeServices(sale: Sale): Promise<void> {
