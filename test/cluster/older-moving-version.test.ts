@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { START_MS_MAX } from './node-processes.js';
-import { OlderFixture, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
+import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
 import { checkShapes, type GroupShapes, LEAVING } from './upgrade/group-shapes.js';
 
 const COMMIT = '43056916';
@@ -19,7 +19,8 @@ async function expectWhole(old: OlderFixture): Promise<void> {
   await expect
     .poll(async () => (await old.run('status')).json, POLL)
     .toMatchObject({ level: VERSIONS.level });
-  await old.replay(script.reads);
+  // Any replica may respond to a read.
+  await old.replay(script.reads, [...PASSING, 'nodeId']);
   // A repeated request id must return its order and sell no other seat.
   await old.replay(script.writes.filter(({ command }) => command.endsWith('--request-id last')));
   await old.done(
