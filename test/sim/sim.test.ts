@@ -11,6 +11,8 @@ import { simulate } from './simulation.js';
 const first = Number(process.env['SIM_SEED'] ?? 1_000);
 const count = Number(process.env['SIM_SEEDS'] ?? 3);
 const SEEDS_WITH_SERVICES = [120000002, 120000003];
+/** Its groups have 3 replicas and an ack quorum of 2, so that a node may die. */
+const SEED_WITH_A_SPARE_VOTER = 2;
 
 describe('a simulated cluster', () => {
   it.each(Array.from({ length: count }, (_, at) => first + at))(
@@ -51,7 +53,7 @@ describe('a simulated cluster', () => {
     'keeps every request, and bounds repairs and elections, under %s and %s',
     async (...kinds) => {
       const options = { ...ALONE, kinds, durationMs: kinds.includes('withoutPlacement') ? 8_000 : 1_000 };
-      const outcome = await simulate(first, options);
+      const outcome = await simulate(SEED_WITH_A_SPARE_VOTER, options);
       expect(complaint(outcome, options)).toBeUndefined();
       expect(Object.keys(outcome.figures.byKind)).toEqual(expect.arrayContaining(kinds.slice(-2)));
     },
