@@ -59,7 +59,7 @@ export function addSnapshot(parent: Command, cli: Cli): void {
       'after',
       examples(
         ['railkv snapshot restore backup-2026-12-01 --config new.yaml'],
-        'The new cluster gets its own cluster id, recovery epoch and replica ids. It may have more or fewer nodes than the original. Each group keeps its number of voters and its ack quorum, and the command lists the groups for which there are too few nodes.',
+        'The new cluster gets its own cluster id, recovery epoch and replica ids. It may have more or fewer nodes than the original.',
       ),
     )
     .action((folder: string, values: RestoreValues) =>
