@@ -16,20 +16,20 @@ const inZoneA = simNode('n4', { zone: 'a' });
 
 describe('a new replica', () => {
   it.each([
-    ['is drained', { state: 'draining' }],
-    ['is decommissioned', { state: 'decommissioning' }],
-    ['was removed', { state: 'removed' }],
-    ['is down', { health: 'down' }],
+    ['is drained', { state: 'draining' }, ', or run railkv node undrain n3'],
+    ['is decommissioned', { state: 'decommissioning' }, ''],
+    ['was removed', { state: 'removed' }, ''],
+    ['is down', { health: 'down' }, ''],
   ] as const)(
     'does not wait for a node that would be best and %s: it goes where the second best place is',
-    (_, life) => {
+    (_, life, alternative) => {
       expect(target(simNode('n3', { zone: 'c', ...life }), inZoneA)).toMatchObject({
         kind: 'node',
         node: 'n4',
       });
       expect(target(simNode('n3', { zone: 'c', ...life }))).toEqual({
         kind: 'none',
-        why: 'no other node can take a replica: add a node',
+        why: `no other node can take a replica: add a node${alternative}`,
         cause: 'missing',
       });
     },

@@ -60,10 +60,17 @@ export function chooseTarget(
   }
   if (best !== undefined) return { kind: 'node', node: best.node.node, crowding: least };
   waiting ??= skipped;
-  if (waiting === undefined)
-    return { kind: 'none', why: 'no other node can take a replica: add a node', cause: 'missing' };
+  if (waiting === undefined) return { kind: 'none', why: whyMissing(picture, taken), cause: 'missing' };
   const why = `${waiting.node.node} would be the best place: ${whyNotNow(waiting, limits)}`;
   return { kind: 'none', why, cause: isHealthy(waiting) ? 'busy' : 'unhealthy' };
+}
+
+function whyMissing(picture: SchedulerView, taken: ReadonlySet<string>): string {
+  const drained = [...picture.nodes()].find(
+    ({ node }) => node.state === 'draining' && node.health === 'up' && !taken.has(node.node),
+  );
+  const alternative = drained === undefined ? '' : `, or run railkv node undrain ${drained.node.node}`;
+  return `no other node can take a replica: add a node${alternative}`;
 }
 
 /**
