@@ -202,14 +202,14 @@ export function planReplication(
   const groups = new Map<GroupId, WantedState>();
   for (const group of asked.all === true ? view.groups() : []) {
     const now = wantedOf(group, head.defaultReplicas);
-    // A running request for a data group is superseded, so the new numbers apply to the state before it.
+    // A running request is superseded, so the new numbers apply to the state before it. That holds even if the request wants the
+    // same numbers, because the group would return to that state if the request failed.
     const base = runningRequest(group.intent)?.before ?? now;
     if (group.group === PLACEMENT_GROUP) {
       const voters = placementReplicasFor(replicas);
-      if (voters > now.voters) groups.set(group.group, { ...base, voters });
+      if (voters > Math.min(now.voters, base.voters)) groups.set(group.group, { ...base, voters });
     } else if (
-      now.voters !== replicas ||
-      now.ackQuorum !== ackQuorum ||
+      [now, base].some((each) => each.voters !== replicas || each.ackQuorum !== ackQuorum) ||
       (group.ackQuorum > ackQuorum && !now.mayLower)
     )
       groups.set(group.group, {

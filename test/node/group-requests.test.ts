@@ -50,6 +50,17 @@ describe('a recorded request', () => {
     await cluster.until(() => admin.learners().length === 0, 'the learner is removed');
   });
 
+  it('cannot take back, by being cancelled, the same numbers that were set for all groups', async () => {
+    const admin = await start(4);
+    const { cluster, client } = admin;
+    const node = admin.spares()[0]!;
+    await cluster.node(node).running.core.installs.stop();
+    const { request } = await admin.change({ kind: 'addReplica', node }, { wait: false });
+    await cluster.finish(client.operations.setReplication({ replicas: 4, ackQuorum: 2, all: true }));
+    await cluster.finish(client.operations.cancelOperator(request!.operatorId));
+    expect(admin.intent()?.wanted.voters).toBe(4);
+  });
+
   it('is superseded by a repair while it waits for a dead node', async () => {
     const admin = await start(5);
     const { cluster, client } = admin;
