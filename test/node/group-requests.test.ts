@@ -50,6 +50,24 @@ describe('a recorded request', () => {
     await cluster.until(() => admin.learners().length === 0, 'the learner is removed');
   });
 
+  it('is not overtaken by a later request that it would undo', async () => {
+    const admin = await start(4);
+    await admin.change({ kind: 'setAckQuorum', ackQuorum: 3 }, { wait: false });
+    await admin.change({ kind: 'setAckQuorum', ackQuorum: 2 });
+    await admin.cluster.run(5_000);
+    expect(admin.meta()?.configuration.ackQuorum).toBe(2);
+
+    const [from = '', other = ''] = admin.followers();
+    const to = admin.spares()[0]!;
+    await admin.cluster.node(to).running.core.installs.stop();
+    await admin.change({ kind: 'moveReplica', from, to }, { wait: false });
+    await expect(admin.change({ kind: 'addReplica', node: from })).rejects.toMatchObject({
+      reason: 'CHANGE_PENDING',
+    });
+    expect(await admin.change({ kind: 'addReplica', node: other })).toMatchObject({ done: true });
+    expect(await admin.change({ kind: 'setAckQuorum', ackQuorum: 2 })).toMatchObject({ done: true });
+  });
+
   it('cannot take back, by being cancelled, the same numbers that were set for all groups', async () => {
     const admin = await start(4);
     const { cluster, client } = admin;

@@ -37,7 +37,13 @@ import { describeChange, type GroupChange } from './group-change.js';
 import { type ChangeProgress, changePending, type GroupChanges } from './group-changes.js';
 import { afterJoint, leaderView } from './leader-view.js';
 import { byMajority, type LeaderView, planChange, votesAfter } from './plan-change.js';
-import { changeRequested, lastOpenVersion, planRequest, type RequestedChange } from './plan-request.js';
+import {
+  changeRequested,
+  lastOpenVersion,
+  mayUndo,
+  planRequest,
+  type RequestedChange,
+} from './plan-request.js';
 
 export interface RequestingNode extends NodeView {
   readonly changes: GroupChanges;
@@ -156,7 +162,9 @@ export class GroupRequests {
     const direct = !liveness.reachesPlacement();
     const doing = doingOf(this.#plan(picture, asked));
     const preview = { ...this.#votes(picture, asked), doing, request: { ...plan, operatorId: 0, direct } };
-    if (!isNeeded) return { ...preview, done: !isJoint(picture) };
+    // During a joint configuration, the change was planned on the result of the unfinished request.
+    const isContested = last !== undefined && fate !== 'done' && !isJoint(picture) && mayUndo(last, asked);
+    if (!isNeeded && !isContested) return { ...preview, done: !isJoint(picture) };
     // Without a leader of group 0, a request that only group 0 has recorded makes no progress, so it cannot be waited for.
     const isLogged = last !== undefined && last.operatorId === 0;
     const splitting = changes.splitting(group);

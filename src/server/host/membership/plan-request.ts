@@ -6,6 +6,7 @@ import { compareText } from '../../../env/sorted.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { type OperatorStep, stepToWire } from '../../../proto/operator-steps.js';
 import { type GroupRequest, sameWanted, type WantedState } from '../../../shard/intent.js';
+import { nodesOf } from '../../../shard/operator.js';
 import { REPLICAS_MAX } from '../../../shard/placement-check.js';
 import { isLive } from '../../../shard/replica-ranking.js';
 import { isPlacement } from '../new-group.js';
@@ -130,6 +131,17 @@ function stepsOf(
       return member === undefined ? setAckQuorum : [...setAckQuorum, { kind: 'remove', node: change.node }];
     }
   }
+}
+
+/** Whether the steps of an unfinished request could undo a change that is in effect now. */
+export function mayUndo({ steps }: GroupRequest, change: RequestedChange): boolean {
+  const nodes =
+    change.kind === 'moveReplica' ? [change.from, change.to] : 'node' in change ? [change.node] : [];
+  const asked = 'ackQuorum' in change ? change.ackQuorum : 0;
+  return (
+    nodesOf(steps).some((node) => nodes.includes(node)) ||
+    (asked !== 0 && steps.some((step) => 'ackQuorum' in step && (step.ackQuorum ?? asked) !== asked))
+  );
 }
 
 /** Returns the change that a recorded request makes. Its last step implies the earlier ones, except for a new ack quorum. */
