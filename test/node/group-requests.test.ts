@@ -222,6 +222,13 @@ describe('while group 0 has no leader', () => {
     expect([admin.voters().length, admin.leader()]).toEqual([4, next]);
   });
 
+  it('the progress of a request names no operator', async () => {
+    const admin = await withLonePlacement();
+    admin.cluster.node('n1').kill();
+    const { doing } = await admin.change({ kind: 'setAckQuorum', ackQuorum: 3 }, { wait: false });
+    expect(doing).toBe('the ack quorum becomes 3');
+  });
+
   it('a transfer stays the preference after a later request', async () => {
     const admin = await withLonePlacement();
     admin.cluster.node('n1').kill();

@@ -284,8 +284,13 @@ const isJoint = ({ configuration }: LeaderView): boolean => configuration.voters
 const hasPendingChange = ({ raft }: HostedReplica): boolean =>
   raft.status().pendingConfIndex > raft.appliedIndex;
 
-const doingOf = (step: Step): string =>
-  step.kind === 'done' ? '' : step.kind === 'refused' ? step.message : step.doing;
+function doingOf(step: Step): string {
+  if (step.kind === 'done') return '';
+  if (step.kind === 'refused') return step.message;
+  return step.kind === 'propose' && step.doing === ''
+    ? `the ack quorum becomes ${step.ackQuorum}`
+    : step.doing;
+}
 
 /**
  * Whether a leader continues a direct request without being asked. It must not once the configuration has moved on. A transfer
