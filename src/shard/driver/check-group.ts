@@ -6,6 +6,7 @@
 import type { OperatorKind } from '../../proto/placement-names.js';
 import { targets } from '../operator.js';
 import type { PlacementSettings } from '../placement-settings.js';
+import { isLive } from '../replica-ranking.js';
 import { checkAckQuorum } from './check-ack-quorum.js';
 import { checkDrain } from './check-drain.js';
 import { checkIsolation } from './check-isolation.js';
@@ -13,6 +14,7 @@ import { checkLeaderZone } from './check-leader-zone.js';
 import { checkRepair, whyUnchangeable } from './check-repair.js';
 import { whyCannotStart } from './could-move.js';
 import type { SchedulerView, ViewGroup, ViewOperator } from './scheduler-view.js';
+import { memberRank, votersOf } from './steps.js';
 import { fine, type PlacementVerdict, type Proposal, queued, waits } from './verdict.js';
 
 export interface CheckResult {
@@ -33,14 +35,18 @@ const CHECKERS = [
 export const isOptional = (checker: CheckResult['checker']): boolean =>
   checker === 'isolation' || checker === 'leader-zone';
 
-function checkJoint({ operator, joint }: ViewGroup): PlacementVerdict {
+function checkJoint(picture: SchedulerView, group: ViewGroup): PlacementVerdict {
+  const { operator, joint } = group;
+  const away = votersOf(group).find((member) => !isLive(memberRank(picture, member)))?.node;
+  const next = `: start ${away}, or if its disk is permanently lost, run railkv node decommission ${away} --lost`;
   if (joint)
     return waits(
-      'the group is in a joint configuration until enough of the new voters have stored the change: start their nodes, or if a disk is permanently lost, run railkv node decommission ID --lost',
+      `the group is in a joint configuration until enough of the new voters have stored the change${away === undefined ? '' : next}`,
     );
-  return operator === undefined
-    ? fine('no change is in progress')
-    : queued(`operator ${operator.id} is in progress: ${operator.doing}`);
+  if (operator === undefined) return fine('no change is in progress');
+  return queued(
+    `${operator.id === 0 ? 'an operator is starting' : `operator ${operator.id} is in progress`}: ${operator.doing}`,
+  );
 }
 
 /**
@@ -53,7 +59,7 @@ export function decidingVerdict(
   settings: PlacementSettings,
 ): CheckResult | undefined {
   const { operator } = group;
-  const inProgress: CheckResult = { checker: 'joint', word: checkJoint(group) };
+  const inProgress: CheckResult = { checker: 'joint', word: checkJoint(picture, group) };
   // An operator that has only been proposed has no id yet. An outdated descriptor may show a half-done move as a surplus voter.
   if (group.joint || operator?.id === 0 || (operator !== undefined && !group.current)) return inProgress;
   const waiting: CheckResult[] = [];
@@ -108,7 +114,7 @@ export function allVerdicts(
   settings: PlacementSettings,
 ): readonly CheckResult[] {
   return [
-    { checker: 'joint', word: checkJoint(group) },
+    { checker: 'joint', word: checkJoint(picture, group) },
     ...CHECKERS.map(({ checker, check }) => ({
       checker,
       word: withinLimits(picture, check(picture, group, settings), settings),

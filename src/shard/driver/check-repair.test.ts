@@ -162,7 +162,7 @@ describe('repair', () => {
     const nodes = ['n2', 'n3', 'n4'].map((name) => simNode(name));
     const sim = clusterOf(
       [simNode('n1', { state: 'decommissioning' }), ...nodes],
-      [{ ...group, members: [...group.members, learner], wantedLearners: ['n4'] }],
+      [{ ...group, members: [...group.members, learner] }],
     );
     expect(sim.decide()).toEqual([]);
     expect(sim.agenda.waiting.get(1)).toBe(

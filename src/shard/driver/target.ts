@@ -77,7 +77,7 @@ function whyMissing(picture: SchedulerView, taken: ReadonlySet<string>): string 
  * Chooses the node for a voter that a repair or a decommission needs. In order of preference, that is:
  * 1. a learner that an earlier operator has added,
  * 2. a new replica, if possible not on a node from which an administrator has just removed one,
- * 3. a learner whose purpose was never recorded.
+ * 3. for an urgent move only, a learner whose purpose was never recorded.
  */
 export function chooseVoter(
   picture: SchedulerView,
@@ -102,10 +102,13 @@ export function chooseVoter(
   if (preferred.kind === 'node' || preferred.cause === 'busy') return preferred;
   const any = without([]);
   if (any.kind === 'node' || any.cause === 'busy') return any;
-  const kept = members.find((node) => group.wantedLearners.includes(node) && isEligible(picture, node));
+  const isKept = (node: string): boolean =>
+    group.members.some((member) => member.node === node && member.learner) &&
+    !group.placementLearners.includes(node);
+  const kept = members.find((node) => isKept(node) && isEligible(picture, node));
   const free = `, or free ${kept}, which hosts a learner (railkv group remove-replica ${group.group} --node ${kept})`;
   return (
-    learner((node) => !group.wantedLearners.includes(node)) ??
+    learner((node) => limits.urgent === true && !group.wantedLearners.includes(node)) ??
     (kept === undefined ? any : { ...any, why: `${any.why}${free}` })
   );
 }

@@ -89,7 +89,11 @@ export async function checkShapes(
     ackQuorum: 3,
   });
   for (const id of moves) {
-    const { result, message } = await operations.operator(id, CALL);
+    const { group, result, message } = await operations.operator(id, CALL);
+    // In any other group, the move goes to the spare node instead if its target stays away for long.
+    const hasOneTarget = group === learning || group === PLAIN_GROUP;
+    if (!hasOneTarget && message?.startsWith(`superseded by a drain: ${LEAVING} is being decommissioned`))
+      continue;
     expect(`operator ${id}`, [OPERATOR_RESULTS[result ?? 0], message ?? ''], ['done', '']);
   }
   const { replication } = await operations.nodes(CALL);
