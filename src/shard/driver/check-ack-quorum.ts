@@ -2,9 +2,7 @@
  * The checker that brings a group to its wanted ack quorum. They differ after new numbers were set for all groups, and after a
  * recovery from lost quorum, which restarts a group with an ack quorum of one.
  */
-import type { PlacementSettings } from '../placement-settings.js';
 import { canElect, isLive, toleratedFailures } from '../replica-ranking.js';
-import { checkRepair } from './check-repair.js';
 import type { SchedulerView, ViewGroup } from './scheduler-view.js';
 import { liveVotersOf, memberRank, votersOf } from './steps.js';
 import { fine, type PlacementVerdict, wants } from './verdict.js';
@@ -14,11 +12,7 @@ import { fine, type PlacementVerdict, wants } from './verdict.js';
  * whenever changing it now would tolerate fewer failures. For example, 3 voters with an ack quorum of 2 get a fourth voter before
  * the ack quorum becomes 3.
  */
-export function checkAckQuorum(
-  picture: SchedulerView,
-  group: ViewGroup,
-  settings: PlacementSettings,
-): PlacementVerdict {
+export function checkAckQuorum(picture: SchedulerView, group: ViewGroup): PlacementVerdict {
   const { ackQuorum, wantedAckQuorum: wanted } = group;
   if (wanted === 0 || wanted === ackQuorum) return fine(`the ack quorum is ${ackQuorum}`);
   const later = `the ack quorum is ${ackQuorum}, and becomes ${wanted} once`;
@@ -32,9 +26,7 @@ export function checkAckQuorum(
     return fine(`${later} ${needed} voters are caught up (${ready} so far)`);
   if (!canElect(after) && canElect(now))
     return fine(`${later} enough voters respond to elect a leader with it`);
-  const isResizing =
-    now.voters !== group.wanted && checkRepair(picture, group, settings).verdict !== 'blocked';
-  if (isResizing && toleratedFailures(after) < toleratedFailures(now))
+  if (now.voters !== group.wanted && toleratedFailures(after) < toleratedFailures(now))
     return fine(`${later} the group is closer to ${group.wanted} voters`);
   return wants(
     'repair',

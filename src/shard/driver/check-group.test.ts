@@ -70,6 +70,12 @@ describe('a repair', () => {
   });
 });
 
+it('a higher ack quorum waits for the missing voters, even if no node can take them', () => {
+  const sim = clusterOf(nodes(3), [simGroup(1, THREE, { wanted: 5, wantedAckQuorum: 3 })]);
+  expect(sim.decide()).toEqual([]);
+  expect(sim.agenda.stalled(0).get(1)).toContain('add a node');
+});
+
 describe('a wait', () => {
   const MINUTE_MS = 60_000;
 
