@@ -209,6 +209,7 @@ export function planReplication(
       const voters = placementReplicasFor(replicas);
       if (voters > Math.min(now.voters, base.voters)) groups.set(group.group, { ...base, voters });
     } else if (
+      group.intent === undefined || // Its leader may not have reported an unrecorded change yet.
       [now, base].some((each) => each.voters !== replicas || each.ackQuorum !== ackQuorum) ||
       (group.ackQuorum > ackQuorum && !now.mayLower)
     )
@@ -216,7 +217,7 @@ export function planReplication(
         ...base,
         voters: replicas,
         ackQuorum,
-        mayLower: Math.max(group.ackQuorum, now.ackQuorum) > ackQuorum,
+        mayLower: group.intent === undefined || Math.max(group.ackQuorum, now.ackQuorum) > ackQuorum,
       });
   }
   const changed = groups.size > 0 || replicas !== head.defaultReplicas || ackQuorum !== head.defaultAckQuorum;

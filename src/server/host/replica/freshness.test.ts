@@ -19,6 +19,13 @@ describe('how fresh a replica is', () => {
     expect(fresh.freshMs).toBe(1_000);
   });
 
+  it('does not follow a late duplicate with an older commit index', () => {
+    const fresh = new Freshness();
+    fresh.heard(append(7), at(7), 1_000);
+    fresh.heard(append(5), at(7), 2_000);
+    expect(fresh.freshMs).toBe(1_000);
+  });
+
   it('is the time of the leader message, not the time of applying', () => {
     const fresh = new Freshness();
     fresh.heard(append(7), at(5), 1_000);

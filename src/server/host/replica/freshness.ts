@@ -37,7 +37,8 @@ export class Freshness {
     // A heartbeat's `commit` is capped at what this follower is known to have. Its `index` carries the leader's real commit
     // index.
     const committed = message.type === 'app' ? message.commit : Math.max(message.commit, message.index);
-    this.committed(committed, message.term, applied, sentMs);
+    // A message with an outdated commit index may have been overtaken by a heartbeat, so `sentMs` may be too late for it.
+    if (committed >= this.#knownCommit) this.committed(committed, message.term, applied, sentMs);
   }
 
   /**

@@ -2,6 +2,7 @@
 import type { Scenario, Stage } from '../stage.js';
 
 const WITHIN_MS = 300_000;
+const ROUTES_LAG_MS = 5_000;
 
 async function joinAll(stage: Stage, ...ids: string[]): Promise<void> {
   const { processes } = stage.cluster;
@@ -18,11 +19,18 @@ const replicate = (stage: Stage, replicas: number) =>
 /** Checks that every group has one voter on each of `nodes`, no other replica, and a majority as its ack quorum. */
 async function expectGroupsOn(stage: Stage, nodes: readonly string[]): Promise<void> {
   const ackQuorum = Math.floor(nodes.length / 2) + 1;
-  const routes = await stage.cluster.client.cluster.routes(undefined, { timeoutMs: 20_000 });
-  const differing = routes.filter(({ replicas, ackQuorum: actual }) => {
-    const members = replicas.map(({ nodeId, learner }) => (learner ? `learner ${nodeId}` : nodeId));
-    return actual !== ackQuorum || members.sort().join() !== nodes.join();
-  });
+  const read = async () => {
+    const routes = await stage.cluster.client.cluster.routes(undefined, { timeoutMs: 20_000 });
+    const differing = routes.filter(({ replicas, ackQuorum: actual }) => {
+      const members = replicas.map(({ nodeId, learner }) => (learner ? `learner ${nodeId}` : nodeId));
+      return actual !== ackQuorum || members.sort().join() !== nodes.join();
+    });
+    return { routes, differing };
+  };
+  // Any node serves routes, and its table may trail that of the placement driver's leader.
+  const isRight = async () => ((await read()).differing.length === 0 ? true : undefined);
+  await stage.cluster.until('the routes are as requested', isRight, ROUTES_LAG_MS).catch(() => undefined);
+  const { routes, differing } = await read();
   stage.check(
     `all ${routes.length} groups have voters on ${nodes.join(', ')} and an ack quorum of ${ackQuorum} (${differing.length} differ)`,
     differing.length === 0,
