@@ -1,20 +1,11 @@
 /** Connects the CLI to the real process: its arguments, streams and exit code. */
-import { readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
 import { connect } from '../client/index.js';
-import { packageRoot } from '../launch/package-root.js';
+import { versionAt } from '../launch/package-root.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { garbledWord } from './arguments.js';
 import { runCli } from './program.js';
 import { processTerminal } from './terminal.js';
-
-function readVersion(main: string): string {
-  const { version } = JSON.parse(readFileSync(join(packageRoot(main), 'package.json'), 'utf8')) as {
-    readonly version: string;
-  };
-  return version;
-}
 
 function defaultCaller(): string {
   try {
@@ -40,7 +31,7 @@ export async function runThisProcess(main: string): Promise<void> {
     connect,
     defaultCaller,
     garbled: garbledWord(words),
-    version: readVersion(main),
+    version: versionAt(main),
     main,
   };
   const ending = (code: ExitCode): void => {

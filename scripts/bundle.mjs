@@ -1,0 +1,125 @@
+// Makes the parts of dist/ that `require` can load, from the compiled ES modules. dist/src/railkv-client is both the package
+// railkv-client and the code behind `railkv/client`. Its code is one CommonJS file, which its ES module only re-exports, so that a
+// process that uses both `import` and `require` has one set of classes.
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const compiled = join(root, 'dist/src');
+const out = join(compiled, 'railkv-client');
+const project = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+
+/** The dependencies of railkv-client. The parts of other libraries that the SDK uses are bundled. */
+const DEPENDENCIES = ['@grpc/grpc-js', 'protobufjs'];
+
+const README = `# railkv-client
+
+The SDK of railkv, without the server. It has the same exports as \`railkv/client\`, and works by \`import\` and by \`require\`.
+
+    import { connect } from 'railkv-client';
+
+    const railkv = await connect({ seeds: ['127.0.0.1:7201'], caller: 'my-app' });
+    await railkv.kv.put('greeting', 'hello');
+    await railkv.close();
+
+The guide is docs/client.md in railkv's repository and in the package railkv.
+`;
+
+function write(name, text) {
+  mkdirSync(dirname(join(out, name)), { recursive: true });
+  writeFileSync(join(out, name), text);
+}
+
+/** Copies a declaration file and all that it imports. In their new package, TypeScript takes them for CommonJS. */
+function copyTypes(path) {
+  const name = join('types', relative(compiled, path));
+  if (existsSync(join(out, name))) return;
+  const text = readFileSync(path, 'utf8');
+  write(name, text);
+  for (const [, target] of text.matchAll(/(?:from |import |import\()['"](\.[^'"]*)\.js['"]/g))
+    copyTypes(join(dirname(path), `${target}.d.ts`));
+}
+
+/** Returns the licences of the libraries whose code the bundle contains. */
+function licencesOf(inputs) {
+  const folders = Object.keys(inputs).flatMap(
+    (path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
+  );
+  return [...new Set(folders)].sort().map((folder) => {
+    const read = (name) => readFileSync(join(root, folder, name), 'utf8');
+    const { name, version, license } = JSON.parse(read('package.json'));
+    const file = readdirSync(join(root, folder)).find((each) => /^licen[cs]e/i.test(each));
+    return `${name} ${version} (${license ?? 'no licence is declared'})\n\n${file === undefined ? '' : read(file)}`;
+  });
+}
+
+async function bundleClient({ build }) {
+  const { metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: [join(compiled, 'client/index.js')],
+    outfile: join(out, 'index.js'),
+    bundle: true,
+    platform: 'node',
+    format: 'cjs',
+    external: DEPENDENCIES,
+    metafile: true,
+  });
+  const types = './types/client/index.d.ts';
+  const manifest = {
+    name: 'railkv-client',
+    version: project.version,
+    description: 'The SDK of railkv, without the server',
+    license: project.license,
+    type: 'commonjs',
+    engines: project.engines,
+    main: './index.js',
+    types,
+    exports: {
+      '.': {
+        import: { types: './index.d.mts', default: './index.mjs' },
+        default: { types, default: './index.js' },
+      },
+      './package.json': './package.json',
+    },
+    dependencies: Object.fromEntries(DEPENDENCIES.map((name) => [name, project.dependencies[name]])),
+  };
+  write('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
+  write('index.mjs', "export * from './index.js';\n");
+  write('index.d.mts', "export * from './types/client/index.js';\n");
+  write('README.md', README);
+  write('LICENSE', readFileSync(join(root, 'LICENSE')));
+  write('THIRD-PARTY-LICENSES', licencesOf(metafile.inputs).join('\n\n'));
+  copyTypes(join(compiled, 'client/index.d.ts'));
+}
+
+/** `railkv/testing` imports only modules of Node.js and has no classes, so a translation of its one file is enough. */
+async function translateTesting({ build }) {
+  const entry = join(compiled, 'launch/throwaway/index');
+  await build({
+    entryPoints: [`${entry}.js`],
+    outfile: `${entry}.cjs`,
+    platform: 'node',
+    format: 'cjs',
+    define: { 'import.meta.dirname': '__dirname' },
+  });
+  copyFileSync(`${entry}.d.ts`, `${entry}.d.cts`);
+}
+
+rmSync(out, { recursive: true, force: true });
+if (existsSync(join(root, 'node_modules/esbuild')) || process.env.npm_command === 'pack') {
+  const esbuild = await import('esbuild');
+  await bundleClient(esbuild);
+  await translateTesting(esbuild);
+} else {
+  console.error('esbuild is not installed, so the SDK works only by import and cannot be packed: run npm ci');
+  write('index.mjs', "export * from '../client/index.js';\n");
+}
