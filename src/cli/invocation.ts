@@ -164,6 +164,9 @@ async function connect(
     seeds,
     caller,
     ...security,
+    ...(security.files && {
+      onReloadError: ({ message }) => host.terminal.err(`warning: ${escapeForTerminal(message)}\n`),
+    }),
     ...(timeout === undefined ? {} : { readTimeoutMs: timeout, commandTimeoutMs: timeout }),
   });
 }

@@ -52,13 +52,6 @@ describe('a text file', () => {
     expect(readTextFile(path, 'windows-1252')).toBe('class: première\n');
   });
 
-  it('with a token may be written by any shell', () => {
-    const token = 'head.claims.signature';
-    const source = { ca: written('CA'), cert: undefined, key: undefined, cluster: 'n1:1', config: undefined };
-    for (const saved of [token, `\ufeff${token}\r\n`, iconv.encode(`${token}\r\n`, 'utf-16')])
-      expect(findSecurity({ ...source, token: written(saved), env: {} }).token).toBe(token);
-  });
-
   it('that does not exist is reported as missing', () => {
     expect(() => readTextFile('/nowhere/cluster.yaml')).toThrow(
       'cannot read /nowhere/cluster.yaml: there is no such file',

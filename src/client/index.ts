@@ -19,7 +19,7 @@ export type * from './feed/feed-types.js';
 export type * from './itineraries/itineraries-api.js';
 export type * from './kv/kv-types.js';
 export type * from './ledger/ledger-api.js';
-export type { ConnectOptions, SecurityOptions, TlsOptions } from './options.js';
+export type { ConnectOptions, CredentialPaths, SecurityOptions, TlsOptions } from './options.js';
 export type * from './orders/booking-types.js';
 export type * from './orders/messages-api.js';
 export type * from './orders/orders-api.js';

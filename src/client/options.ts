@@ -46,6 +46,21 @@ export interface TlsOptions {
   readonly certificate?: string | Uint8Array;
 }
 
+/**
+ * The paths of credential files, as `railkv cert` writes them. The client reloads a file that changes, so it can outlive its
+ * certificate or token.
+ */
+export interface CredentialPaths {
+  /** The certificate of the cluster's CA. It enables TLS. */
+  readonly ca?: string;
+  /** The client's certificate, which needs `ca` and `key`. */
+  readonly certificate?: string;
+  /** The client's private key. */
+  readonly key?: string;
+  /** A signed token, which needs TLS. */
+  readonly token?: string;
+}
+
 /** Options for connecting to a cluster that requires TLS and authentication. */
 export interface SecurityOptions {
   /**
@@ -58,6 +73,13 @@ export interface SecurityOptions {
    * request.
    */
   readonly token?: string | (() => string);
+  /** Files to read the credentials from, in place of `tls`, `token` or both. They are reloaded when they change. */
+  readonly files?: CredentialPaths;
+  /**
+   * Called once for each change of `files` that is incomplete or invalid. The client keeps its previous credentials. By default, the
+   * message becomes a process warning.
+   */
+  readonly onReloadError?: (error: Error) => void;
 }
 
 export const COMMAND_TIMEOUT_MS = 10_000;

@@ -1,14 +1,14 @@
 /**
- * Loads the credentials for a secure cluster: the cluster's CA, and a certificate or token. Options override environment
+ * Finds the credential files for a secure cluster: the cluster's CA, and a certificate or token. Options override environment
  * variables. Only the CA may also come from the cluster file. Keys and tokens are read from files, because arguments are visible
- * in the process list.
+ * in the process list. The SDK reads the files, and reloads them when they change.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import type { SecurityOptions } from '../client/index.js';
 import { DEFAULT_CONFIG } from '../local-cluster/data-directory.js';
-import { readKeyFile, readTextFile } from '../text/text-file.js';
+import { readTextFile } from '../text/text-file.js';
 import { UsageError } from '../text/usage-error.js';
 import { whyUnreadable } from '../text/why-unreadable.js';
 
@@ -37,13 +37,13 @@ export function findSecurity(source: SecuritySource): SecurityOptions {
   }
   const key = named(source, 'key') ?? cert?.replace(/(\.crt|\.pem)?$/, '.key');
   return {
-    tls: {
-      ca: readCredential(ca, '--ca'),
+    files: {
+      ca: readablePath(ca, '--ca'),
       ...(cert === undefined || key === undefined
         ? {}
-        : { certificate: readCredential(cert, '--cert'), key: readCredential(key, '--key') }),
+        : { certificate: readablePath(cert, '--cert'), key: readablePath(key, '--key') }),
+      ...(token === undefined ? {} : { token: readablePath(token, '--token') }),
     },
-    ...(token === undefined ? {} : { token: readCredential(token, '--token').trim() }),
   };
 }
 
@@ -63,10 +63,11 @@ function caOfFile({ cluster, config, env }: SecuritySource): string | undefined 
   return typeof ca === 'string' ? resolve(dirname(path), ca) : undefined;
 }
 
-/** @throws UsageError */
-export function readCredential(path: string, option: string): string {
+/** Returns the path after a trial read, so that the error can name the option. @throws UsageError */
+export function readablePath(path: string, option: string): string {
   try {
-    return readKeyFile(path);
+    readFileSync(path);
+    return path;
   } catch (error) {
     throw new UsageError(
       `cannot read ${option} ${path}: ${whyUnreadable(error)}`,

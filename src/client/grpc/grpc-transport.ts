@@ -38,6 +38,7 @@ import { callFailure } from './call-failure.js';
 import { SecureChannels } from './channel-credentials.js';
 import { ClosingCredentials } from './closing-credentials.js';
 import { CONNECT_MS, Connection } from './connection.js';
+import { FileCredentials } from './file-credentials.js';
 import { bypassesProxy } from './proxy.js';
 
 const CHANNEL: ChannelOptions = {
@@ -65,6 +66,7 @@ interface Cancellable {
 
 export class GrpcTransport implements ClientTransport {
   readonly callersVary: boolean;
+  readonly #files: FileCredentials;
   readonly #tls: (() => TlsOptions) | undefined;
   /** The options that `#tls` returned last, from which `#secure` was built. */
   #currentTls: TlsOptions | undefined;
@@ -75,16 +77,19 @@ export class GrpcTransport implements ClientTransport {
   #closed = false;
 
   /** @throws RailkvError INVALID_REQUEST */
-  constructor({ tls, token }: SecurityOptions = {}) {
+  constructor(options: SecurityOptions = {}) {
+    this.#files = new FileCredentials(options);
+    const { tls = this.#files.tls, token = this.#files.token } = options;
     if (token !== undefined && tls === undefined)
       throw new RailkvError(
         'INVALID_REQUEST',
-        "a token would be sent unencrypted without TLS: also pass the cluster's CA certificate (tls.ca)",
+        "a token would be sent unencrypted without TLS: also pass the cluster's CA certificate (tls.ca or files.ca)",
       );
     this.#tls = typeof tls === 'object' ? () => tls : tls;
     this.#reloadTls();
     this.callersVary = typeof token === 'function';
     this.#token = typeof token === 'function' ? token : () => token;
+    this.#files.start();
   }
 
   unary<Q, DQ extends Q, R, DR extends R>(
@@ -223,6 +228,7 @@ export class GrpcTransport implements ClientTransport {
 
   async close(): Promise<void> {
     this.#closed = true;
+    this.#files.stop();
     for (const call of this.#calls) call.cancel();
     this.#closeConnections();
   }
@@ -257,7 +263,8 @@ export class GrpcTransport implements ClientTransport {
 
   #error(error: unknown, address: string, timeoutMs?: number): RailkvError {
     const isSecure = this.#secure !== undefined;
-    return fromServiceError(error, { address, isSecure, ...(timeoutMs !== undefined && { timeoutMs }) });
+    const call = { address, isSecure, ...(timeoutMs !== undefined && { timeoutMs }) };
+    return this.#files.withPath(fromServiceError(error, call));
   }
 
   /**

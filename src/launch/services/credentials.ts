@@ -14,7 +14,7 @@ import { uncoveredHost } from '../../server/main/certificate-hosts.js';
 import { clientSecurity } from '../../server/main/client-security.js';
 import { CredentialFiles } from '../../server/main/credential-files.js';
 import { UsageError } from '../../text/usage-error.js';
-import { readCredential, type SecuritySource } from '../security.js';
+import { readablePath, type SecuritySource } from '../security.js';
 
 export interface ServicesCredentials {
   /** The credentials for connections to nodes. */
@@ -72,7 +72,12 @@ export function credentialsOfServices(
       `give this process a certificate of its own: railkv cert client NAME --role service --host ${host}`,
     );
   return {
-    connect: { tls: presentTls(files, !hasToken), ...(hasToken && { token: tokenIn(tokenFile) }) },
+    connect: {
+      tls: presentTls(files, !hasToken),
+      ...(hasToken && { files: { token: readablePath(tokenFile, '--token') } }),
+      onReloadError: ({ message }) =>
+        env.log.error({ use: 'token', why: message }, 'new credentials are invalid; keeping the old ones'),
+    },
     listen: clientSecurity(files, cluster, env),
     certificateUntilMs: () => certificateEndOf(files),
     start: () => files.start(),
@@ -98,23 +103,6 @@ export function presentTls({ client }: CredentialFiles, withCertificate: boolean
     tls = read();
   });
   return () => tls;
-}
-
-/**
- * Returns a getter that rereads the token file on each call, because tokens are short-lived and may be replaced at any time.
- * @throws UsageError if the file cannot be read initially
- */
-function tokenIn(path: string): () => string {
-  const read = (): string => readCredential(path, '--token').trim();
-  let token = read();
-  return () => {
-    try {
-      token = read() || token;
-    } catch {
-      // The file is being replaced. Keep using the previous token.
-    }
-    return token;
-  };
 }
 
 function clusterIn(certificate: string, path: string): string {

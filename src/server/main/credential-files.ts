@@ -4,7 +4,6 @@
  */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { certificatesOf } from '../../edge/grpc/authorities.js';
@@ -12,6 +11,7 @@ import { tokenKeysOf } from '../../edge/grpc/secure-identity.js';
 import type { TlsMaterial, TlsSource } from '../../edge/identity/tls-source.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
+import { FILES_POLL_MS, FileSet } from '../../env/file-set.js';
 import { fail } from '../../env/invariant.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
@@ -21,7 +21,6 @@ import { uncoveredHost } from './certificate-hosts.js';
 import { warnOfReadableSecrets } from './readable-secrets.js';
 import { NodeStartError } from './start-error.js';
 
-const POLL_MS = 2_000;
 /** A warning is logged once a day when a certificate expires in fewer than this many days. */
 const WARN_DAYS = 30;
 
@@ -30,54 +29,6 @@ export interface CertificateExpiry {
   /** The listener that uses the certificate. */
   readonly use: 'peer' | 'client';
   readonly notAfterMs: number;
-}
-
-/** A set of files that are read together, and the last valid value read from them. */
-class FileSet<T> {
-  #stamp = '';
-  #failed = '';
-  value: T;
-  readonly listeners: (() => void)[] = [];
-
-  /** @throws Error If the files are missing or invalid. */
-  constructor(
-    private readonly paths: readonly string[],
-    private readonly read: (current?: T) => T,
-  ) {
-    this.#stamp = this.#readStamp();
-    this.value = read();
-  }
-
-  /**
-   * Rereads the files if they have changed.
-   * @returns 'taken' after a reload, the error if it is a new one, and otherwise undefined.
-   */
-  reload(): 'taken' | { readonly wrong: string } | undefined {
-    let stamp = '';
-    try {
-      stamp = this.#readStamp();
-      if (stamp === this.#stamp || stamp === this.#failed) return undefined;
-      this.value = this.read(this.value);
-    } catch (error) {
-      const wrong = describe(error);
-      const isNewError = this.#failed !== (stamp === '' ? wrong : stamp);
-      this.#failed = stamp === '' ? wrong : stamp;
-      return isNewError ? { wrong } : undefined;
-    }
-    this.#stamp = stamp;
-    this.#failed = '';
-    for (const listener of this.listeners) listener();
-    return 'taken';
-  }
-
-  #readStamp(): string {
-    return this.paths
-      .map((path) => {
-        const { mtimeMs, size, ino } = statSync(path);
-        return `${mtimeMs}:${size}:${ino}`;
-      })
-      .join(' ');
-  }
 }
 
 interface CheckedTls extends TlsMaterial {
@@ -189,7 +140,7 @@ export class CredentialFiles {
   /** Starts polling the files. */
   start(): void {
     this.#warnOfExpiry();
-    this.#timer = this.env.clock.after(POLL_MS, () => {
+    this.#timer = this.env.clock.after(FILES_POLL_MS, () => {
       this.reload();
       this.start();
     });
