@@ -1,12 +1,15 @@
 /**
- * The reads of the change feed that wait for a change. One timer polls their replicas, and checks a replica's reads only if its
- * group's revision has risen. A wait therefore costs a command nothing, and wakes no quiesced group.
+ * The reads of the change feed that wait for a change.
  *
- * `Replica.whenApplied` would respond sooner, but it makes a follower apply each entry on arrival, which costs far more than
- * applying entries in batches.
+ * A read of plain keys is woken by the write: its replica applies each entry on arrival, and only the reads whose range contains
+ * a changed key are checked. Reads of runs and orders are checked by a timer instead, because applying each sale on arrival would
+ * cost a follower far more than applying sales in batches. The timer also ends the waits that are over. No wait wakes a quiesced
+ * group.
  */
+import { partitionPoint } from '../../env/sorted.js';
 import { CHANGES_WAITING_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
+import { keysChangedAfter } from '../../store/tickets/reads/changes.js';
 import type { TicketMachine } from '../../store/tickets/ticket-machine.js';
 import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
@@ -16,10 +19,17 @@ const POLL_MS = 50;
 /** Waiting reads end when the replica's data becomes older than this, so that their consumers can move to another replica. */
 const STALE_MS = 5_000;
 
-interface Wait {
+/** What a read waits for. */
+export interface Awaited {
+  readonly replica: TicketReplica;
+  readonly isReady: () => boolean;
+  /** If set, only a change of a plain key in this range of routed keys can make the read ready. */
+  readonly keys?: { readonly start: string; readonly end: string } | undefined;
+}
+
+interface Wait extends Awaited {
   /** On the monotonic clock. */
   readonly untilMs: number;
-  readonly isReady: () => boolean;
   readonly end: () => void;
 }
 
@@ -27,9 +37,11 @@ interface Watched {
   /** A split replaces the replica's machine, which ends all waits. */
   readonly machine: TicketMachine;
   readonly waits: Set<Wait>;
-  /** The group's revision when every wait was last known not to be ready. */
+  /** No change up to this revision has made a wait ready. */
   revision: number;
   isStale: boolean;
+  /** Set while the replica reports each applied entry. */
+  stopListening?: (() => void) | undefined;
 }
 
 export class ChangeWaits {
@@ -45,7 +57,10 @@ export class ChangeWaits {
    * @param untilMs on the monotonic clock
    * @throws RailkvError SERVER_BUSY if too many reads are waiting
    */
-  until(replica: TicketReplica, untilMs: number, isReady: () => boolean): Promise<void> {
+  until(awaited: Awaited, untilMs: number): Promise<void> {
+    const { replica, isReady, keys } = awaited;
+    // The group may have changed since the caller read it.
+    if (isReadyOrFails(awaited)) return Promise.resolve();
     if (this.size >= CHANGES_WAITING_MAX)
       throw new RailkvError(
         'SERVER_BUSY',
@@ -56,15 +71,22 @@ export class ChangeWaits {
     const watched = this.#watched.get(replica) ?? {
       machine,
       waits: new Set(),
-      revision: 0,
+      revision: machine.state.revisions.last,
       isStale: this.#isStale(replica),
     };
-    // The group may have changed since the caller read it, so the next poll must check even if the revision is the same.
-    watched.revision = -1;
     this.#watched.set(replica, watched);
     this.size += 1;
     this.#schedule();
-    return new Promise((end) => watched.waits.add({ untilMs, isReady, end }));
+    if (keys !== undefined) this.#listen(replica, watched);
+    return new Promise((end) => watched.waits.add({ replica, isReady, keys, untilMs, end }));
+  }
+
+  #listen(replica: TicketReplica, watched: Watched): void {
+    watched.stopListening ??= replica.whenNextApplied(() => {
+      watched.stopListening = undefined;
+      this.#listen(replica, watched);
+      if (!isReplaced(replica, watched)) this.#endReady(watched);
+    });
   }
 
   #isStale(replica: TicketReplica): boolean {
@@ -83,27 +105,57 @@ export class ChangeWaits {
 
   #poll(replica: TicketReplica, watched: Watched): void {
     const { stopping, env } = this.node.core;
-    const { machine, waits } = watched;
     replica.catchUp();
     const isStale = this.#isStale(replica);
-    const isReplaced = replica.closed || replica.machine !== machine || machine.splitOrdered !== undefined;
-    const endsAll = stopping || isReplaced || (isStale && !watched.isStale);
-    const hasChanged = machine.state.revisions.last !== watched.revision;
-    watched.revision = machine.state.revisions.last;
+    const endsAll = stopping || isReplaced(replica, watched) || (isStale && !watched.isStale);
     watched.isStale = isStale;
     const nowMs = env.clock.monotonicMs();
+    this.#end(watched, ({ untilMs }) => endsAll || nowMs >= untilMs);
+    this.#endReady(watched);
+    if (watched.waits.size > 0) return;
+    watched.stopListening?.();
+    this.#watched.delete(replica);
+  }
+
+  #endReady(watched: Watched): void {
+    const { machine, waits, revision } = watched;
+    watched.revision = machine.state.revisions.last;
+    if (revision === watched.revision || waits.size === 0) return;
+    const changed = changedKeysOrUnknown(watched, revision);
+    this.#end(watched, (wait) => mayConcern(wait, changed) && isReadyOrFails(wait));
+  }
+
+  #end({ waits }: Watched, isOver: (wait: Wait) => boolean): void {
     for (const wait of waits) {
-      if (!endsAll && nowMs < wait.untilMs && !(hasChanged && isReadyOrFails(wait))) continue;
+      if (!isOver(wait)) continue;
       waits.delete(wait);
       this.size -= 1;
       wait.end();
     }
-    if (waits.size === 0) this.#watched.delete(replica);
   }
 }
 
+const isReplaced = (replica: TicketReplica, { machine }: Watched): boolean =>
+  replica.closed || replica.machine !== machine || machine.splitOrdered !== undefined;
+
+/** Returns undefined if there are more changed keys than waits, because it is then cheaper to check each wait. */
+function changedKeysOrUnknown({ machine, waits }: Watched, after: number): readonly string[] | undefined {
+  try {
+    return keysChangedAfter(machine, after, waits.size);
+  } catch {
+    return undefined;
+  }
+}
+
+/** @param changed Routed keys, in order. */
+function mayConcern({ keys }: Wait, changed: readonly string[] | undefined): boolean {
+  if (keys === undefined || changed === undefined) return true;
+  const first = changed[partitionPoint(changed, (key) => key < keys.start)];
+  return first !== undefined && first < keys.end;
+}
+
 /** If the check meets a corrupt row, the repeated read meets it too, and halts the replica. */
-function isReadyOrFails({ isReady }: Wait): boolean {
+function isReadyOrFails({ isReady }: Awaited): boolean {
   try {
     return isReady();
   } catch {

@@ -24,7 +24,7 @@ import type { TicketReplica } from '../host/commands/proposals.js';
 import type { NodeCore, NodeRef } from '../host/node/node-core.js';
 import type { ChangesService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
-import { ChangeWaits } from './change-waits.js';
+import { type Awaited, ChangeWaits } from './change-waits.js';
 import { readTickets } from './reads.js';
 
 type Request = pb.ChangesRequest.$Properties;
@@ -37,11 +37,8 @@ const NO_END = '\u0100';
 const NOTHING = new Uint8Array();
 
 /** The result of one attempt: either a page, or the reason why the replica cannot serve the cursor yet. */
-type Attempt = {
-  readonly replica: TicketReplica;
-  /** Whether another attempt can have a different result. */
-  readonly isReady: () => boolean;
-} & ({ readonly response: Response; readonly isQuiet: boolean } | { readonly behind: RailkvError });
+type Attempt = Awaited &
+  ({ readonly response: Response; readonly isQuiet: boolean } | { readonly behind: RailkvError });
 
 export class NodeChangesService implements ChangesService {
   readonly waits: ChangeWaits;
@@ -84,9 +81,9 @@ export class NodeChangesService implements ChangesService {
       });
       if ('behind' in value) {
         if (clock.monotonicMs() >= catchesUpUntilMs) throw value.behind;
-        await this.waits.until(value.replica, catchesUpUntilMs, value.isReady);
+        await this.waits.until(value, catchesUpUntilMs);
       } else if (value.isQuiet && clock.monotonicMs() < waitsUntilMs) {
-        await this.waits.until(value.replica, waitsUntilMs, value.isReady);
+        await this.waits.until(value, waitsUntilMs);
         waitsUntilMs = 0;
       } else return { ...value.response, asOf };
     }
@@ -178,7 +175,8 @@ function attempt(
   };
   const isEmpty = !(response.keys ?? response.runs ?? response.orders)?.length;
   const isQuiet = isEmpty && !response.more && !response.rest?.length && read.pass === undefined;
-  return { replica, response, isQuiet, isReady: () => hasChanges(machine, { ...read, ...progress }) };
+  const keys = read.kind === 'keys' ? read : undefined;
+  return { replica, response, isQuiet, keys, isReady: () => hasChanges(machine, { ...read, ...progress }) };
 }
 
 /** @throws RailkvError CURSOR_EXPIRED, VERSION_TOO_OLD */

@@ -93,8 +93,23 @@ export function hasChanges({ state }: TicketMachine, read: FeedRead): boolean {
   return read.kind === 'keys' ? !changedKeys(state, read).next().done : changedRuns(state, read).length > 0;
 }
 
+/** Returns the routed keys of the feed that changed after a revision, in order, or undefined if there are more than `limit`. */
+export function keysChangedAfter(
+  { state }: TicketMachine,
+  after: number,
+  limit: number,
+): string[] | undefined {
+  const keys: string[] = [];
+  for (const { key } of changedKeys(state, { start: PLAIN, end: AFTER_PLAIN, after, pass: undefined }))
+    if (keys.push(PLAIN + key) > limit) return undefined;
+  return keys;
+}
+
 /** The first pass skips tombstones, because its consumer has no copy of their keys. */
-function* changedKeys({ keys }: TicketState, { start, end, after, pass }: FeedRead): Generator<TreeEntry> {
+function* changedKeys(
+  { keys }: TicketState,
+  { start, end, after, pass }: Omit<FeedRead, 'kind' | 'limit'>,
+): Generator<TreeEntry> {
   for (const [low, high] of PUBLIC_KEYS) {
     const from = later(later(start, low), pass?.next ?? '');
     const to = earlier(end, high);
