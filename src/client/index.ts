@@ -3,6 +3,7 @@ import type { RailkvClient } from './api.js';
 import { connectOver } from './connect.js';
 import { GrpcTransport } from './grpc/grpc-transport.js';
 import { nodeEnv } from './grpc/node-env.js';
+import { traced } from './grpc/tracing.js';
 import type { ConnectOptions, SecurityOptions } from './options.js';
 
 export { BarcodeVerifier, type SignedTicket, type VerifiedBarcode } from '../proto/barcode.js';
@@ -16,6 +17,7 @@ export type * from './api.js';
 export type * from './call-options.js';
 export { formatAmount } from './currency.js';
 export type * from './feed/feed-types.js';
+export { TRACING_CHANNEL, type TracedCall } from './grpc/tracing.js';
 export type * from './itineraries/itineraries-api.js';
 export type * from './kv/kv-types.js';
 export type * from './ledger/ledger-api.js';
@@ -44,5 +46,5 @@ export type * from './types/ticket-types.js';
  *   TLS_REQUIRED; INVALID_REQUEST if the certificates are invalid or a token is given without TLS.
  */
 export async function connect(options: ConnectOptions & SecurityOptions): Promise<RailkvClient> {
-  return await connectOver(new GrpcTransport(options), nodeEnv(), options);
+  return traced(await connectOver(new GrpcTransport(options), nodeEnv(), options));
 }
