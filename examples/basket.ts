@@ -34,5 +34,5 @@ console.log(
   `${reserved.filter(Boolean).length} baskets, left: ${left[0]?.text} noodles, ${left[1]?.text} tea`,
 );
 
-for await (const { key } of railkv.kv.scan({ prefix: bistro })) await railkv.kv.delete(key);
+await railkv.kv.deletePrefix(bistro);
 await railkv.close();

@@ -40,7 +40,10 @@ export interface NoPriceOption {
 
 /** Options that every read accepts. */
 export interface ReadCallOptions extends CallOptions {
-  /** The read consistency. Defaults to `stale` for searches and lists of runs, and to `session` for an order, a run and plain keys. */
+  /**
+   * The read consistency. Defaults to `stale` for searches and lists of runs, and to `session` for an order and a run. Plain keys
+   * default to `linearizable`, with a fallback to `session` during an outage (see `kv.get`).
+   */
   readonly read?: ReadLevel;
 }
 

@@ -21,9 +21,9 @@ export async function findAmbiguous(
 ): Promise<AmbiguousTrains[]> {
   try {
     const first = dateIn('UTC', nowMs - DATE_ENDS_MS);
-    return [...(await readAmbiguous(kv.scan({ ...call, ...AMBIGUOUS_KEYS }))).values()].filter(
-      ({ date }) => date >= first,
-    );
+    return [
+      ...(await readAmbiguous(kv.scan({ ...call, ...AMBIGUOUS_KEYS, read: 'session' }))).values(),
+    ].filter(({ date }) => date >= first);
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return [];

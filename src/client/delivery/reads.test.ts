@@ -61,12 +61,12 @@ describe('a session read', () => {
   test('requires the highest position that this client has seen', async () => {
     const client = await withKeys();
     const { cluster, railkv, run } = client;
-    await run(railkv.kv.get('k'));
+    await run(railkv.kv.get('k', { read: 'session' }));
     expect(readOptions(client)[0]).toMatchObject({ level: pb.ReadLevel.READ_LEVEL_SESSION });
     expect(readOptions(client)[0]?.minPosition ?? undefined).toBeUndefined();
     cluster.group(1).index = 41;
     await run(railkv.kv.put('k', 'v'));
-    await run(railkv.kv.get('k'));
+    await run(railkv.kv.get('k', { read: 'session' }));
     expect(readOptions(client).at(-1)?.minPosition).toMatchObject({ group: 1, index: 42 });
   });
 
@@ -78,7 +78,7 @@ describe('a session read', () => {
       if (address !== addressOf('n1')) throw new RailkvError('READ_TOO_OLD', 'not applied yet');
       return { found: false };
     });
-    for (let n = 0; n < 3; n += 1) await run(railkv.kv.get('k'));
+    for (let n = 0; n < 3; n += 1) await run(railkv.kv.get('k', { read: 'session' }));
     expect(asked(client).length).toBeLessThanOrEqual(6);
   });
 
@@ -98,7 +98,7 @@ describe('a session read', () => {
     };
     await run(railkv.kv.put('m', 'w'));
     cluster.group(9).index = 60;
-    await run(railkv.kv.get('m'));
+    await run(railkv.kv.get('m', { read: 'session' }));
     expect(readOptions(client).at(-1)?.minPosition).toMatchObject({ group: 9, index: 43 });
   });
 
@@ -122,7 +122,9 @@ describe('a session read', () => {
       if (routed?.epoch?.rangeVersion === 2) throw new RailkvError('GROUP_NOT_FOUND', 'it is not here');
       return { found: false, asOf: { position: { group: 1, index: 11 }, ageMs: 5, nodeId: 'n1' } };
     });
-    await run(Promise.all([railkv.kv.get('a'), railkv.kv.get('m')]));
+    await run(
+      Promise.all([railkv.kv.get('a', { read: 'session' }), railkv.kv.get('m', { read: 'session' })]),
+    );
     const linearizable = pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
     expect(
       readOptions(client)

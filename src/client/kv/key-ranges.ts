@@ -30,6 +30,16 @@ export function boundsOf(range: KvRange): { readonly from: string; readonly to: 
   };
 }
 
+/** Returns the parts of a range before and after the services' keys, unless the range asks for those keys. */
+export function withoutServiceKeys(range: Required<KvRange>): readonly KvRange[] {
+  const { prefix, from, to } = range;
+  if (!SERVICE_KEYS.from.startsWith(prefix) || isServiceKey(prefix) || isServiceKey(from)) return [range];
+  return [
+    { prefix, from, to: to !== '' && isBefore(to, SERVICE_KEYS.from) ? to : SERVICE_KEYS.from },
+    { prefix, from: isBefore(from, SERVICE_KEYS.to) ? SERVICE_KEYS.to : from, to },
+  ];
+}
+
 /**
  * Returns the encoded range of a watch.
  * @throws RailkvError INVALID_REQUEST if it selects no key, because such a watch would wait forever.

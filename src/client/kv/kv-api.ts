@@ -8,10 +8,12 @@ import type {
   KvChange,
   KvCounter,
   KvDeleted,
+  KvDeletePrefixOptions,
   KvInput,
   KvLock,
   KvLockOptions,
   KvPair,
+  KvPrefixDeleted,
   KvPutOptions,
   KvScanOptions,
   KvSettlement,
@@ -29,8 +31,9 @@ import type {
  */
 export interface KvApi {
   /**
-   * Reads a key. Returns undefined if the key does not exist. By default the result includes this client's own writes, but may miss
-   * the latest write of another client. Pass `read: 'linearizable'` to include every acknowledged write.
+   * Reads a key. Returns undefined if the key does not exist. By default the result includes every acknowledged write. If no quorum
+   * confirms that within two thirds of the timeout, the call falls back to `session`, and the result has `fallback: true`. It never
+   * falls back if `read` is given, or while this client holds a lock.
    */
   get(key: string, options?: ReadCallOptions): Promise<KvValue | undefined>;
 
@@ -47,8 +50,15 @@ export interface KvApi {
   delete(key: string, options?: CommandOptions): Promise<KvDeleted>;
 
   /**
+   * Deletes every key that begins with `prefix`, except the services' keys under `railkv/`. It is not atomic: a key that is written
+   * meanwhile may remain, and after an error some keys may be gone. Repeat the call to finish it.
+   * @throws RailkvError INVALID_REQUEST if the prefix is empty or begins with `railkv/`.
+   */
+  deletePrefix(prefix: string, options?: KvDeletePrefixOptions): Promise<KvPrefixDeleted>;
+
+  /**
    * Iterates over key-value pairs in key order, across groups. Pages are fetched on demand, and `timeoutMs` applies to each page.
-   * Each page is read at one log position, but the scan as a whole is not a snapshot. By default it includes this client's own writes.
+   * Each page is read at one log position, but the scan as a whole is not a snapshot. It has the read level of `get`.
    */
   scan(options?: KvScanOptions): AsyncIterable<KvPair>;
 

@@ -17,14 +17,23 @@ export interface KvEntry {
   readonly expiresMs?: number;
 }
 
+/** A value that was read. */
+export interface KvRead extends KvEntry {
+  /**
+   * Set if the call named no read level and no quorum confirmed the read in time. The value then includes this client's own writes,
+   * but may miss those of other clients.
+   */
+  readonly fallback?: true;
+}
+
 /** The result of `kv.get`. */
-export interface KvValue extends KvEntry {
+export interface KvValue extends KvRead {
   /** How fresh the value is. */
   readonly asOf: AsOf;
 }
 
 /** One result of `kv.scan`. */
-export interface KvPair extends KvEntry {
+export interface KvPair extends KvRead {
   /** The key. */
   readonly key: string;
 }
@@ -63,6 +72,18 @@ export interface KvWritten {
 export interface KvDeleted extends KvWritten {
   /** True if the key existed. */
   readonly found: boolean;
+}
+
+/** Options of `kv.deletePrefix`. `timeoutMs` applies to each request. */
+export interface KvDeletePrefixOptions extends CallOptions {
+  /** Called after each batch with the number of keys that have been deleted so far. */
+  readonly onProgress?: (deleted: number) => void;
+}
+
+/** The result of `kv.deletePrefix`. */
+export interface KvPrefixDeleted {
+  /** How many keys the call deleted. */
+  readonly deleted: number;
 }
 
 /** The result of `kv.compareAndSet` and `kv.compareAndDelete`. */

@@ -121,7 +121,7 @@ test('a scan of a prefix includes every key that begins with it, and no other', 
   expect(await run(collect(railkv.kv.scan({ prefix: 'h', from: 'i' })))).toEqual([]);
 });
 
-test("a scan asks for a replica that has the client's own write", async () => {
+test("a session scan asks for a replica that has the client's own write", async () => {
   const client = await testClient();
   answerWith(client, () => ({}));
   let asked: unknown;
@@ -130,7 +130,7 @@ test("a scan asks for a replica that has the client's own write", async () => {
     return {};
   });
   await client.run(client.railkv.kv.put('k', 'v'));
-  await client.run(collect(client.railkv.kv.scan()));
+  await client.run(collect(client.railkv.kv.scan({ read: 'session' })));
   expect(asked).toMatchObject({ minPosition: { group: 1, index: 7 } });
 });
 

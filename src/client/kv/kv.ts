@@ -26,7 +26,9 @@ import { FEED_OPTIONS, type Feeds } from '../feed/feeds.js';
 import type { Deadline } from '../retry/deadline.js';
 import { copyOf } from '../routing/cluster-results.js';
 import type { Placement } from '../routing/placement.js';
+import { deletePrefix } from './delete-prefix.js';
 import { boundsOf, checkWatchable, isBefore, keyAfter, watchedRange } from './key-ranges.js';
+import { KeyReads } from './key-reads.js';
 import type { KvApi } from './kv-api.js';
 import type {
   AddRequest,
@@ -35,11 +37,13 @@ import type {
   KvChange,
   KvCounter,
   KvDeleted,
+  KvDeletePrefixOptions,
   KvInput,
   KvLock,
   KvLockOptions,
   KvOperation,
   KvPair,
+  KvPrefixDeleted,
   KvPutOptions,
   KvScanOptions,
   KvSettlement,
@@ -65,6 +69,7 @@ const OPTIONS = {
   getMany: {},
   put: { ttlMs: 'number' },
   delete: {},
+  deletePrefix: { onProgress: 'function' },
   scan: { ...RANGE_OPTIONS, limit: 'number' },
   compareAndSet: {},
   compareAndDelete: {},
@@ -79,6 +84,7 @@ const SWAP_FIELDS = { expected: 'bytes', value: 'bytes' } as const;
 
 export class Kv implements KvApi {
   readonly #options: OptionChecker;
+  readonly #levels: KeyReads;
 
   constructor(
     private readonly context: ClientContext,
@@ -88,6 +94,7 @@ export class Kv implements KvApi {
     private readonly feeds: Feeds,
   ) {
     this.#options = new OptionChecker(context.env);
+    this.#levels = new KeyReads(context);
   }
 
   #check(call: keyof KvApi, options: object): void {
@@ -111,17 +118,11 @@ export class Kv implements KvApi {
   }
 
   async #get(key: string, { read }: ReadCallOptions, deadline: Deadline): Promise<KvValue | undefined> {
-    const { response } = await this.reads.at(
-      plainKey(key),
-      read ?? 'session',
-      deadline,
-      KV.get,
-      (routed) => ({
-        ...routed,
-        key,
-      }),
+    const { result, mark } = await this.#levels.at(key, read, deadline, (level, until) =>
+      this.reads.at(plainKey(key), level, until, KV.get, (routed) => ({ ...routed, key })),
     );
-    return response.found ? entryFrom(response, { asOf: asOfFrom(response.asOf) }) : undefined;
+    const { response } = result;
+    return response.found ? entryFrom(response, { asOf: asOfFrom(response.asOf), ...mark }) : undefined;
   }
 
   async put(key: string, value: KvInput, options: KvPutOptions = {}): Promise<KvWritten> {
@@ -147,6 +148,16 @@ export class Kv implements KvApi {
     });
   }
 
+  async deletePrefix(prefix: string, options: KvDeletePrefixOptions = {}): Promise<KvPrefixDeleted> {
+    this.#check('deletePrefix', options);
+    if ('requestId' in options)
+      throw invalidArgument(
+        'requestId',
+        'kv.deletePrefix takes no requestId: it is safe to repeat without one',
+      );
+    return await deletePrefix(this, checkString(prefix, 'prefix'), options);
+  }
+
   async *scan(options: KvScanOptions = {}): AsyncGenerator<KvPair, void, undefined> {
     checkObject(options, 'the argument of kv.scan', "an object, such as { prefix: 'user/' }");
     this.#check('scan', options);
@@ -156,14 +167,12 @@ export class Kv implements KvApi {
       const from: string = next;
       if (to !== '' && !isBefore(from, to)) return;
       const limit = Math.min(left, PAGE_PAIRS);
-      const { response, route } = await this.reads.at(
-        plainKey(from),
-        options.read ?? 'session',
-        this.context.readDeadline(options),
-        KV.scan,
-        (read) => ({ ...read, from, to, limit }),
+      const deadline = this.context.readDeadline(options);
+      const { result, mark } = await this.#levels.at(from, options.read, deadline, (level, until) =>
+        this.reads.at(plainKey(from), level, until, KV.scan, (read) => ({ ...read, from, to, limit })),
       );
-      for (const pair of response.pairs) yield entryFrom(pair, { key: pair.key ?? '' });
+      const { response, route } = result;
+      for (const pair of response.pairs) yield entryFrom(pair, { key: pair.key ?? '', ...mark });
       left -= response.pairs.length;
       const last = response.pairs.at(-1);
       next = response.more ? last && keyAfter(last.key ?? '') : startOf(route.range.end);

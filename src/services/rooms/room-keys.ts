@@ -28,7 +28,12 @@ export async function deleteEndedRooms(
   const listed = new Set(rooms.map(prefixOf));
   for (let from = PREFIX; ; ) {
     const keys: string[] = [];
-    for await (const { key } of kv.scan({ from, to: endOf(PREFIX), limit: DELETIONS_AT_ONCE }))
+    for await (const { key } of kv.scan({
+      from,
+      to: endOf(PREFIX),
+      limit: DELETIONS_AT_ONCE,
+      read: 'session',
+    }))
       keys.push(key);
     const [first] = keys;
     if (first === undefined) return;

@@ -19,7 +19,7 @@ export async function recordAmbiguous(
   { ambiguous, lineIds, timetable }: MatchedFeed,
   expiredBefore: string,
 ): Promise<void> {
-  const stored = await readAmbiguous(kv.scan(AMBIGUOUS_KEYS));
+  const stored = await readAmbiguous(kv.scan({ ...AMBIGUOUS_KEYS, read: 'linearizable' }));
   const wanted = groupBy(ambiguous, ({ run }) => [`${AMBIGUOUS_KEYS.from}${run.date}/${run.line}`]);
   for (const [key, [first, ...others]] of wanted) {
     if (first === undefined) continue;

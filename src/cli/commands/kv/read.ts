@@ -4,14 +4,13 @@ import {
   type KvApi,
   type KvChange,
   type KvPair,
-  type KvScanOptions,
+  type KvRange,
   RailkvError,
   type ReadCallOptions,
   type ReadLevel,
 } from '../../../client/index.js';
-import { isBefore } from '../../../client/kv/key-ranges.js';
+import { withoutServiceKeys } from '../../../client/kv/key-ranges.js';
 import { EXIT, exitCodeOfReason } from '../../../proto/exit-codes.js';
-import { isServiceKey, SERVICE_KEYS } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { escapeControls, escapeControlsInLines } from '../../../text/escape.js';
 import { UsageError } from '../../../text/usage-error.js';
@@ -134,21 +133,9 @@ export function addScan(kv: Command, cli: Cli): void {
     );
 }
 
-type Range = Required<Pick<KvScanOptions, 'prefix' | 'from' | 'to'>>;
-
-/** Returns the parts of a range before and after the services' keys, unless the range asks for those keys. */
-function withoutServiceKeys(range: Range): readonly Range[] {
-  const { prefix, from, to } = range;
-  if (!SERVICE_KEYS.from.startsWith(prefix) || isServiceKey(prefix) || isServiceKey(from)) return [range];
-  return [
-    { prefix, from, to: to !== '' && isBefore(to, SERVICE_KEYS.from) ? to : SERVICE_KEYS.from },
-    { prefix, from: isBefore(from, SERVICE_KEYS.to) ? SERVICE_KEYS.to : from, to },
-  ];
-}
-
 async function scan(
   kv: KvApi,
-  ranges: readonly Range[],
+  ranges: readonly KvRange[],
   limit: number,
   options: ReadCallOptions,
 ): Promise<readonly KvPair[]> {

@@ -1,5 +1,5 @@
-/** The subcommands of `railkv kv` that change one key. */
-import type { Command } from 'commander';
+/** The subcommands of `railkv kv` that change keys, except `txn`. */
+import { type Command, Option } from 'commander';
 import type { KvCounter, KvSettlement } from '../../../client/index.js';
 import { PLAIN_VALUE_BYTES_MAX } from '../../../proto/keys.js';
 import { CommandFailed } from '../../../text/command-failed.js';
@@ -21,6 +21,8 @@ interface AddValues extends WriteValues, TtlValues {
   readonly floor?: string;
   readonly ceiling?: string;
 }
+
+const PROGRESS_EVERY_MS = 2_000;
 
 const writing = (command: Command): Command => clusterOptions(requestIdOption(command));
 
@@ -69,12 +71,24 @@ async function readValue({ terminal }: Invocation): Promise<Uint8Array> {
 export function addDel(kv: Command, cli: Cli): void {
   const command = kv
     .command('del')
-    .description('Delete a key. Succeeds even if the key does not exist.')
-    .argument('<key>');
+    .description('Delete a key, or all keys with a prefix. Succeeds even if no such key exists.')
+    .argument('<key>')
+    .addOption(
+      new Option('--prefix', 'delete every key that begins with <key>, except those under railkv/').conflicts(
+        'requestId',
+      ),
+    );
   writing(command)
-    .addHelpText('after', examples(['railkv kv del seats']))
-    .action((key: string, values: WriteValues) =>
+    .addHelpText(
+      'after',
+      examples(
+        ['railkv kv del seats', 'railkv kv del session/ --prefix'],
+        'Deleting a prefix is not atomic. If it is interrupted, run it again. To see the keys first, run railkv kv scan PREFIX --keys.',
+      ),
+    )
+    .action((key: string, values: WriteValues & { readonly prefix?: true }) =>
       cli.run(command, 'changes', async (invocation) => {
+        if (values.prefix) return await deletePrefix(invocation, key);
         const client = await invocation.client();
         const { found, position, revision } = await settled(
           client.kv.delete(key, { ...invocation.call, ...requestIdOf(values) }),
@@ -85,6 +99,22 @@ export function addDel(kv: Command, cli: Cli): void {
         };
       }),
     );
+}
+
+async function deletePrefix(invocation: Invocation, prefix: string): Promise<Result> {
+  const { terminal, call } = invocation;
+  const client = await invocation.client();
+  let reportedMs = terminal.now();
+  const onProgress = (count: number): void => {
+    if (terminal.now() - reportedMs < PROGRESS_EVERY_MS) return;
+    reportedMs = terminal.now();
+    terminal.err(`deleted ${count} keys so far\n`);
+  };
+  const { deleted } = await client.kv.deletePrefix(prefix, { ...call, onProgress });
+  return {
+    human: `deleted ${deleted} ${deleted === 1 ? 'key' : 'keys'} with the prefix ${escapeControls(prefix)}\n`,
+    json: { prefix, deleted },
+  };
 }
 
 export function addCas(kv: Command, cli: Cli): void {

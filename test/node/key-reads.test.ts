@@ -1,0 +1,107 @@
+/** Default reads, the delay of a watch and the deletion of a prefix, with the real SDK on a simulated cluster. */
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runWith } from '../../src/cli/testing/fakes.js';
+import type { KvApi, KvPair, RailkvClient } from '../../src/client/index.js';
+import { plainKey } from '../../src/proto/keys.js';
+import type { Cluster } from '../sim/cluster.js';
+import { connect, runOf } from '../sim/split-world.js';
+import { TimeDriver } from '../sim/time-driver.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+
+let cluster: Cluster;
+let driver: TimeDriver;
+let railkv: RailkvClient;
+let kv: KvApi;
+beforeEach(async () => {
+  ({ cluster } = await trainOnSale({}, 5, [runOf('G1')]));
+  driver = new TimeDriver(cluster.time);
+  railkv = driver.client(await connect(cluster, 'app'));
+  ({ kv } = railkv);
+});
+afterEach(() => cluster.shutDown());
+
+async function scan(prefix: string): Promise<KvPair[]> {
+  const pairs: KvPair[] = [];
+  for await (const pair of kv.scan({ prefix })) pairs.push(pair);
+  return pairs;
+}
+
+const followers = () => cluster.nodes.filter((node) => node !== cluster.leaderOf(1));
+
+describe('a read without a level', () => {
+  it("includes another client's write, although one follower is cut off", async () => {
+    const writer = driver.client(await connect(cluster, 'writer'));
+    const alone = followers()[0]!.id;
+    cluster.network.isolate(
+      alone,
+      cluster.nodes.map(({ id }) => id).filter((id) => id !== alone),
+    );
+    for (let n = 0; n < 6; n += 1) {
+      await writer.kv.put('k', String(n));
+      const found = await kv.get('k');
+      expect(found?.text).toBe(String(n));
+      expect(found).not.toHaveProperty('fallback');
+      expect((await scan('k'))[0]?.text).toBe(String(n));
+    }
+  });
+
+  it('falls back without a quorum and says so, but not at an explicit level or after the outage', async () => {
+    await kv.put('k', 'mine');
+    const stopped = followers();
+    for (const node of stopped) node.kill();
+    expect(await kv.get('k')).toMatchObject({ text: 'mine', fallback: true });
+    await driver.sleep(10_000);
+    const many = await kv.getMany(Array.from({ length: 1_000 }, () => 'k'));
+    expect(many.filter((each) => each?.fallback)).toHaveLength(1_000);
+    expect(await scan('k')).toMatchObject([{ text: 'mine', fallback: true }]);
+    expect(await kv.get('absent')).toBeUndefined();
+    await expect(kv.get('k', { read: 'linearizable' })).rejects.toThrow();
+    expect(await kv.get('k', { read: 'session' })).not.toHaveProperty('fallback');
+    for (const node of stopped) await driver.drive(node.start());
+    await driver.sleep(10_000);
+    expect(await kv.get('k')).not.toHaveProperty('fallback');
+  });
+});
+
+it('a write reaches its watcher at any replica before the next poll, and wakes no other watcher', async () => {
+  const watcher = await connect(cluster, 'watcher');
+  const batches = new Map<string, number[]>();
+  const keys = Array.from({ length: 12 }, (_, n) => `w/${n}`);
+  for (const key of keys) {
+    batches.set(key, []);
+    void (async () => {
+      for await (const _ of watcher.kv.watch({ key })) batches.get(key)?.push(cluster.time.nowMs);
+    })().catch(() => {});
+  }
+  await driver.sleep(1_000);
+  for (const key of keys) {
+    await kv.put(key, '1');
+    const acknowledgedMs = cluster.time.nowMs;
+    await driver.sleep(107);
+    expect(batches.get(key)).toHaveLength(2);
+    expect(batches.get(key)![1]! - acknowledgedMs).toBeLessThan(10); // Virtual time, so this is exact.
+  }
+});
+
+describe('deleting a prefix', () => {
+  it('covers several groups and batches, and leaves the other keys', async () => {
+    const doomed = Array.from({ length: 1_100 }, (_, n) => `p/${n}`);
+    await Promise.all([...doomed, 'p', 'p0'].map((key) => kv.put(key, '1')));
+    await railkv.cluster.changeGroup(1, { kind: 'split', key: plainKey('p/5') });
+    const progress: number[] = [];
+    expect(await kv.deletePrefix('p/', { onProgress: (n) => progress.push(n) })).toEqual({ deleted: 1_100 });
+    expect(progress).toEqual([500, 1_000, 1_100]);
+    expect((await scan('p')).map(({ key }) => key)).toEqual(['p', 'p0']);
+  });
+
+  it("never deletes the services' keys, and refuses an empty prefix", async () => {
+    for (const key of ['rail', 'railkv', 'railkv/contact/ada', 'railkv0']) await kv.put(key, '1');
+    const del = (...args: string[]) => runWith(['kv', 'del', ...args, '--prefix'], { kv });
+    for (const prefix of ['', 'railkv/', 'railkv/contact/'])
+      expect(await del(prefix)).toMatchObject({ code: 1, stderr: expect.stringContaining('prefix') });
+    expect(await del('rail', '--request-id', 'x')).toMatchObject({ code: 2 });
+    const { stdout } = await del('rail', '-o', 'json');
+    expect(JSON.parse(stdout)).toEqual({ prefix: 'rail', deleted: 3 });
+    expect((await scan('rail')).map(({ key }) => key)).toEqual(['railkv/contact/ada']);
+  });
+});
