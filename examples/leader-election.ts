@@ -7,7 +7,7 @@ const [seeds = '127.0.0.1:7201'] = process.argv.slice(2);
 async function campaign(name: string): Promise<void> {
   const railkv = await connect({ seeds: seeds.split(','), caller: name });
 
-  // This waits until the candidate is elected. If a leader crashes, its key expires after the TTL.
+  // Candidates are elected in order of arrival. If a leader crashes, the next one follows after the TTL.
   const lock = await railkv.kv.lock('{mailer}/leader', { value: name, ttlMs: 15_000 });
   const leader = await railkv.kv.get('{mailer}/leader'); // Other programs read or watch this key.
 

@@ -101,8 +101,8 @@ export interface RailkvClient {
   /** Manages nodes, replica placement and cluster settings. */
   readonly operations: OperationsApi;
   /**
-   * Closes all streams and connections. Calls in progress reject with SHUTTING_DOWN, or with UNKNOWN if they may have taken
-   * effect.
+   * Releases the client's locks and leaves their queues, which takes at most two seconds, and then closes all streams and
+   * connections. Calls in progress reject with SHUTTING_DOWN, or with UNKNOWN if they may have taken effect.
    */
   close(): Promise<void>;
 }

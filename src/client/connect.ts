@@ -79,6 +79,8 @@ function assemble(context: ClientContext, placement: Placement): RailkvClient {
     cluster,
     operations: new Operations(context, placement),
     close: async () => {
+      const cleaning = context.lifetime.cleanUp(context.env.clock);
+      if (cleaning !== undefined) await cleaning;
       context.lifetime.close();
       commands.close();
       services.close();

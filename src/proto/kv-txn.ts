@@ -4,6 +4,7 @@
  */
 import type { pb } from './index.js';
 import { COMPONENT_BYTES_MAX, PLAIN_VALUE_BYTES_MAX } from './keys.js';
+import { REQUEST_ID } from './order-limits.js';
 
 /** The most conditions and operations of one transaction, counting both branches. */
 export const TXN_ITEMS_MAX = 64;
@@ -11,6 +12,9 @@ export const TXN_ITEMS_MAX = 64;
 export const TXN_BYTES_MAX = 256 * 1024;
 export const TTL_MS_MIN = 5_000;
 export const TTL_MS_MAX = 400 * 24 * 3_600_000;
+/** The most waiters in the queue of one lock, and the most bytes of their values. Every change of a queue rewrites all of it. */
+export const LOCK_WAITERS_MAX = 256;
+export const LOCK_QUEUE_BYTES_MAX = 256 * 1024;
 
 const OPERATOR_MAX = 3;
 const KEY = /^\P{Cs}+$/u;
@@ -39,6 +43,10 @@ export const dividesTag = (key: string): boolean => (tagOf(key) ?? key) !== key;
 export function txnKeys({ conditions, success, failure }: pb.KvTxn.$Properties): string[] {
   return [...(conditions ?? []), ...(success ?? []), ...(failure ?? [])].map(({ key }) => key ?? '');
 }
+
+/** Whether a transaction has an operation on the queue of a lock. */
+export const usesLockQueue = ({ success, failure }: pb.KvTxn.$Properties): boolean =>
+  [success, failure].some((branch) => branch?.some(({ acquire, leave }) => acquire ?? leave));
 
 export function keyProblem(key: Maybe<string>): Problem | undefined {
   const field = 'key';
@@ -76,14 +84,20 @@ function conditionProblem(condition: pb.KvCondition.$Properties): Problem | unde
 }
 
 function operationProblem(operation: pb.KvOperation.$Properties): Problem | undefined {
-  const { key, get, put, add, renew } = operation;
-  if ([get, put, operation.delete, add, renew].filter(isSet).length !== 1)
-    return { field: 'action', message: 'must be exactly one of get, put, delete, add and renew' };
-  const ttlMs = (put ?? add ?? renew)?.ttlMs ?? 0;
+  const { key, get, put, add, renew, acquire, leave } = operation;
+  if ([get, put, operation.delete, add, renew, acquire, leave].filter(isSet).length !== 1)
+    return {
+      field: 'action',
+      message: 'must be exactly one of get, put, delete, add, renew, acquire and leave',
+    };
+  const queued = acquire ?? leave;
+  if (queued && !REQUEST_ID.test(queued.ticket ?? ''))
+    return { field: 'ticket', message: 'must be 1 to 64 printable ASCII characters, without spaces' };
+  const ttlMs = (put ?? add ?? renew ?? acquire)?.ttlMs ?? 0;
   return (
     keyProblem(key) ??
-    valueProblem('value', put?.value) ??
-    (ttlMs !== 0 || renew ? ttlProblem('ttl_ms', ttlMs) : undefined) ??
+    valueProblem('value', (put ?? acquire)?.value) ??
+    (ttlMs !== 0 || renew || acquire ? ttlProblem('ttl_ms', ttlMs) : undefined) ??
     integerProblem('by', add?.by) ??
     integerProblem('floor', add?.floor) ??
     integerProblem('ceiling', add?.ceiling)
@@ -120,7 +134,7 @@ function sizeProblem(txn: pb.KvTxn.$Properties, keys: readonly string[]): Proble
   for (const key of keys) bytes += Buffer.byteLength(key);
   for (const { value } of txn.conditions ?? []) bytes += value?.length ?? 0;
   for (const branch of [txn.success, txn.failure])
-    for (const { put } of branch ?? []) bytes += put?.value?.length ?? 0;
+    for (const { put, acquire } of branch ?? []) bytes += (put ?? acquire)?.value?.length ?? 0;
   if (bytes <= TXN_BYTES_MAX) return undefined;
   return {
     field: 'transaction',

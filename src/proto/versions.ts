@@ -38,6 +38,7 @@ export const FORWARDING_PROTOCOL = 3;
  *   times and reseat sold tickets before holds, and an operator can correct the payment records of an order.
  * - 14: keys, runs and orders have revisions, plain keys have transactions, expiry and tombstones, and no split divides a tag.
  * - 15: linked orders and the waitlist.
+ * - 16: a plain key has a queue of waiters, and passes to the first of them when it is deleted or expires.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -55,7 +56,7 @@ export const CORRECTIONS_ENTRY_FORMAT = 13;
 export const REVISIONS_ENTRY_FORMAT = 14;
 export const LINKS_ENTRY_FORMAT = 15;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 15;
+export const ENTRY_FORMAT_MAX = 16;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -92,6 +93,7 @@ export const STATE_FORMAT = 1;
  * - 8: runs and orders with the fields of entry format 13.
  * - 9: revisions, and plain keys with an expiry or a tombstone.
  * - 10: linked orders and waitlists.
+ * - 11: the holders and queues of locks.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -103,7 +105,8 @@ export const LIFE_CYCLE_DIRECTORY_FORMAT = 7;
 export const CORRECTIONS_DIRECTORY_FORMAT = 8;
 export const REVISIONS_DIRECTORY_FORMAT = 9;
 export const LINKS_DIRECTORY_FORMAT = 10;
-export const DIRECTORY_FORMAT = 10;
+export const LOCKS_DIRECTORY_FORMAT = 11;
+export const DIRECTORY_FORMAT = 11;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -121,8 +124,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 8: runs and orders may have the fields of entry format 13, such as a suspension, which older versions would lose.
  * - 9: rows may have revisions, expiry times and tombstones. Older versions would take a tombstone for a key with an empty value.
  * - 10: orders may have links or wait for seats, which older versions would lose or take for damage.
+ * - 11: plain keys may have the holder and queue of a lock, which older versions would lose.
  */
-export const MANIFEST_FORMAT = 10;
+export const MANIFEST_FORMAT = 11;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 /** The format of a file that `railkv archive` writes. There has been only one. */
@@ -167,6 +171,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 15, placement: 8 },
   { entry: 15, placement: 9 },
   { entry: 15, placement: 10 },
+  { entry: 16, placement: 10 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -195,6 +200,7 @@ export const LEVEL_OF = {
   links: 20,
   leaderZones: 21,
   intents: 22,
+  lockQueues: 23,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

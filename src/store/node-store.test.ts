@@ -29,6 +29,7 @@ import {
   ROW_LEDGER,
   ROW_LIFE_CYCLE,
   ROW_LINKS,
+  ROW_LOCKS,
   ROW_REVISIONS,
   ROW_TERMS,
 } from './tickets/buckets.js';
@@ -116,6 +117,7 @@ describe('the identity of a directory', () => {
     ['a suspended run', ROW_CORRECTIONS, 8],
     ['a revision', ROW_REVISIONS, 9],
     ['a link', ROW_LINKS, 10],
+    ['the queue of a lock', ROW_LOCKS, 11],
   ])(
     'the directory format is raised before an order has %s, which an older binary would lose',
     async (_, row, format) => {

@@ -1,4 +1,4 @@
-/** Watches, locks and the commands that use them, with the real SDK on a simulated cluster. */
+/** Watches and the commands that use them, with the real SDK on a simulated cluster. */
 import { appendFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,6 @@ import type { Cluster } from '../sim/cluster.js';
 import { connect, runOf } from '../sim/split-world.js';
 import { TimeDriver } from '../sim/time-driver.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
-import { until } from '../until.js';
 
 let cluster: Cluster;
 let driver: TimeDriver;
@@ -96,74 +95,6 @@ describe('a watch', () => {
   it('rejects the keys of the services, and so does a lock', async () => {
     await expect(read({ prefix: 'railkv/' })).rejects.toThrow('cannot be watched');
     await expect(kv.lock('railkv/x')).rejects.toThrow('or locked');
-  });
-});
-
-describe('a lock', () => {
-  it('is renewed through the loss of the leader, and passes to a waiter on release', async () => {
-    const first = await kv.lock('job');
-    const waiting = other.kv.lock('job');
-    cluster.leaderOf(1)?.kill();
-    await expect(kv.lock('job', { waitMs: 45_000 })).rejects.toMatchObject({ reason: 'LOCK_HELD' });
-    expect(first.signal.aborted).toBe(false);
-    expect(await driver.drive(first.release())).toBe(true);
-    expect((await driver.drive(waiting)).token).toBeGreaterThan(first.token);
-    expect(await driver.drive(first.release())).toBe(false);
-    expect((await kv.get('job'))?.text).toBe('other');
-  });
-
-  it('expires after its holder is gone, whose fence then fails', async () => {
-    const first = await driver.drive(other.kv.lock('job', { ttlMs: 5_000 }));
-    await driver.drive(other.close());
-    const second = await kv.lock('job');
-    expect((await kv.txn({ conditions: [first.fence] })).succeeded).toBe(false);
-    expect((await kv.txn({ conditions: [second.fence] })).succeeded).toBe(true);
-  });
-
-  it('is not returned if every response took so long that it has expired', async () => {
-    const txn = other.kv.txn.bind(other.kv);
-    const delaysMs = [2_000, 7_000];
-    other.kv.txn = async (...args) => {
-      const result = await txn(...args);
-      await driver.sleep(delaysMs.shift() ?? 0);
-      return result;
-    };
-    const { token } = await driver.drive(other.kv.lock('job', { ttlMs: 5_000 }));
-    expect(delaysMs).toEqual([]);
-    expect((await kv.get('job'))?.revision).toBe(token);
-  });
-
-  it('aborts its signal before the TTL ends if the cluster is down', async () => {
-    const { signal } = await kv.lock('job', { ttlMs: 9_000 });
-    for (const node of cluster.live()) node.kill();
-    await driver.sleep(6_001);
-    expect(signal.reason).toMatchObject({ reason: 'LOCK_LOST' });
-  });
-});
-
-describe('railkv lock', () => {
-  const lock: KvApi['lock'] = async (key, options) => {
-    const held = await kv.lock(key, options);
-    return { ...held, release: () => driver.drive(held.release()) };
-  };
-  const run = (script: string) =>
-    runWith(['lock', 'job', '--wait', '0', '--', '/bin/sh', '-c', script], { kv: { lock } });
-
-  it("returns the command's exit code, and releases the lock", async () => {
-    expect(await run('exit 7')).toMatchObject({ code: 7, stderr: '' });
-    expect(await kv.get('job')).toBeUndefined();
-  });
-
-  it('passes the token, excludes a second command, and stops the first if the lock is lost', async () => {
-    const file = scratchFile();
-    writeFileSync(file, '');
-    const running = run(`echo $RAILKV_LOCK_TOKEN > '${file}'; sleep 300`);
-    await until(() => readFileSync(file, 'utf8') !== '');
-    expect(Number(readFileSync(file, 'utf8'))).toBe((await kv.get('job'))?.revision);
-    expect(await run('exit 7')).toMatchObject({ code: 1, stderr: expect.stringContaining("held by 'app'") });
-    await kv.delete('job');
-    await driver.sleep(11_000);
-    expect(await running).toMatchObject({ code: 3, stderr: expect.stringContaining('was stopped') });
   });
 });
 

@@ -226,6 +226,7 @@ export class SimClientTransport implements ClientTransport {
     }
     return {
       write: (message) => {
+        if (this.#closed) return true;
         const bytes = method.requestSerialize(message);
         connection?.toNode(() => {
           if (over) return;

@@ -1,9 +1,9 @@
 /** Connects an SDK client to a simulated cluster. */
 import type { RailkvClient } from '../../src/client/api.js';
-import { connectOver } from '../../src/client/connect.js';
 import { silentLogger } from '../../src/env/env.js';
 import { CLUSTER_NAME } from './client-transport.js';
 import type { Cluster } from './cluster.js';
+import { connectCrashable } from './crashing-client.js';
 import type { RememberingRoutes } from './remembering-routes.js';
 import { RoamingTransport } from './roaming-transport.js';
 import type { World } from './world.js';
@@ -26,7 +26,12 @@ export async function connect(
   const seeds = [...addresses, CLUSTER_NAME];
   for (;;) {
     try {
-      return await connectOver(new RoamingTransport(cluster, world.random()), env, { seeds, caller }, routes);
+      return await connectCrashable(
+        new RoamingTransport(cluster, world.random()),
+        env,
+        { seeds, caller },
+        routes,
+      );
     } catch {
       await new Promise<void>((resolve) => world.after(500, resolve));
     }

@@ -2,13 +2,13 @@
  * The fixture of the split tests: a line with several trains on sale, buyers that keep buying through the SDK, and a final audit.
  */
 
-import { connectOver } from '../../src/client/connect.js';
 import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { trainKey } from '../../src/proto/keys.js';
 import { SimClientTransport } from './client-transport.js';
 import type { Cluster, ClusterOptions } from './cluster.js';
+import { connectCrashable } from './crashing-client.js';
 import { LINE } from './sample-commands.js';
 import { trainOnSale } from './train-on-sale.js';
 import { NodeClock } from './virtual-clock.js';
@@ -27,7 +27,7 @@ export function onSale(options: Partial<ClusterOptions> = {}): Promise<{ cluster
 export async function connect(cluster: Cluster, caller: string): Promise<RailkvClient> {
   const env = { clock: new NodeClock(cluster.time), random: cluster.random.fork(), log: silentLogger };
   const seeds = cluster.nodes.map(({ address }) => address);
-  return cluster.finish(connectOver(new SimClientTransport(cluster), env, { seeds, caller }));
+  return cluster.finish(connectCrashable(new SimClientTransport(cluster), env, { seeds, caller }));
 }
 
 /** Buyers that buy tickets for each train run in turn, until they are stopped. */

@@ -12,6 +12,7 @@ import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import type { Terminal } from '../terminal.js';
 import { ttlOf } from './kv/values.js';
+import { LockJob } from './lock-job.js';
 
 interface LockValues {
   readonly ttl: string;
@@ -19,6 +20,7 @@ interface LockValues {
   readonly value?: string;
 }
 
+const ENDING_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** A terminal sends these to the command itself. */
 const KEYBOARD_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];
 const FORWARDED_SIGNALS: readonly NodeJS.Signals[] = [
@@ -37,6 +39,8 @@ const NOT_FOUND = 127;
 const NOT_EXECUTABLE = 126;
 
 const NOTES = `The command gets the fencing token in RAILKV_LOCK_TOKEN, and the key in RAILKV_LOCK_KEY. A holder that is paused can outlive its lock, so the system that the command writes to must reject a token below the highest that it has seen.
+
+Waiters get the lock in order of arrival. It is held until the command's whole process group has ended, including processes that it left in the background.
 
 Signals are passed to the command, and its exit code becomes that of railkv lock. If the lock is lost, the command gets SIGTERM, and SIGKILL after a sixth of the TTL, or an hour at most. The exit code is then 3. It is 1 if the lock is still held after --wait.`;
 
@@ -78,7 +82,9 @@ async function runLocked(
     ...(values.wait !== undefined && { waitMs: parseDurationFlag(values.wait) }),
     ...(values.value !== undefined && { value: values.value }),
   };
-  const lock = await (await invocation.client()).kv.lock(key, { ...options, ...invocation.call });
+  const { kv } = await invocation.client();
+  const lock = await unlessSignalled((signal) => kv.lock(key, { ...options, ...invocation.call, signal }));
+  if (typeof lock === 'number') return { human: '', json: undefined, exitCode: lock as ExitCode };
   const code = await run(words, lock, Math.min(ttlMs * GRACE_SHARE, GRACE_MS_MAX), invocation.terminal);
   const lost: unknown = lock.signal.reason;
   const wasHeld = await lock.release(invocation.call).catch((error: unknown) => {
@@ -97,8 +103,28 @@ async function runLocked(
 }
 
 /**
- * Runs the command, and returns its exit code as a shell would report it. The command gets its own process group, so that its child
- * processes are stopped with it. An interactive command does not, because it would lose its terminal.
+ * Waits for the lock. A signal ends the wait in order, because a process that just exited would leave its ticket in the queue.
+ * @returns The exit code for the signal, if one has arrived.
+ */
+async function unlessSignalled(acquire: (signal: AbortSignal) => Promise<KvLock>): Promise<KvLock | number> {
+  const stop = new AbortController();
+  const abort = (signal: NodeJS.Signals): void => stop.abort(128 + constants.signals[signal]);
+  for (const signal of ENDING_SIGNALS) {
+    if (process.pid === 1) process.removeAllListeners(signal); // removes the early handlers of src/cli/main.ts
+    process.once(signal, abort);
+  }
+  try {
+    return await acquire(stop.signal);
+  } catch (error) {
+    if (stop.signal.aborted) return Number(stop.signal.reason);
+    throw error;
+  } finally {
+    for (const signal of ENDING_SIGNALS) process.off(signal, abort);
+  }
+}
+
+/**
+ * Runs the command until all its processes have ended, and returns the exit code of the first as a shell would report it.
  */
 async function run(
   words: readonly string[],
@@ -108,14 +134,8 @@ async function run(
 ): Promise<number> {
   const [program = '', ...args] = words;
   const hasOwnGroup = !terminal.inIsTty;
-  let pid: number | undefined;
-  const send = (signal: NodeJS.Signals): void => {
-    try {
-      if (pid !== undefined) process.kill(hasOwnGroup ? -pid : pid, signal);
-    } catch {
-      // The command has already exited.
-    }
-  };
+  let job: LockJob | undefined;
+  const send = (signal: NodeJS.Signals): void => job?.signal(signal);
   const forward = (signal: NodeJS.Signals): void => {
     if (hasOwnGroup || !KEYBOARD_SIGNALS.includes(signal)) send(signal);
   };
@@ -124,26 +144,25 @@ async function run(
     send('SIGTERM');
     killing = setTimeout(send, graceMs, 'SIGKILL');
   };
-  for (const signal of FORWARDED_SIGNALS) {
-    if (process.pid === 1) process.removeAllListeners(signal); // removes the early handlers of src/cli/main.ts
-    process.on(signal, forward);
-  }
+  for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);
   lock.signal.addEventListener('abort', stop);
   try {
-    return await new Promise<number>((resolve, reject) => {
+    const code = await new Promise<number>((resolve, reject) => {
       const env = { ...terminal.env, RAILKV_LOCK_KEY: lock.key, RAILKV_LOCK_TOKEN: String(lock.token) };
       const child = spawn(program, args, { env, stdio: 'inherit', detached: hasOwnGroup });
-      ({ pid } = child);
+      if (child.pid !== undefined)
+        job = new LockJob(child.pid, hasOwnGroup, `RAILKV_LOCK_TOKEN=${lock.token}`);
       child.once('error', reject);
       child.once('exit', (code, signal) =>
         resolve(signal === null ? (code ?? 0) : 128 + constants.signals[signal]),
       );
     });
+    await job?.ended();
+    return code;
   } catch (error) {
     terminal.err(`error: the command cannot be started: ${describe(error)}\n`);
     return error instanceof Error && 'code' in error && error.code === 'ENOENT' ? NOT_FOUND : NOT_EXECUTABLE;
   } finally {
-    if (lock.signal.aborted && hasOwnGroup) send('SIGKILL'); // The command's children must not continue without the lock.
     clearTimeout(killing);
     lock.signal.removeEventListener('abort', stop);
     for (const signal of FORWARDED_SIGNALS) process.off(signal, forward);

@@ -3,6 +3,7 @@
  * have run and the deadline is near, the client sends a GetOutcome request to learn its outcome, which also prevents it from running
  * later. The call fails with UNKNOWN only if that request fails too.
  */
+import type { Timer } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -29,6 +30,8 @@ const ATTEMPT_MS = 3_000;
  */
 const SETTLE_SHARE = 0.2;
 const SETTLE_MS_MAX = 2_000;
+/** The interval at which the other replicas are asked for a new leader while an urgent command has no response. */
+const LEADER_POLL_MS = 250;
 
 export type Answer = pb.Answer;
 
@@ -71,6 +74,42 @@ export class CommandDelivery {
           this.#retryAndSettle(command, deadline, { error, destination: attempt }).then(resolve, reject);
         },
       });
+    });
+  }
+
+  /**
+   * Like `deliver`, but also sends the command to each new leader as soon as it is elected, because a frozen leader would otherwise
+   * delay it by ATTEMPT_MS. A shorter attempt would instead fail at a leader that is merely slow.
+   */
+  deliverUrgently(command: Command, deadline: Deadline): Promise<Answer> {
+    const { leaders, env } = this.context;
+    const routeNow = (): Route | undefined => this.router.known(command.subject.key);
+    const leaderOf = (route: Route | undefined) => route && leaders.addressOf(route.group);
+    let sentTo = leaderOf(routeNow());
+    let isPending = true;
+    return new Promise<Answer>((resolve, reject) => {
+      const poll = async (): Promise<void> => {
+        const route = routeNow();
+        if (route !== undefined) await this.router.isReplaced(route, sentTo ?? '');
+        const leader = leaderOf(route);
+        if (!isPending || leader === undefined || leader === sentTo) return;
+        sentTo = leader;
+        command.maybeDone = true;
+        const answer = await this.#send(command, deadline);
+        if (!answer.refusal) resolve(answer); // A refusal does not prove that the first delivery has failed.
+      };
+      const schedule = (): Timer =>
+        env.clock.after(LEADER_POLL_MS, () => {
+          if (!isPending) return;
+          timer = schedule();
+          poll().catch(() => {}); // The first delivery reports the failure.
+        });
+      let timer = schedule();
+      void this.deliver(command, deadline)
+        .then(resolve, reject)
+        .finally(() => timer.cancel());
+    }).finally(() => {
+      isPending = false;
     });
   }
 

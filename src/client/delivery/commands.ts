@@ -20,6 +20,8 @@ export interface ResultMapping<T> {
   result(answer: Answer): T;
   /** Rejection reasons that are passed to `result` instead of being thrown. */
   readonly expected?: readonly string[];
+  /** True if the command must reach a new leader without delay, as the renewal of a lock must. */
+  readonly isUrgent?: boolean;
 }
 
 export class Commands {
@@ -43,12 +45,14 @@ export class Commands {
     subject: Subject,
     body: CommandBody,
     options: CommandOptions & BuyerOption,
-    { result, expected = [] }: ResultMapping<T>,
+    { result, expected = [], isUrgent = false }: ResultMapping<T>,
     deadline = this.context.commandDeadline(options),
   ): Promise<T> {
     const { env } = this.context;
     let command = Command.of(env, subject, body, options, deadline.timeoutMs);
-    let answer = await this.#delivery.deliver(command, deadline);
+    let answer = await (isUrgent
+      ? this.#delivery.deliverUrgently(command, deadline)
+      : this.#delivery.deliver(command, deadline));
     const isLate = ({ refusal }: Answer): boolean => refusal?.reason === 'REQUEST_EXPIRED';
     if (isLate(answer) && !command.repeated && !command.maybeDone) {
       // The node rejected the command as expired. Either this machine's clock is behind, or the Raft group's clock was set back,

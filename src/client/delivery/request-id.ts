@@ -22,7 +22,7 @@ export function makeOrderId(random: Random): string {
 /** Returns true if an id has the format that `makeOrderId` generates. */
 export const isOrderId = (id: string): boolean => ORDER_ID.test(id);
 
-/** Returns a random id for one `changeGroup` call across all its polls, or for one outbox consumer across all its streams. */
+/** Returns a random id for something that spans several requests: a `changeGroup` call, an outbox consumer or a lock's waiter. */
 export function makeRandomId(random: Random): string {
   return randomText(random, 24);
 }

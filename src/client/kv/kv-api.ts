@@ -102,7 +102,7 @@ export interface KvApi {
   watch(options?: KvWatchOptions): AsyncIterable<ChangeBatch<KvChange>>;
 
   /**
-   * Acquires a lock, which is a key with a TTL that this client renews until `release`. Waiters are not served in order. A holder that
+   * Acquires a lock, which is a key with a TTL that this client renews until `release`. Waiters are served in order of arrival. A holder that
    * is paused can outlive its lock, so protect every write with the lock's `token` or `fence`. For a leader election, put the
    * candidate's address in `value`, and let observers `watch` the key.
    * @throws RailkvError LOCK_HELD if another process still holds the lock after `waitMs`.

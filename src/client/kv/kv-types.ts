@@ -187,7 +187,7 @@ export interface KvChange extends KvPair {
 
 /** Options of `kv.lock`. `timeoutMs` applies to each request, and `signal` cancels only the wait for the lock. */
 export interface KvLockOptions extends CallOptions {
-  /** How long the lock outlives a holder that has crashed, in milliseconds, from 5 seconds to 400 days. Defaults to 30,000. */
+  /** How long the lock outlives a holder or a waiter that has crashed, in milliseconds, from 5 seconds to 400 days. Defaults to 30,000. */
   readonly ttlMs?: number;
   /** The value of the key while the lock is held, such as the address of an elected leader. Defaults to the client's `caller`. */
   readonly value?: KvInput;

@@ -306,7 +306,8 @@ export class Kv implements KvApi {
       'a lock has a TTL',
       this.context.readDeadline(options),
     );
-    return await acquireLock(this.context, this, key, options);
+    const { context, placement, commands, feeds } = this;
+    return await acquireLock({ context, placement, commands, feeds }, key, options);
   }
 
   async settle(key: string, requestId: string, options: SettleOptions = {}): Promise<KvSettlement> {

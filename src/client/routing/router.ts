@@ -118,7 +118,7 @@ export class Router {
         routes.invalidate(route.group);
         return false;
       case 'ACK_QUORUM_AWAY':
-        return this.#isReplaced(route, address);
+        return this.isReplaced(route, address);
       default:
         leaders.learn(route.group, error, address);
         // All of the group's nodes may have been replaced while this client was idle, so none of them can redirect it.
@@ -129,11 +129,11 @@ export class Router {
   }
 
   /**
-   * Checks whether a leader that cannot reach its ack quorum has been replaced. The leader may be partitioned from the other
+   * Checks whether a leader that is slow or cannot reach its ack quorum has been replaced. The leader may be partitioned from the other
    * replicas, and they may have elected a new leader, so this method asks one of them for the route. It does not simply send the
-   * command to that replica. The command has certainly not run so far, and a lost response would make its outcome unknown.
+   * command to that replica. If the command has certainly not run so far, a lost response would make its outcome unknown.
    */
-  #isReplaced(route: Route, address: string): Promise<boolean> {
+  isReplaced(route: Route, address: string): Promise<boolean> {
     const nowMs = this.context.env.clock.monotonicMs();
     const known = this.#leaderChecks.get(route.group);
     if (known?.address === address && nowMs - known.sinceMs < LEADER_CHECK_TTL_MS) return known.replaced;

@@ -23353,8 +23353,14 @@ export namespace railkv {
             /** KvOperation renew. */
             renew?: (railkv.v1.KvOperation.Renew|null);
 
+            /** KvOperation acquire. */
+            acquire?: (railkv.v1.KvOperation.Acquire|null);
+
+            /** KvOperation leave. */
+            leave?: (railkv.v1.KvOperation.Leave|null);
+
             /** KvOperation action. */
-            action?: ("get"|"put"|"delete"|"add"|"renew");
+            action?: ("get"|"put"|"delete"|"add"|"renew"|"acquire"|"leave");
 
             /**
              * Creates a new KvOperation instance using the specified properties.
@@ -23406,8 +23412,14 @@ export namespace railkv {
                 /** KvOperation renew */
                 renew?: (railkv.v1.KvOperation.Renew.$Properties|null);
 
+                /** KvOperation acquire */
+                acquire?: (railkv.v1.KvOperation.Acquire.$Properties|null);
+
+                /** KvOperation leave */
+                leave?: (railkv.v1.KvOperation.Leave.$Properties|null);
+
                 /** KvOperation action */
-                action?: ("get"|"put"|"delete"|"add"|"renew");
+                action?: ("get"|"put"|"delete"|"add"|"renew"|"acquire"|"leave");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23421,9 +23433,11 @@ export namespace railkv {
               "delete"?: railkv.v1.KvOperation.Delete.$Shape|null;
               add?: railkv.v1.KvOperation.Add.$Shape|null;
               renew?: railkv.v1.KvOperation.Renew.$Shape|null;
+              acquire?: railkv.v1.KvOperation.Acquire.$Shape|null;
+              leave?: railkv.v1.KvOperation.Leave.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ action?: undefined; get?: null; put?: null; "delete"?: null; add?: null; renew?: null }|{ action?: "get"; get: railkv.v1.KvOperation.Get.$Shape; put?: null; "delete"?: null; add?: null; renew?: null }|{ action?: "put"; get?: null; put: railkv.v1.KvOperation.Put.$Shape; "delete"?: null; add?: null; renew?: null }|{ action?: "delete"; get?: null; put?: null; "delete": railkv.v1.KvOperation.Delete.$Shape; add?: null; renew?: null }|{ action?: "add"; get?: null; put?: null; "delete"?: null; add: railkv.v1.KvOperation.Add.$Shape; renew?: null }|{ action?: "renew"; get?: null; put?: null; "delete"?: null; add?: null; renew: railkv.v1.KvOperation.Renew.$Shape })
+              ({ action?: undefined; get?: null; put?: null; "delete"?: null; add?: null; renew?: null; acquire?: null; leave?: null }|{ action?: "get"; get: railkv.v1.KvOperation.Get.$Shape; put?: null; "delete"?: null; add?: null; renew?: null; acquire?: null; leave?: null }|{ action?: "put"; get?: null; put: railkv.v1.KvOperation.Put.$Shape; "delete"?: null; add?: null; renew?: null; acquire?: null; leave?: null }|{ action?: "delete"; get?: null; put?: null; "delete": railkv.v1.KvOperation.Delete.$Shape; add?: null; renew?: null; acquire?: null; leave?: null }|{ action?: "add"; get?: null; put?: null; "delete"?: null; add: railkv.v1.KvOperation.Add.$Shape; renew?: null; acquire?: null; leave?: null }|{ action?: "renew"; get?: null; put?: null; "delete"?: null; add?: null; renew: railkv.v1.KvOperation.Renew.$Shape; acquire?: null; leave?: null }|{ action?: "acquire"; get?: null; put?: null; "delete"?: null; add?: null; renew?: null; acquire: railkv.v1.KvOperation.Acquire.$Shape; leave?: null }|{ action?: "leave"; get?: null; put?: null; "delete"?: null; add?: null; renew?: null; acquire?: null; leave: railkv.v1.KvOperation.Leave.$Shape })
             );
 
             /**
@@ -23762,6 +23776,154 @@ export namespace railkv {
                 /** Shape of a Renew. */
                 type $Shape = railkv.v1.KvOperation.Renew.$Properties;
             }
+
+            /**
+             * Properties of an Acquire.
+             * @deprecated Use railkv.v1.KvOperation.Acquire.$Properties instead.
+             */
+            interface IAcquire extends railkv.v1.KvOperation.Acquire.$Properties {
+            }
+
+            /** Represents an Acquire. */
+            class Acquire {
+
+                /**
+                 * Constructs a new Acquire.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.KvOperation.Acquire.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Acquire ticket. */
+                ticket: string;
+
+                /** Acquire value. */
+                value: Uint8Array;
+
+                /** Acquire ttlMs. */
+                ttlMs: number;
+
+                /** Acquire wait. */
+                wait: boolean;
+
+                /**
+                 * Creates a new Acquire instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Acquire instance
+                 */
+                static create(properties: railkv.v1.KvOperation.Acquire.$Shape): railkv.v1.KvOperation.Acquire & railkv.v1.KvOperation.Acquire.$Shape;
+                static create(properties?: railkv.v1.KvOperation.Acquire.$Properties): railkv.v1.KvOperation.Acquire;
+
+                /**
+                 * Encodes the specified Acquire message. Does not implicitly {@link railkv.v1.KvOperation.Acquire.verify|verify} messages.
+                 * @param message Acquire message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.KvOperation.Acquire.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Acquire message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.KvOperation.Acquire & railkv.v1.KvOperation.Acquire.$Shape} Acquire
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.KvOperation.Acquire & railkv.v1.KvOperation.Acquire.$Shape;
+            }
+
+            namespace Acquire {
+
+                /** Properties of an Acquire. */
+                interface $Properties {
+
+                    /** Acquire ticket */
+                    ticket?: (string|null);
+
+                    /** Acquire value */
+                    value?: (Uint8Array|null);
+
+                    /** Acquire ttlMs */
+                    ttlMs?: (number|null);
+
+                    /** Acquire wait */
+                    wait?: (boolean|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an Acquire. */
+                type $Shape = railkv.v1.KvOperation.Acquire.$Properties;
+            }
+
+            /**
+             * Properties of a Leave.
+             * @deprecated Use railkv.v1.KvOperation.Leave.$Properties instead.
+             */
+            interface ILeave extends railkv.v1.KvOperation.Leave.$Properties {
+            }
+
+            /** Represents a Leave. */
+            class Leave {
+
+                /**
+                 * Constructs a new Leave.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.KvOperation.Leave.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Leave ticket. */
+                ticket: string;
+
+                /**
+                 * Creates a new Leave instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Leave instance
+                 */
+                static create(properties: railkv.v1.KvOperation.Leave.$Shape): railkv.v1.KvOperation.Leave & railkv.v1.KvOperation.Leave.$Shape;
+                static create(properties?: railkv.v1.KvOperation.Leave.$Properties): railkv.v1.KvOperation.Leave;
+
+                /**
+                 * Encodes the specified Leave message. Does not implicitly {@link railkv.v1.KvOperation.Leave.verify|verify} messages.
+                 * @param message Leave message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.KvOperation.Leave.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Leave message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.KvOperation.Leave & railkv.v1.KvOperation.Leave.$Shape} Leave
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.KvOperation.Leave & railkv.v1.KvOperation.Leave.$Shape;
+            }
+
+            namespace Leave {
+
+                /** Properties of a Leave. */
+                interface $Properties {
+
+                    /** Leave ticket */
+                    ticket?: (string|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Leave. */
+                type $Shape = railkv.v1.KvOperation.Leave.$Properties;
+            }
         }
 
         /**
@@ -23866,6 +24028,12 @@ export namespace railkv {
             /** KvOperationResult expiresMs. */
             expiresMs: number;
 
+            /** KvOperationResult acquired. */
+            acquired: boolean;
+
+            /** KvOperationResult place. */
+            place: number;
+
             /**
              * Creates a new KvOperationResult instance using the specified properties.
              * @param [properties] Properties to set
@@ -23909,6 +24077,12 @@ export namespace railkv {
 
                 /** KvOperationResult expiresMs */
                 expiresMs?: (number|null);
+
+                /** KvOperationResult acquired */
+                acquired?: (boolean|null);
+
+                /** KvOperationResult place */
+                place?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24154,6 +24328,9 @@ export namespace railkv {
             /** ChangedKey expiresMs. */
             expiresMs: number;
 
+            /** ChangedKey ticket. */
+            ticket: string;
+
             /**
              * Creates a new ChangedKey instance using the specified properties.
              * @param [properties] Properties to set
@@ -24200,6 +24377,9 @@ export namespace railkv {
 
                 /** ChangedKey expiresMs */
                 expiresMs?: (number|null);
+
+                /** ChangedKey ticket */
+                ticket?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -33468,6 +33648,9 @@ export namespace railkv {
             /** KeyNodeRow hollow. */
             hollow: boolean[];
 
+            /** KeyNodeRow locks. */
+            locks: Uint8Array[];
+
             /**
              * Creates a new KeyNodeRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -33521,12 +33704,163 @@ export namespace railkv {
                 /** KeyNodeRow hollow */
                 hollow?: (boolean[]|null);
 
+                /** KeyNodeRow locks */
+                locks?: (Uint8Array[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a KeyNodeRow. */
             type $Shape = railkv.v1.KeyNodeRow.$Properties;
+        }
+
+        /**
+         * Properties of a LockRow.
+         * @deprecated Use railkv.v1.LockRow.$Properties instead.
+         */
+        interface ILockRow extends railkv.v1.LockRow.$Properties {
+        }
+
+        /** Represents a LockRow. */
+        class LockRow {
+
+            /**
+             * Constructs a new LockRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LockRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LockRow holder. */
+            holder: string;
+
+            /** LockRow waiters. */
+            waiters: railkv.v1.LockRow.Waiter[];
+
+            /**
+             * Creates a new LockRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LockRow instance
+             */
+            static create(properties: railkv.v1.LockRow.$Shape): railkv.v1.LockRow & railkv.v1.LockRow.$Shape;
+            static create(properties?: railkv.v1.LockRow.$Properties): railkv.v1.LockRow;
+
+            /**
+             * Encodes the specified LockRow message. Does not implicitly {@link railkv.v1.LockRow.verify|verify} messages.
+             * @param message LockRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LockRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LockRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LockRow & railkv.v1.LockRow.$Shape} LockRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LockRow & railkv.v1.LockRow.$Shape;
+        }
+
+        namespace LockRow {
+
+            /** Properties of a LockRow. */
+            interface $Properties {
+
+                /** LockRow holder */
+                holder?: (string|null);
+
+                /** LockRow waiters */
+                waiters?: (railkv.v1.LockRow.Waiter.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LockRow. */
+            type $Shape = railkv.v1.LockRow.$Properties;
+
+            /**
+             * Properties of a Waiter.
+             * @deprecated Use railkv.v1.LockRow.Waiter.$Properties instead.
+             */
+            interface IWaiter extends railkv.v1.LockRow.Waiter.$Properties {
+            }
+
+            /** Represents a Waiter. */
+            class Waiter {
+
+                /**
+                 * Constructs a new Waiter.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.LockRow.Waiter.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Waiter ticket. */
+                ticket: string;
+
+                /** Waiter value. */
+                value: Uint8Array;
+
+                /** Waiter expiresMs. */
+                expiresMs: number;
+
+                /**
+                 * Creates a new Waiter instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Waiter instance
+                 */
+                static create(properties: railkv.v1.LockRow.Waiter.$Shape): railkv.v1.LockRow.Waiter & railkv.v1.LockRow.Waiter.$Shape;
+                static create(properties?: railkv.v1.LockRow.Waiter.$Properties): railkv.v1.LockRow.Waiter;
+
+                /**
+                 * Encodes the specified Waiter message. Does not implicitly {@link railkv.v1.LockRow.Waiter.verify|verify} messages.
+                 * @param message Waiter message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.LockRow.Waiter.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Waiter message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.LockRow.Waiter & railkv.v1.LockRow.Waiter.$Shape} Waiter
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LockRow.Waiter & railkv.v1.LockRow.Waiter.$Shape;
+            }
+
+            namespace Waiter {
+
+                /** Properties of a Waiter. */
+                interface $Properties {
+
+                    /** Waiter ticket */
+                    ticket?: (string|null);
+
+                    /** Waiter value */
+                    value?: (Uint8Array|null);
+
+                    /** Waiter expiresMs */
+                    expiresMs?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Waiter. */
+                type $Shape = railkv.v1.LockRow.Waiter.$Properties;
+            }
         }
 
         /**

@@ -9,6 +9,7 @@ import {
   LEDGER_DIRECTORY_FORMAT,
   LIFE_CYCLE_DIRECTORY_FORMAT,
   LINKS_DIRECTORY_FORMAT,
+  LOCKS_DIRECTORY_FORMAT,
   REVISIONS_DIRECTORY_FORMAT,
   SHARED_ROWS_DIRECTORY_FORMAT,
   TERMS_DIRECTORY_FORMAT,
@@ -20,6 +21,7 @@ import {
   isLedgerRow,
   isLifeCycleRow,
   isLinksRow,
+  isLocksRow,
   isOrdersRow,
   isRevisionsRow,
   isTermsRow,
@@ -28,6 +30,7 @@ import type { OpenIdentity } from './identity.js';
 
 /** Newest format first. Each format includes all older ones. */
 const NEEDS = [
+  { format: LOCKS_DIRECTORY_FORMAT, isRow: isLocksRow },
   { format: LINKS_DIRECTORY_FORMAT, isRow: isLinksRow },
   { format: REVISIONS_DIRECTORY_FORMAT, isRow: isRevisionsRow },
   { format: CORRECTIONS_DIRECTORY_FORMAT, isRow: isCorrectionsRow },

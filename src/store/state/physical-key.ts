@@ -219,6 +219,9 @@ export const isCorrectionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x
 /** Whether the key is that of the row that marks a group as having linked or waiting orders. */
 export const isLinksRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6e);
 
+/** Whether the key is that of the row that marks a group as having the queues of locks. */
+export const isLocksRow = (key: Uint8Array): boolean => isGroupRow(key, 0x71);
+
 /** Whether the key is that of the row in which a group counts revisions. */
 export const isRevisionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x76);
 

@@ -110,6 +110,8 @@ export const ROW_LIFE_CYCLE: RowKey = 'y';
 export const ROW_CORRECTIONS: RowKey = 'z';
 /** The key of an empty marker row. It exists once the group has had a linked or waiting order. */
 export const ROW_LINKS: RowKey = 'n';
+/** The key of an empty marker row. It exists once a key of the group has had the holder or queue of a lock. */
+export const ROW_LOCKS: RowKey = 'q';
 export const ROW_REVISIONS: RowKey = 'v';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;

@@ -3,13 +3,14 @@
  * the commands in log order. It keeps each key's history for the checkers of reads.
  * RevisionsRise: each write of a key has a higher revision than the one before. KeysExpireOnTime: a key has the expiry that its last
  * put or renewal gave it. The model deletes the key in the first entry from that time on, so any other expiry changes a later answer.
+ * LocksPassInOrder: a key that is deleted or expires passes to its first live waiter, with the expiry of that waiter's ticket.
  */
 import type { pb } from '../../../src/proto/index.js';
 import type { Fail } from './books.js';
 import type { CanonCommand, CanonEntry, CanonListener } from './canon.js';
 import { signature } from './request-ids.js';
 import { startsAt } from './scopes.js';
-import { describeTxn, type ModelKey, modelTxn, text } from './txn-model.js';
+import { describePlaces, describeTxn, liveWaiters, type ModelKey, modelTxn, text } from './txn-model.js';
 
 interface Version extends ModelKey {
   readonly index: number;
@@ -20,6 +21,12 @@ interface Recorded {
   readonly answer: string;
   notAfterMs: number;
 }
+
+/**
+ * No answer has the revision at which an expired lock passes to a waiter. Until one shows it, the model adds this to the revision
+ * before, so that it is higher than that one and equal to none.
+ */
+const UNSEEN = 0.5;
 
 const ABSENT: ModelKey = { value: undefined, revision: 0, expiresMs: 0 };
 
@@ -64,8 +71,9 @@ export class KvBooks implements CanonListener {
 
   entry(entry: CanonEntry): void {
     for (const [key, group] of this.#expiring) {
-      const { revision, expiresMs } = this.#latest(key);
-      if (group === entry.group && expiresMs <= entry.nowMs) this.#set(entry, key, { ...ABSENT, revision });
+      const { revision, expiresMs, waiters } = this.#latest(key);
+      if (group === entry.group && expiresMs <= entry.nowMs)
+        this.#set(entry, key, { ...ABSENT, revision, waiters }, Math.floor(revision) + UNSEEN);
     }
     for (const sent of entry.commands) {
       const key = sent.command === undefined ? undefined : keyOf(sent.command);
@@ -116,12 +124,19 @@ export class KvBooks implements CanonListener {
   }
 
   #transact(entry: CanonEntry, txn: pb.KvTxn.$Properties, { refusal, kv }: pb.Answer.$Properties): void {
-    const { outcome, expiries, changes } = modelTxn(
+    this.#learnRevisions(entry, txn, kv ?? {});
+    const { outcome, expiries, places, changes } = modelTxn(
       txn,
       (key) => this.#latest(key),
       entry.nowMs,
       kv?.revision ?? 0,
     );
+    const gotPlaces = describePlaces(kv?.txn?.results ?? []);
+    if (txn.success?.some(({ acquire }) => acquire) && gotPlaces !== places)
+      this.fail(
+        'LocksPassInOrder',
+        `${JSON.stringify(txn)} should give the places ${places}, not ${gotPlaces}`,
+      );
     const got = refusal?.reason ?? describeTxn(kv?.txn ?? {});
     if (got !== outcome)
       this.fail('KvSequential', `${JSON.stringify(txn)} should give ${outcome}, not ${got}`);
@@ -137,13 +152,28 @@ export class KvBooks implements CanonListener {
     }
   }
 
+  /** Replaces an UNSEEN revision with the one that a transaction shows, provided that it is higher. */
+  #learnRevisions(entry: CanonEntry, txn: pb.KvTxn.$Properties, kv: pb.KvAnswer.$Properties): void {
+    const { succeeded, results } = kv.txn ?? {};
+    const operations = (succeeded ? txn.success : txn.failure) ?? [];
+    const shown = [
+      ...(succeeded ? (txn.conditions ?? []).filter(({ operator }) => !operator) : []),
+      ...operations.map(({ key }, at) => ({ key, revision: results?.[at]?.revision })),
+    ];
+    for (const { key, revision } of shown) {
+      const known = this.#latest(key ?? '');
+      if (known.revision % 1 === UNSEEN && revision && revision > known.revision && revision !== kv.revision)
+        this.#set(entry, key ?? '', { ...known, revision });
+    }
+  }
+
   #effect(
     entry: CanonEntry,
     key: string,
     command: pb.Command.$Properties,
     { refusal, kv }: pb.Answer.$Properties,
   ): void {
-    const { value: present, expiresMs } = this.#latest(key);
+    const { value: present, expiresMs, waiters } = this.#latest(key);
     const { kvPut, kvDelete, kvCompareAndSet: cas, kvDecrement } = command;
     const expect = (reason: string, value: string | undefined, next: string | undefined): void => {
       const got = `${refusal?.reason ?? ''}/${kv?.value ? text(kv.value) : ''}`;
@@ -157,6 +187,7 @@ export class KvBooks implements CanonListener {
           value: next,
           revision: kv?.revision ?? 0,
           expiresMs: kvDecrement ? expiresMs : 0,
+          waiters,
         });
     };
     if (kvPut) expect('', undefined, text(kvPut.value));
@@ -195,7 +226,13 @@ export class KvBooks implements CanonListener {
     this.#set(entry, key, next);
   }
 
-  #set({ group, index }: CanonEntry, key: string, next: ModelKey): void {
+  /** @param revision the revision of the key if it passes to a waiter */
+  #set({ group, index, nowMs }: CanonEntry, key: string, left: ModelKey, revision = left.revision): void {
+    const [first, ...waiters] = left.value === undefined ? liveWaiters(left, nowMs) : [];
+    const ended = left.value === undefined ? { ...left, waiters: [] } : left;
+    const next = first
+      ? { value: first.value, revision, expiresMs: first.expiresMs, holder: first.ticket, waiters }
+      : ended;
     if (next.expiresMs > 0) this.#expiring.set(key, group);
     else this.#expiring.delete(key);
     const past = this.#past.get(key) ?? [];

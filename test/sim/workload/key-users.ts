@@ -14,6 +14,7 @@ import type {
   KvTxnResult,
 } from '../../../src/client/kv/kv-types.js';
 import { TTL_MS_MIN, tagOf } from '../../../src/proto/kv-txn.js';
+import { crash } from '../crashing-client.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import type { Recorder } from './recorder.js';
@@ -45,10 +46,11 @@ export class KeyUsers {
   ) {}
 
   start(): void {
-    const users = [1, 2].flatMap((number) => [
-      this.#write(`writer${number}`),
-      this.#compete(`holder${number}`),
-    ]);
+    const users = [
+      ...[1, 2].map((number) => this.#write(`writer${number}`)),
+      ...[1, 2, 3, 4].map((number) => this.#compete(`holder${number}`)),
+      this.#competeWithoutQueue('outsider'),
+    ];
     void Promise.all(users).then(() => {
       this.done = true;
     });
@@ -158,12 +160,20 @@ export class KeyUsers {
     const { world, random } = this;
     let client = await world.connect(name);
     for (; !this.#winding; await pause(world, random.between(100, 800))) {
-      const tag = random.pick(TAGS.slice(1));
+      const tag = this.#drawLockTag();
       const locks = this.#locks.get(tag) ?? [];
       const former = [...locks];
-      const lock = await attempt(
-        client.kv.lock(`${tag}/lock`, { ttlMs: TTL_MS_MIN, waitMs: 2_000, ...OPTIONS }),
-      );
+      const waitMs = random.pick([0, 500, 2_000, 8_000]);
+      const acquiring = attempt(client.kv.lock(`${tag}/lock`, { ttlMs: TTL_MS_MIN, waitMs, ...OPTIONS }));
+      if (random.chance(0.1)) {
+        // The waiter crashes or closes its client, perhaps just as the lock passes to it.
+        await pause(world, random.between(1, 500));
+        await (random.chance(0.5) ? crash(client) : client.close());
+        await acquiring;
+        client = await world.connect(name);
+        continue;
+      }
+      const lock = await acquiring;
       if (lock === undefined) continue;
       locks.push(lock);
       for (const { token } of former)
@@ -190,9 +200,33 @@ export class KeyUsers {
       if (random.chance(0.85)) await attempt(lock.release(OPTIONS));
       else {
         // The holder crashes, so its lock has to expire.
-        await client.close();
+        await crash(client);
         client = await world.connect(name);
       }
+    }
+  }
+
+  /** Most users want the same lock, so that its queue has several waiters. */
+  #drawLockTag(): string {
+    return TAGS[this.random.chance(0.8) ? 1 : 2] ?? '';
+  }
+
+  /** Takes and releases locks as an HTTP caller does. */
+  async #competeWithoutQueue(name: string): Promise<void> {
+    const { world, random } = this;
+    const client = await world.connect(name);
+    for (; !this.#winding; await pause(world, random.between(200, 1_500))) {
+      const key = `${this.#drawLockTag()}/lock`;
+      const taken = await this.#send(client, name, {
+        conditions: [{ key, revision: 0 }],
+        success: [{ op: 'put', key, value: name, ttlMs: TTL_MS_MIN }],
+      });
+      if (!taken?.succeeded) continue;
+      await pause(world, random.between(50, 1_000));
+      await this.#send(client, name, {
+        conditions: [{ key, revision: taken.revision }],
+        success: [{ op: 'delete', key }],
+      });
     }
   }
 }

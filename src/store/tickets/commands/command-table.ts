@@ -5,7 +5,7 @@
 import { fail } from '../../../env/invariant.js';
 import type { Bodies, CommandKind } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
-import { txnProblem } from '../../../proto/kv-txn.js';
+import { txnProblem, usesLockQueue } from '../../../proto/kv-txn.js';
 import { usesLinks } from '../../../proto/order-links.js';
 import { hasChoices } from '../../../proto/passenger-choices.js';
 import { SHORT_RUN } from '../../../proto/run-limits.js';
@@ -245,7 +245,13 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
       },
     ],
   },
-  kvTxn: { problem: txnProblem, apply: onKeys(kvTxn) },
+  kvTxn: {
+    problem: txnProblem,
+    apply: onKeys(kvTxn),
+    later: [
+      { level: LEVEL_OF.lockQueues, what: 'the transaction uses the queue of a lock', isIn: usesLockQueue },
+    ],
+  },
   kvDecrement: {
     problem: ({ key, by, floor }) =>
       keyProblem(key) ??

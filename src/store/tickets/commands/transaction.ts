@@ -5,9 +5,17 @@
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { TXN_BYTES_MAX, tagOf, txnKeys } from '../../../proto/kv-txn.js';
-import { plainRouteKey, plainRow } from '../buckets.js';
+import { plainRouteKey, plainRow, ROW_LOCKS } from '../buckets.js';
 import type { TreeEntry } from '../keys/key-node.js';
 import { bytesOf, type KeyStore, TreeStore } from '../keys/key-store.js';
+import {
+  decodeQueue,
+  encodeQueue,
+  type LockQueue,
+  withoutHolder,
+  withoutWaiter,
+  withWaiter,
+} from '../keys/lock-queue.js';
 import { type Result, refuseWith } from '../refusals.js';
 import type { ApplyingCommand } from './applying.js';
 import { integerOf } from './plain-commands.js';
@@ -21,6 +29,7 @@ interface Draft {
   /** Undefined if the key is absent. */
   value: Uint8Array | undefined;
   expiresMs: number;
+  queue: LockQueue;
   isWritten: boolean;
 }
 
@@ -40,7 +49,8 @@ export function kvTxn(at: ApplyingCommand, keys: KeyStore, txn: pb.KvTxn.$Proper
     if (draft === undefined) {
       const stored = keys.entry(plainRow(key ?? ''));
       const value = stored && bytesOf(stored.value);
-      draft = { stored, value, expiresMs: stored?.expiresMs ?? 0, isWritten: false };
+      const queue = decodeQueue(stored?.lock, at.nowMs);
+      draft = { stored, value, expiresMs: stored?.expiresMs ?? 0, queue, isWritten: false };
       drafts.set(key ?? '', draft);
     }
     return draft;
@@ -102,12 +112,13 @@ function runOperation(
   operation: pb.KvOperation.$Properties,
   draft: Draft,
 ): Step | Result {
-  const { get, put, add, renew } = operation;
+  const { get, put, add, renew, acquire, leave } = operation;
   const existed = draft.value !== undefined;
   const expiryOf = (ttlMs: number | null | undefined): number => (ttlMs ? at.nowMs + ttlMs : 0);
   const set = (value: Uint8Array | undefined, expiresMs: number): void => {
     draft.value = value;
     draft.expiresMs = expiresMs;
+    draft.queue = withoutHolder(draft.queue);
     draft.isWritten = true;
   };
   if (put) set(put.value ?? EMPTY, expiryOf(put.ttlMs));
@@ -117,13 +128,32 @@ function runOperation(
     set(Buffer.from(String(sum)), existed ? draft.expiresMs : expiryOf(add.ttlMs));
   } else if (renew && existed) draft.expiresMs = expiryOf(renew.ttlMs);
   else if (operation.delete && existed) set(undefined, 0);
-  const { value, expiresMs, isWritten } = draft;
+  else if (leave && leave.ticket === draft.queue.holder) set(undefined, 0);
+  else if (leave) draft.queue = withoutWaiter(draft.queue, leave.ticket ?? '');
+  else if (acquire) {
+    at.state.markers.add(ROW_LOCKS);
+    const waiter = {
+      ticket: acquire.ticket ?? '',
+      value: acquire.value ?? EMPTY,
+      expiresMs: expiryOf(acquire.ttlMs),
+    };
+    if (!existed) {
+      set(waiter.value, waiter.expiresMs);
+      draft.queue = { ...withoutWaiter(draft.queue, waiter.ticket), holder: waiter.ticket };
+    } else if (draft.queue.holder === waiter.ticket) draft.expiresMs = waiter.expiresMs;
+    else if (acquire.wait) draft.queue = withWaiter(draft.queue, waiter);
+  }
+  const { value, expiresMs, queue, isWritten } = draft;
   if (value === undefined) return { result: { found: existed }, isWritten: false };
   const result = {
     found: true,
-    value: get || add ? value : null,
+    value: get || add || acquire ? value : null,
     revision: revisionOf(at, draft),
     expiresMs,
+    ...(acquire && {
+      acquired: queue.holder === acquire.ticket,
+      place: queue.waiters.findIndex(({ ticket }) => ticket === acquire.ticket) + 1,
+    }),
   };
   return { result, isWritten };
 }
@@ -150,8 +180,9 @@ function sumOf(
   return sum;
 }
 
-function write(keys: TreeStore, key: string, { stored, value, expiresMs, isWritten }: Draft): void {
+function write(keys: TreeStore, key: string, { stored, value, expiresMs, queue, isWritten }: Draft): void {
   if (isWritten && (value !== undefined || stored !== undefined))
-    keys.setValue(plainRow(key), value, expiresMs);
-  else if (stored !== undefined && expiresMs !== stored.expiresMs) keys.renew(stored, expiresMs);
+    keys.setValue(plainRow(key), value, expiresMs, queue);
+  else if (stored !== undefined && (expiresMs !== stored.expiresMs || encodeQueue(queue) !== stored.lock))
+    keys.renew(stored, expiresMs, queue);
 }

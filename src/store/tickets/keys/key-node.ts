@@ -24,6 +24,8 @@ export interface TreeEntry {
   /** It is 0 for a request record, and for a key that has not changed since the group began to count revisions. */
   readonly revision: number;
   readonly expiresMs: number;
+  /** The encoded holder and queue of a lock (see `lock-queue.ts`), or empty. */
+  readonly lock: string;
 }
 
 export const isTombstone = ({ revision, sweepMs }: TreeEntry): boolean => revision > 0 && sweepMs > 0;
@@ -49,6 +51,8 @@ export class KeyNode {
   revisions: number[] = [];
   /** When each plain key expires. In a branch, the earliest such time below each child. 0 means never. */
   expiresMs: number[] = [];
+  /** In a leaf, the holder and queue of each entry that is a lock. */
+  locks: string[] = [];
   /** In a branch, whether each child has tombstones below it but no existing key, so that a scan can skip it. */
   hollow: boolean[] = [];
   /** The children that are in memory. */
@@ -87,6 +91,7 @@ export class KeyNode {
       sweepMs: this.sweepMs[at]!,
       revision: this.revisions[at]!,
       expiresMs: this.expiresMs[at]!,
+      lock: this.locks[at]!,
     };
   }
 
@@ -97,15 +102,18 @@ export class KeyNode {
     this.sweepMs.splice(at, 0, 0);
     this.revisions.splice(at, 0, 0);
     this.expiresMs.splice(at, 0, 0);
-    if (this.level === 0) return;
+    if (this.level === 0) {
+      this.locks.splice(at, 0, '');
+      return;
+    }
     this.hollow.splice(at, 0, false);
     this.children.splice(at, 0, child);
     if (child !== undefined) child.parent = this;
   }
 
   remove(at: number): void {
-    const { keys, values, sweepMs, revisions, expiresMs, hollow, children } = this;
-    for (const column of [keys, values, sweepMs, revisions, expiresMs, hollow, children])
+    const { keys, values, sweepMs, revisions, expiresMs, locks, hollow, children } = this;
+    for (const column of [keys, values, sweepMs, revisions, expiresMs, locks, hollow, children])
       column.splice(at, 1);
   }
 
@@ -128,6 +136,7 @@ export class KeyNode {
     right.sweepMs = this.sweepMs.splice(at);
     right.revisions = this.revisions.splice(at);
     right.expiresMs = this.expiresMs.splice(at);
+    right.locks = this.locks.splice(at);
     right.hollow = this.hollow.splice(at);
     right.children = this.children.splice(at);
     for (const child of right.children) if (child !== undefined) child.parent = right;
@@ -141,13 +150,17 @@ export class KeyNode {
     const total = this.#textBytes();
     if (total <= LEAF_BYTES_MAX || count < 2) return undefined;
     let at = 0;
-    for (let bytes = 0; 2 * bytes < total; at += 1) bytes += this.keys[at]!.length + this.values[at]!.length;
+    for (let bytes = 0; 2 * bytes < total; at += 1) bytes += this.#bytesAt(at);
     return Math.min(at, count - 1);
+  }
+
+  #bytesAt(at: number): number {
+    return this.keys[at]!.length + this.values[at]!.length + (this.locks[at]?.length ?? 0);
   }
 
   #textBytes(): number {
     let bytes = 0;
-    for (let at = 0; at < this.keys.length; at += 1) bytes += this.keys[at]!.length + this.values[at]!.length;
+    for (let at = 0; at < this.keys.length; at += 1) bytes += this.#bytesAt(at);
     return bytes;
   }
 
@@ -184,6 +197,7 @@ export class KeyNode {
       revisions: unlessEmpty(this.revisions),
       expiresMs: unlessEmpty(this.expiresMs),
       hollow: unlessEmpty(this.hollow),
+      locks: unlessEmpty(this.locks)?.map((lock) => Buffer.from(lock, 'latin1')) ?? null,
     }).finish();
   }
 
@@ -200,7 +214,11 @@ export class KeyNode {
       node.revisions.push(row.revisions[at >> 1] ?? 0);
       node.expiresMs.push(row.expiresMs[at >> 1] ?? 0);
       start = end;
-      if (node.level === 0) continue;
+      if (node.level === 0) {
+        const lock = row.locks[at >> 1];
+        node.locks.push(lock === undefined ? '' : toLatin1(lock));
+        continue;
+      }
       node.hollow.push(row.hollow[at >> 1] ?? false);
       node.children.push(undefined);
     }

@@ -9,6 +9,7 @@ import type { Revisions } from '../revisions.js';
 import { decodeKeyRecord, type HashBucket } from './hash-bucket.js';
 import { isTombstone, type TreeEntry } from './key-node.js';
 import type { KeyTree, Swept } from './key-tree.js';
+import { decodeQueue, encodeQueue, type LockQueue, withoutHolder } from './lock-queue.js';
 
 export interface KeyStore extends RequestLog {
   /** The revision of the command's writes. It is 0 or absent if there were none, or if the group does not count revisions. */
@@ -29,11 +30,28 @@ export const bytesOf = (text: string): Uint8Array => Buffer.from(text, 'latin1')
 
 /**
  * Deletes a plain key, and leaves a tombstone from which the change feed reports the deletion. The keys of the services get none,
- * because the feed hides them, and because their names would otherwise outlive the erasure of a buyer.
+ * because the feed hides them, and because their names would otherwise outlive the erasure of a buyer. A key with a waiter
+ * passes to that waiter instead.
  * @param revision 0 if the group does not count revisions
  */
-export function deleteKey(tree: KeyTree, key: string, revision: number, nowMs: number): void {
-  if (revision === 0 || key.startsWith(SERVICE_KEYS.from)) tree.delete(key);
+export function deleteKey(
+  tree: KeyTree,
+  key: string,
+  revision: number,
+  nowMs: number,
+  queue = decodeQueue(tree.get(key)?.lock, nowMs),
+): void {
+  const [next, ...waiters] = queue.waiters;
+  if (next !== undefined)
+    tree.set(
+      key,
+      toLatin1(next.value),
+      0,
+      revision,
+      next.expiresMs,
+      encodeQueue({ holder: next.ticket, waiters }),
+    );
+  else if (revision === 0 || key.startsWith(SERVICE_KEYS.from)) tree.delete(key);
   else tree.set(key, '', nowMs + TOMBSTONE_KEPT_MS, revision);
 }
 
@@ -77,7 +95,7 @@ export class TreeStore implements KeyStore {
     if (entry === undefined || isTombstone(entry)) return undefined;
     if (entry.expiresMs === 0 || entry.expiresMs > this.nowMs) return entry;
     deleteKey(this.tree, entry.key, this.revisions.next(this.nowMs), this.nowMs);
-    return undefined;
+    return this.entry(row); // The key may have passed to a waiter.
   }
 
   value(row: RowKey): Uint8Array | undefined {
@@ -91,16 +109,19 @@ export class TreeStore implements KeyStore {
     return this.revision;
   }
 
-  setValue(row: RowKey, value: Uint8Array | undefined, expiry: number | 'keep' = 0): void {
+  /** @param queue the key's holder and waiters afterwards. By default it keeps its waiters, and has no holder. */
+  setValue(row: RowKey, value: Uint8Array | undefined, expiry: number | 'keep' = 0, queue?: LockQueue): void {
     this.migrate(row);
     const expiresMs = expiry === 'keep' ? (this.entry(row)?.expiresMs ?? 0) : expiry;
-    if (value === undefined) deleteKey(this.tree, treeKeyOf(row), this.takeRevision(), this.nowMs);
-    else this.tree.set(treeKeyOf(row), toLatin1(value), 0, this.takeRevision(), expiresMs);
+    const key = treeKeyOf(row);
+    const left = queue ?? withoutHolder(decodeQueue(this.tree.get(key)?.lock, this.nowMs));
+    if (value === undefined) deleteKey(this.tree, key, this.takeRevision(), this.nowMs, left);
+    else this.tree.set(key, toLatin1(value), 0, this.takeRevision(), expiresMs, encodeQueue(left));
   }
 
-  /** Changes only the expiry of an existing key. */
-  renew({ key, value, revision }: TreeEntry, expiresMs: number): void {
-    this.tree.set(key, value, 0, revision, expiresMs);
+  /** Changes only the expiry and the queue of an existing key. */
+  renew({ key, value, revision }: TreeEntry, expiresMs: number, queue: LockQueue): void {
+    this.tree.set(key, value, 0, revision, expiresMs, encodeQueue(queue));
   }
 
   get(row: RowKey): RequestRecord | undefined {

@@ -129,7 +129,7 @@ export class KeyTree {
   // --- changes ---
 
   /** See `TreeEntry` for the parameters. */
-  set(key: string, value: string, sweepMs = 0, revision = 0, expiresMs = 0): void {
+  set(key: string, value: string, sweepMs = 0, revision = 0, expiresMs = 0, lock = ''): void {
     this.#edit(key, (leaf) => {
       const at = leaf.positionOf(key);
       if (leaf.keys[at] === key) leaf.values[at] = value;
@@ -137,6 +137,7 @@ export class KeyTree {
       leaf.sweepMs[at] = sweepMs;
       leaf.revisions[at] = revision;
       leaf.expiresMs[at] = expiresMs;
+      leaf.locks[at] = lock;
     });
   }
 

@@ -12,6 +12,7 @@ import type { BucketId } from '../../state/bucket.js';
 import { plainKeyOfRow, plainRouteKey } from '../buckets.js';
 import { isTombstone, type TreeEntry } from '../keys/key-node.js';
 import { bytesOf } from '../keys/key-store.js';
+import { decodeQueue } from '../keys/lock-queue.js';
 import { describeOrder } from '../orders/order.js';
 import { FIRST_REVISION } from '../revisions.js';
 import type { RunRevision } from '../runs/line-index.js';
@@ -130,6 +131,7 @@ function keysPage(state: TicketState, read: FeedRead): Page {
       deleted: isTombstone(entry),
       value: bytesOf(entry.value),
       expiresMs: entry.expiresMs,
+      ...(entry.lock !== '' && { ticket: decodeQueue(entry.lock, state.timeMs).holder }),
     });
     bytes += entry.key.length + entry.value.length;
   }

@@ -1,0 +1,125 @@
+/**
+ * The requests on the key of one lock. A lock is a key with a TTL, and its revision is the fencing token. Renewals keep the revision, and
+ * both they and the release are conditional on it, so a former holder cannot affect its successor.
+ */
+import { fail } from '../../env/invariant.js';
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { txnProblem } from '../../proto/kv-txn.js';
+import { LEVEL_OF } from '../../proto/versions.js';
+import { invalidArgument } from '../arguments.js';
+import type { CallOptions } from '../call-options.js';
+import type { ClientContext } from '../context.js';
+import type { Commands } from '../delivery/commands.js';
+import { makeRandomId } from '../delivery/request-id.js';
+import { keySubject } from '../delivery/unknown-outcome.js';
+import type { Feeds } from '../feed/feeds.js';
+import type { Placement } from '../routing/placement.js';
+import { watchedRange } from './key-ranges.js';
+
+export interface LockParts {
+  readonly context: ClientContext;
+  readonly placement: Placement;
+  readonly commands: Commands;
+  readonly feeds: Feeds;
+}
+
+export class LockKey {
+  /** True if the store may know the ticket, as a waiter or as the holder. */
+  hasSentTicket = false;
+  readonly #ticket: string;
+
+  constructor(
+    private readonly parts: LockParts,
+    readonly key: string,
+    readonly ttlMs: number,
+    private readonly value: Uint8Array,
+  ) {
+    this.#ticket = makeRandomId(parts.context.env.random);
+    const problem = txnProblem({ success: [{ key, put: { value } }] });
+    if (problem !== undefined) throw invalidArgument(problem.field, `${problem.field} ${problem.message}`);
+  }
+
+  /**
+   * Tries to acquire the lock. Below the level of lock queues, it creates the key if that is absent.
+   * @param wait Whether to join the queue, or to renew the place in it.
+   */
+  async acquire(wait: boolean, call: CallOptions): Promise<pb.KvOperationResult.$Properties> {
+    const { key, value, ttlMs } = this;
+    const { context, placement } = this.parts;
+    const { hasSentTicket } = this;
+    try {
+      await placement.requireLevel(LEVEL_OF.lockQueues, 'a lock has a queue', context.readDeadline(call));
+      this.hasSentTicket = true;
+      const acquire = { ticket: this.#ticket, value, ttlMs, wait };
+      const { results } = await this.#send({ success: [{ key, acquire }] }, call);
+      const result = results?.[0] ?? fail('an acquire has no result');
+      if (!wait && !result.acquired) this.hasSentTicket = hasSentTicket;
+      return result;
+    } catch (error) {
+      if (!(error instanceof RailkvError) || error.reason !== 'VERSION_TOO_OLD') throw error;
+      this.hasSentTicket = hasSentTicket;
+    }
+    const create = {
+      conditions: [{ key, revision: 0 }],
+      success: [{ key, put: { value, ttlMs } }],
+      failure: [{ key, get: {} }],
+    };
+    const { succeeded, results } = await this.#send(create, call);
+    return { ...results?.[0], acquired: succeeded ?? false };
+  }
+
+  /** Leaves the queue, and releases the lock if it has passed to the ticket. */
+  async leave(call: CallOptions): Promise<void> {
+    await this.#send({ success: [{ key: this.key, leave: { ticket: this.#ticket } }] }, call);
+  }
+
+  /** @returns false if the lock is lost. */
+  renew(token: number, call: CallOptions): Promise<boolean> {
+    return this.#fenced(token, { renew: { ttlMs: this.ttlMs } }, call);
+  }
+
+  /** @returns false if the lock was lost. */
+  release(token: number, call: CallOptions): Promise<boolean> {
+    return this.#fenced(token, { delete: {} }, call);
+  }
+
+  /**
+   * Watches the key until it has passed to the ticket or is absent.
+   * @returns The revision at which it passed to the ticket, or 0 if the caller should try to acquire it.
+   */
+  async untilTurn(call: CallOptions): Promise<number> {
+    const ranges = [watchedRange({ key: this.key })];
+    let isHeld = false;
+    try {
+      for await (const { changes, caughtUp } of this.parts.feeds.open(
+        'keys',
+        ranges,
+        call,
+        ({ keys }) => keys,
+      )) {
+        for (const { deleted, ticket, revision } of changes) {
+          if (ticket === this.#ticket) return revision ?? 0;
+          isHeld = !deleted;
+        }
+        if (caughtUp && !isHeld) break;
+      }
+    } catch (error) {
+      if (!(error instanceof RailkvError) || error.reason !== 'CURSOR_EXPIRED') throw error;
+    }
+    return 0;
+  }
+
+  async #fenced(revision: number, action: pb.KvOperation.$Properties, call: CallOptions): Promise<boolean> {
+    const { key } = this;
+    const conditions = [{ key, revision }];
+    return (await this.#send({ conditions, success: [{ key, ...action }] }, call)).succeeded ?? false;
+  }
+
+  #send(kvTxn: pb.KvTxn.$Properties, call: CallOptions): Promise<pb.KvTxnResult.$Properties> {
+    return this.parts.commands.execute(keySubject(this.key), { kvTxn }, call, {
+      result: ({ kv }) => kv?.txn ?? {},
+      isUrgent: true,
+    });
+  }
+}
