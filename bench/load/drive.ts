@@ -12,6 +12,8 @@ export interface Driven {
   readonly answered: number;
   readonly failures: Readonly<Record<string, number>>;
   readonly shed: number;
+  /** In a closed loop, the fewest and the most requests that one sender completed in the measured interval. */
+  readonly doneBySender?: { readonly fewest: number; readonly most: number };
   /** CPU time per request in the measured interval: `serverUs` for each server, and `clientUs` for each load generator process. */
   readonly serverUs: readonly number[];
   readonly clientUs: readonly number[];
@@ -64,7 +66,9 @@ export async function drive(load: Loop, processes: number, servers: readonly num
   for (const result of results)
     for (const [reason, times] of Object.entries(result.failures))
       failures[reason] = (failures[reason] ?? 0) + times;
+  const senders = results.flatMap(({ doneBySender }) => doneBySender);
   return {
+    ...(senders.length > 0 && { doneBySender: { fewest: Math.min(...senders), most: Math.max(...senders) } }),
     perSecond: done / (load.measureMs / 1_000),
     ...percentiles(results.flatMap(({ latenciesMs }) => latenciesMs)),
     answered: results.reduce((sum, { answered }) => sum + answered, 0),

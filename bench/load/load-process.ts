@@ -30,6 +30,8 @@ export interface Load {
 export interface LoadResult {
   /** The number of requests answered in the measured interval. */
   readonly done: number;
+  /** In a closed loop, the share of `done` of each sender. A sender has one request in flight. */
+  readonly doneBySender: readonly number[];
   readonly latenciesMs: readonly number[];
   /** The total number of answered requests, including those outside the measured interval. */
   readonly answered: number;
@@ -60,10 +62,11 @@ class LoadRun {
 
   async run(): Promise<LoadResult> {
     const cpuUs = this.cpuWithin();
+    let doneBySender: number[] = [];
     if (this.load.rate > 0) await this.open();
-    else await Promise.all(Array.from({ length: this.load.atOnce }, () => this.closed()));
+    else doneBySender = await Promise.all(Array.from({ length: this.load.atOnce }, () => this.closed()));
     const { done, latenciesMs, answered, failures, shed } = this;
-    return { done, latenciesMs, answered, failures, shed, cpuUs: await cpuUs };
+    return { done, doneBySender, latenciesMs, answered, failures, shed, cpuUs: await cpuUs };
   }
 
   private async cpuWithin(): Promise<number> {
@@ -74,13 +77,16 @@ class LoadRun {
     return user + system;
   }
 
-  private async closed(): Promise<void> {
-    for (let nowMs = performance.now(); nowMs < this.toMs; nowMs = performance.now()) await this.one(nowMs);
+  private async closed(): Promise<number> {
+    let done = 0;
+    for (let nowMs = performance.now(); nowMs < this.toMs; nowMs = performance.now())
+      if (await this.one(nowMs)) done += 1;
+    return done;
   }
 
   private async open(): Promise<void> {
     const gapMs = 1_000 / this.load.rate;
-    const pending = new Set<Promise<void>>();
+    const pending = new Set<Promise<unknown>>();
     for (let dueMs = performance.now(); dueMs < this.toMs; ) {
       const nowMs = performance.now();
       for (; dueMs <= nowMs; dueMs += gapMs) {
@@ -96,7 +102,8 @@ class LoadRun {
     await Promise.all(pending);
   }
 
-  private async one(startMs: number): Promise<void> {
+  /** @returns whether the request was answered in the measured interval */
+  private async one(startMs: number): Promise<boolean> {
     const n = this.next;
     this.next += 1;
     this.inFlight += 1;
@@ -105,10 +112,13 @@ class LoadRun {
       const endMs = performance.now();
       this.answered += 1;
       if (startMs >= this.fromMs && startMs < this.toMs) this.latenciesMs.push(endMs - startMs);
-      if (endMs >= this.fromMs && endMs < this.toMs) this.done += 1;
+      if (endMs < this.fromMs || endMs >= this.toMs) return false;
+      this.done += 1;
+      return true;
     } catch (error) {
       const reason = String((error as { reason?: unknown }).reason ?? error);
       this.failures[reason] = (this.failures[reason] ?? 0) + 1;
+      return false;
     } finally {
       this.inFlight -= 1;
     }

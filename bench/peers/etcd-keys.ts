@@ -5,7 +5,7 @@ import { Client, credentials } from '@grpc/grpc-js';
 import { GrpcConnection } from '../load/grpc-connection.js';
 import type { Open, Requests } from '../load/load-process.js';
 import { decode, encode, PATH } from './etcd-messages.js';
-import { Deliveries, onFreePair, VALUE } from './key-loads.js';
+import { Deliveries, LOCK, onFreePair, VALUE } from './key-loads.js';
 import { type KeyWork, WATCHERS } from './works.js';
 
 export interface EtcdKeysOptions {
@@ -16,7 +16,31 @@ export interface EtcdKeysOptions {
 export const etcdKeys = join(import.meta.dirname, 'etcd-keys.js');
 
 export const open: Open<EtcdKeysOptions> = ({ address, kind }, caller) =>
-  kind === 'txn' ? transactions(address, caller) : watchedWrites(address, caller);
+  ({ txn: transactions, watch: watchedWrites, lock: lockTurns })[kind](address, caller);
+
+/** Uses etcd's lock service, in which the server waits. Each worker has its own lease, which outlasts the measurement. */
+async function lockTurns(address: string): Promise<Requests> {
+  const grants = await GrpcConnection.open(address, PATH.leaseGrant);
+  const locks = await GrpcConnection.open(address, PATH.lock);
+  const unlocks = await GrpcConnection.open(address, PATH.unlock);
+  const grant = async (): Promise<unknown> =>
+    decode('LeaseGrantResponse', await grants.call(encode('LeaseGrantRequest', { ttl: 3_600 })))['id'];
+  const leases: unknown[] = [];
+  return {
+    send: async () => {
+      const lease = leases.pop() ?? (await grant());
+      const { key } = decode(
+        'LockResponse',
+        await locks.call(encode('LockRequest', { name: Buffer.from(LOCK), lease })),
+      );
+      await unlocks.call(encode('UnlockRequest', { key }));
+      leases.push(lease);
+    },
+    close: async () => {
+      for (const calls of [grants, locks, unlocks]) await calls.close();
+    },
+  };
+}
 
 async function transactions(address: string, caller: string): Promise<Requests> {
   const calls = await GrpcConnection.open(address, PATH.txn);

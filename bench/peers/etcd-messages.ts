@@ -20,5 +20,8 @@ export const PATH = {
   range: `${KV}/Range`,
   txn: `${KV}/Txn`,
   watch: '/etcdserverpb.Watch/Watch',
+  leaseGrant: '/etcdserverpb.Lease/LeaseGrant',
+  lock: '/v3lockpb.Lock/Lock',
+  unlock: '/v3lockpb.Lock/Unlock',
   status: '/etcdserverpb.Maintenance/Status',
 } as const;

@@ -94,6 +94,7 @@ class RunningEtcd implements RunningSystem {
       case 'query':
         return [{ name: 'etcd, as many bytes', prepare: () => this.reads(work.read === 'stale') }];
       case 'txn':
+      case 'lock':
       case 'watch': {
         const options: EtcdKeysOptions = { address: this.leader, kind: work.kind };
         return [{ name: 'etcd', prepare: async () => ({ load: { module: etcdKeys, options } }) }];

@@ -3,6 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { WATCHERS } from './works.js';
 
 export const VALUE = Buffer.alloc(100, 'x');
+export const LOCK = 'locks/contended';
 /** A change that takes longer to reach its watcher counts as a failure. */
 const DELIVERY_MS_MAX = 15_000;
 

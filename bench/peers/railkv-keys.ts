@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { KvApi } from '../../src/client/index.js';
 import type { Open, Requests } from '../load/load-process.js';
 import { sdkOf } from '../load/sdk-requests.js';
-import { Deliveries, onFreePair, VALUE } from './key-loads.js';
+import { Deliveries, LOCK, onFreePair, VALUE } from './key-loads.js';
 import { type KeyWork, WATCHERS } from './works.js';
 
 export interface RailkvKeysOptions {
@@ -16,7 +16,7 @@ export const railkvKeys = join(import.meta.dirname, 'railkv-keys.js');
 
 export const open: Open<RailkvKeysOptions> = async ({ dist, seeds, kind }, caller) => {
   const client = await (await sdkOf(dist)).connect({ seeds, caller });
-  const send = kind === 'txn' ? transactions(client.kv, caller) : await watchedWrites(client.kv, caller);
+  const send = await LOADS[kind](client.kv, caller);
   return { send, close: () => client.close() };
 };
 
@@ -28,6 +28,13 @@ const transactions = (kv: KvApi, caller: string): Requests['send'] =>
     });
     return result.succeeded ? result.revision : undefined;
   });
+
+const lockTurns =
+  (kv: KvApi): Requests['send'] =>
+  async () =>
+    (await kv.lock(LOCK)).release();
+
+const LOADS = { txn: transactions, watch: watchedWrites, lock: lockTurns };
 
 async function watchedWrites(kv: KvApi, caller: string): Promise<Requests['send']> {
   const deliveries = new Deliveries(caller);

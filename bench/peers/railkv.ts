@@ -66,6 +66,7 @@ class RunningRailkv implements RunningSystem {
       case 'sold-out':
         return way(() => this.soldOut());
       case 'txn':
+      case 'lock':
       case 'watch': {
         const options: RailkvKeysOptions = {
           dist: this.dist,

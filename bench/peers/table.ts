@@ -74,6 +74,12 @@ export function table({ systems, skipped, works }: Figures): string {
     const times = way.turns.filter(({ failures }) => Object.keys(failures).length > 0).map(failuresOf);
     return times.length === 0 ? [] : `failed: ${work.work.title}: ${way.name}: ${times.join('; ')}`;
   });
+  const fairness = ways
+    .filter(({ work }) => work.work.kind === 'lock')
+    .map(({ work, way }) => {
+      const ranges = way.turns.map(({ doneBySender }) => `${doneBySender?.fewest} to ${doneBySender?.most}`);
+      return `turns of each worker: ${work.work.title}: ${way.name}: ${ranges.join('; ')}`;
+    });
   const memory = systems.map(({ name, version, memoryMb }) => [
     name,
     version,
@@ -84,6 +90,7 @@ export function table({ systems, skipped, works }: Figures): string {
     ...(ways.some(({ way }) => isLimitedByLoad(way))
       ? ['* its load generator took most of the CPU, or could not do more: the system may']
       : []),
+    ...fairness,
     markdown([['system', 'version', 'memory of each node in the end, MB'], ...memory]),
     ...skipped.map((each) => `left out: ${each}`),
     ...failed,

@@ -45,8 +45,11 @@ export interface PaidWork extends WorkOf<'paid'> {
 /** An order that the order service refuses because no seat is left. */
 export type PaidSoldOutWork = WorkOf<'paid-sold-out'>;
 
-/** On plain keys: a transaction that compares and writes two keys, or a write that ends when its watcher has received it. */
-export type KeyWork = WorkOf<'txn' | 'watch'>;
+/**
+ * On plain keys: a transaction that compares and writes two keys, a write that ends when its watcher has received it, or
+ * acquiring and releasing a lock that all workers want.
+ */
+export type KeyWork = WorkOf<'txn' | 'watch' | 'lock'>;
 
 export const WATCHERS = 1_000;
 
@@ -146,6 +149,7 @@ export const WORKS: readonly Work[] = [
     atOnce: 1,
     by: 'p50Ms',
   },
+  { name: 'lock', title: 'handovers of one lock, 8 workers', kind: 'lock', atOnce: 8, by: 'perSecond' },
   { ...PAID, name: 'paid-256', title: 'paid and notified, hot train, 256 at once', trains: 1, atOnce: 256 },
   {
     ...PAID,
