@@ -59,6 +59,12 @@ it('prefix-cache sees the first value, a change and a deletion', async () => {
   expect(await run('prefix-cache')).toEqual({ code: 0, err: '', out });
 });
 
+it('tracing exports a span for each call, and marks the one that fails', async () => {
+  const said = await run('tracing');
+  expect(said).toMatchObject({ code: 0, err: '' });
+  expect(said.out).toMatch(/name: 'kv.put'.*code: 0.*name: 'kv.add'.*NOT_A_NUMBER.*code: 2/s);
+});
+
 it('publish-a-run shows its train, and again when it is repeated', async () => {
   for (let time = 0; time < 2; time += 1) {
     const said = await run('publish-a-run');
