@@ -30,6 +30,7 @@ const LONGEST = [
   'test/sim/regressions.test.ts',
   'test/cluster/operations/operations.test.ts',
   'test/cluster/installed-package.test.ts',
+  'test/cluster/client-package.test.ts',
   'test/cluster/demonstration.test.ts',
   'test/cluster/demonstration-orders.test.ts',
   'test/sim/railway/railway.test.ts',

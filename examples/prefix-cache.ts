@@ -2,11 +2,12 @@
 import { connect, RailkvError } from 'railkv/client';
 
 const [seeds = '127.0.0.1:7201'] = process.argv.slice(2);
-const railkv = await connect({ seeds: seeds.split(','), caller: 'prefix-cache' });
+const options = { seeds: seeds.split(','), caller: 'prefix-cache' };
 
 /** Yields the cache once it is complete, and again after each change. */
 async function* cacheOf(prefix: string): AsyncGenerator<ReadonlyMap<string, string>> {
   for (;;) {
+    const railkv = await connect(options);
     const cache = new Map<string, string>();
     try {
       for await (const { changes, caughtUp } of railkv.kv.watch({ prefix })) {
@@ -17,12 +18,17 @@ async function* cacheOf(prefix: string): AsyncGenerator<ReadonlyMap<string, stri
         if (caughtUp) yield cache;
       }
     } catch (error) {
-      // After a day without contact, or after a restore, the cache must be built again.
-      if (!(error instanceof RailkvError) || error.reason !== 'CURSOR_EXPIRED') throw error;
+      // The cache must be built again after a day without contact (CURSOR_EXPIRED), and after a restore (WRONG_CLUSTER).
+      // A restored cluster has a new id, so it needs a new client too.
+      const reason = error instanceof RailkvError ? error.reason : undefined;
+      if (reason !== 'CURSOR_EXPIRED' && reason !== 'WRONG_CLUSTER') throw error;
+    } finally {
+      await railkv.close();
     }
   }
 }
 
+const railkv = await connect(options);
 const prefix = `platforms/${crypto.randomUUID()}/`;
 const key = `${prefix}G1`;
 await railkv.kv.put(key, '4');

@@ -18,6 +18,9 @@ import { versionAt } from '../package-root.js';
 
 const [directory = '', count, timeoutMs] = process.argv.slice(2);
 
+/** A single node needs no votes, so its first election need not wait for the usual timeout of one to two seconds. */
+const SINGLE_NODE_LIMITS = { tick: '25ms', electionTicks: 4, heartbeatTicks: 1, peerHeartbeat: '30ms' };
+
 function removeAndExit(): never {
   rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   process.exit();
@@ -29,8 +32,12 @@ async function writeClusterFile(ids: readonly string[]): Promise<string> {
   for (const id of ids)
     nodes.push({ id, zone: id, peer: await address(), client: await address(), http: await address() });
   const cluster = { name: 'test', replicas: ids.length, ackQuorum: Math.min(2, ids.length) };
+  const limits = ids.length === 1 ? SINGLE_NODE_LIMITS : {};
   const path = join(directory, DEFAULT_CONFIG);
-  writeFileSync(path, JSON.stringify({ cluster, dataDirectory: 'data', nodes, insecure: true }, null, 2));
+  writeFileSync(
+    path,
+    JSON.stringify({ cluster, dataDirectory: 'data', nodes, limits, insecure: true }, null, 2),
+  );
   return path;
 }
 

@@ -1,0 +1,43 @@
+/** `railkv/testing` starts a cluster in one call, and leaves nothing behind. */
+import { existsSync } from 'node:fs';
+import { startCluster, type TestCluster, type TestClusterOptions } from 'railkv/testing';
+import { expect, it, onTestFinished } from 'vitest';
+import { connect } from '../../src/client/index.js';
+import { isFree } from '../../src/local-cluster/ports.js';
+import { until } from '../until.js';
+import { watch } from './faults/command-line.js';
+import { projectRoot } from './project-root.js';
+
+it('starts three nodes, and stop removes them', async () => {
+  const cluster = await startCluster({ nodes: 3 });
+  onTestFinished(cluster.stop);
+  const railkv = await connect({ seeds: cluster.seeds, caller: 'app' });
+  await railkv.kv.put('a', 'b');
+  expect((await railkv.kv.get('a'))?.text).toBe('b');
+  expect((await railkv.cluster.describe()).nodes).toHaveLength(3);
+  await railkv.close();
+  await cluster.stop();
+  expect(existsSync(cluster.directory)).toBe(false);
+  for (const seed of cluster.seeds) expect(await isFree(seed)).toBe(true);
+});
+
+it.each([
+  ['ends without stop', ''],
+  ['is killed with its process group', "process.kill(0, 'SIGKILL');"],
+])('removes the cluster if the test process %s', async (_, ending) => {
+  const code = `require('railkv/testing').startCluster().then((cluster) => {
+    require('node:fs').writeSync(1, JSON.stringify(cluster));
+    ${ending}
+  });`;
+  const { out } = await watch(process.execPath, ['-e', code], { cwd: projectRoot, detached: true }).ended;
+  const { directory, seeds } = JSON.parse(out) as TestCluster;
+  expect(seeds).toHaveLength(1);
+  await until(async () => !existsSync(directory) && (await isFree(seeds[0] ?? '')));
+});
+
+it('explains an invalid option and a start that takes too long', async () => {
+  await expect(startCluster({ nodes: 2 } as unknown as TestClusterOptions)).rejects.toThrow(
+    'nodes is 2: pass 1 or 3',
+  );
+  await expect(startCluster({ timeoutMs: 1 })).rejects.toThrow(/did not start: .*within 1 ms/);
+});
