@@ -40,8 +40,8 @@ export type * from './types/seat-types.js';
 export type * from './types/ticket-types.js';
 
 /**
- * Connects to a cluster over gRPC, and resolves once one seed has responded. Without `options.tls`, the connection is not
- * encrypted.
+ * Connects to a cluster over gRPC, and resolves once one seed has responded. Without `options.tls` or `options.files.ca`, the
+ * connection is not encrypted.
  * @throws RailkvError UNREACHABLE if no seed responds within `readTimeoutMs`; WRONG_CLUSTER, UNAUTHENTICATED, TOKEN_EXPIRED or
  *   TLS_REQUIRED; INVALID_REQUEST if the certificates are invalid or a token is given without TLS.
  */

@@ -1,4 +1,5 @@
 /** A lock that this client has acquired. It renews the lock, and ends it before the store could let it expire. */
+import { describe } from '../../env/describe.js';
 import type { Timer } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { CallOptions } from '../call-options.js';
@@ -69,7 +70,7 @@ export class HeldLock implements KvLock {
     void this.#renewUntilEnd(sentMs)
       .catch((error: unknown) => {
         this.#lastError = error;
-        this.#end('it cannot be renewed');
+        this.#end(`it cannot be renewed: ${describe(error)}`);
       })
       .then(() => {
         if (this.#releasing === undefined) this.#cancelCleanup();
