@@ -81,7 +81,7 @@ export class OptionChecker {
       const advice =
         'ttlMs' in own
           ? 'pass ttlMs, in milliseconds'
-          : 'pass ttlMs to kv.put, kv.add or kv.lock, or to an operation of kv.txn';
+          : 'pass ttlMs to kv.put, kv.add or kv.lock, beside the value of kv.compareAndSet, or in an operation of kv.txn';
       throw invalidArgument(name, `${call} has no option ${name}: ${advice}`);
     }
     const known = Object.keys({ ...own, ...COMMON_OPTIONS }).join(', ');

@@ -66,6 +66,17 @@ function ttlProblem(field: string, ttlMs: number): Problem | undefined {
   return { field, message: `must be from 5 seconds to 400 days in whole milliseconds, but is ${ttlMs}` };
 }
 
+/** Checks what a compare-and-set says about the key's expiry. */
+export function swapExpiryProblem({
+  ttlMs,
+  keepTtl,
+  remove,
+}: pb.KvCompareAndSet.$Properties): Problem | undefined {
+  if (!ttlMs) return undefined;
+  if (keepTtl || remove) return { field: 'ttl_ms', message: 'cannot be combined with keep_ttl or remove' };
+  return ttlProblem('ttl_ms', ttlMs);
+}
+
 function integerProblem(field: string, value: Maybe<number>): Problem | undefined {
   if (Number.isSafeInteger(value ?? 0)) return undefined;
   return { field, message: `must be an integer of magnitude below 2^53, but is ${value}` };

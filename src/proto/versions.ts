@@ -38,7 +38,8 @@ export const FORWARDING_PROTOCOL = 3;
  *   times and reseat sold tickets before holds, and an operator can correct the payment records of an order.
  * - 14: keys, runs and orders have revisions, plain keys have transactions, expiry and tombstones, and no split divides a tag.
  * - 15: linked orders and the waitlist.
- * - 16: a plain key has a queue of waiters, and passes to the first of them when it is deleted or expires.
+ * - 16: a plain key has a queue of waiters, and passes to the first of them when it is deleted or expires. A compare-and-set
+ *   can keep or set a TTL.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -201,6 +202,7 @@ export const LEVEL_OF = {
   leaderZones: 21,
   intents: 22,
   lockQueues: 23,
+  swapExpiry: 23,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

@@ -1,4 +1,4 @@
-/** Default reads, the delay of a watch and the deletion of a prefix, with the real SDK on a simulated cluster. */
+/** Default reads, the delay of a watch, the TTL of a swap and the deletion of a prefix, with the real SDK on a simulated cluster. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { runWith } from '../../src/cli/testing/fakes.js';
 import type { KvApi, KvPair, RailkvClient } from '../../src/client/index.js';
@@ -61,6 +61,16 @@ describe('a read without a level', () => {
     await driver.sleep(10_000);
     expect(await kv.get('k')).not.toHaveProperty('fallback');
   });
+
+  it('fails without a quorum while the client holds a lock', async () => {
+    await kv.lock('job', { ttlMs: 90_000 });
+    for (const node of followers()) node.kill();
+    await expect(kv.get('job')).rejects.toMatchObject({
+      reason: expect.stringMatching(/NO_LEADER|UNREACHABLE|DEADLINE/),
+    });
+    await expect(scan('job')).rejects.toThrow();
+    expect((await kv.get('job', { read: 'session' }))?.text).toBe('app');
+  });
 });
 
 it('a write reaches its watcher at any replica before the next poll, and wakes no other watcher', async () => {
@@ -81,6 +91,33 @@ it('a write reaches its watcher at any replica before the next poll, and wakes n
     expect(batches.get(key)).toHaveLength(2);
     expect(batches.get(key)![1]! - acknowledgedMs).toBeLessThan(10); // Virtual time, so this is exact.
   }
+});
+
+describe('a compare-and-set', () => {
+  const expiry = async () => (await kv.get('k'))?.expiresMs;
+  const cas = (...args: string[]) => runWith(['kv', 'cas', 'k', ...args], { kv });
+
+  it('sets a TTL and keeps it, and the key then expires', async () => {
+    expect(await cas('a', '--absent', '--ttl', '20s')).toMatchObject({ code: 0 });
+    const first = await expiry();
+    expect(first).toBeGreaterThan(0);
+    await driver.sleep(10_000);
+    expect(await cas('b', '--expect', 'a', '--keep-ttl')).toMatchObject({ code: 0 });
+    expect(await cas('c', '--expect', 'a', '--ttl', '1h')).toMatchObject({ code: 1 });
+    expect(await kv.get('k')).toMatchObject({ text: 'b', expiresMs: first });
+    await driver.sleep(12_000);
+    expect(await kv.get('k')).toBeUndefined();
+  });
+
+  it('makes the key permanent by default, and changes nothing if its TTL is invalid', async () => {
+    await kv.put('k', 'a', { ttlMs: 60_000 });
+    for (const ttl of [{ ttlMs: 0 }, { ttlMs: 4_999 }, { ttlMs: 5_000, keepTtl: true }])
+      await expect(kv.compareAndSet('k', { expected: 'a', value: 'x', ...ttl })).rejects.toMatchObject({
+        reason: 'INVALID_REQUEST',
+      });
+    expect(await kv.compareAndSet('k', { expected: 'a', value: 'b' })).toMatchObject({ swapped: true });
+    expect(await expiry()).toBeUndefined();
+  });
 });
 
 describe('deleting a prefix', () => {

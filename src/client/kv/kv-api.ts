@@ -62,7 +62,10 @@ export interface KvApi {
    */
   scan(options?: KvScanOptions): AsyncIterable<KvPair>;
 
-  /** Atomically writes `value` if the key's current value is `expected`. A mismatch returns `swapped: false` instead of throwing. */
+  /**
+   * Atomically writes `value` if the key's current value is `expected`. A mismatch returns `swapped: false` instead of throwing.
+   * @throws RailkvError VERSION_TOO_OLD if `ttlMs` or `keepTtl` is given before every node supports them (cluster level 23).
+   */
   compareAndSet(key: string, request: CompareAndSetRequest, options?: CommandOptions): Promise<KvSwapped>;
 
   /**

@@ -106,6 +106,10 @@ export interface CompareAndSetRequest {
   readonly expected: KvInput | null;
   /** The value to write. */
   readonly value: KvInput;
+  /** The key's new time to live in milliseconds, from 5 seconds to 400 days. Without it or `keepTtl`, the key becomes permanent. */
+  readonly ttlMs?: number;
+  /** Keeps the key's expiry as it is. It cannot be combined with `ttlMs`. */
+  readonly keepTtl?: boolean;
 }
 
 /** The parameters of `kv.decrement`. */

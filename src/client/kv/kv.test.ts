@@ -160,7 +160,10 @@ test.each<[string, (kv: KvApi) => Promise<unknown>]>([
   ['the TTL is 0 ms', (kv) => kv.put('k', 'v', { ttlMs: 0 })],
   ['the TTL is 200 ms', (kv) => kv.put('k', 'v', { ttlMs: 200 })],
   ['kv.put has no option ttl: pass ttlMs', (kv) => kv.put('k', 'v', wrong({ ttl: 30 }))],
-  ['has no option ttlMs', (kv) => kv.compareAndSet('k', wrong({ expected: null, value: 'v', ttlMs: 9_000 }))],
+  [
+    'beside the value',
+    (kv) => kv.compareAndSet('k', { expected: null, value: 'v' }, wrong({ ttlMs: 9_000 })),
+  ],
   ['has the unknown field if', (kv) => kv.txn(wrong({ if: [], success: [get('k')] }))],
   [
     'success[0] has the unknown field ttl',
@@ -198,6 +201,7 @@ test('a cluster below level 19 gets no command whose TTL or conditions it would 
   const calls = [
     () => kv.put('k', 'v', { ttlMs: 5_000 }),
     () => kv.add('k'),
+    () => kv.compareAndSet('k', { expected: null, value: 'v', keepTtl: true }),
     () => kv.txn({ success: [get('k')] }),
     () => kv.lock('k'),
     () => first(kv.watch()),

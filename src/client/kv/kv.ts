@@ -55,7 +55,7 @@ import type {
   KvWritten,
 } from './kv-types.js';
 import { acquireLock } from './lock.js';
-import { encodeOperation, encodeTransaction, txnResultFrom } from './transactions.js';
+import { checkTtl, encodeOperation, encodeTransaction, txnResultFrom } from './transactions.js';
 import { bytesOf, entryFrom, writtenFrom } from './values.js';
 
 const PAGE_PAIRS = 1_000;
@@ -80,7 +80,7 @@ const OPTIONS = {
   lock: { ttlMs: 'number', waitMs: 'number', value: 'bytes' },
   settle: { notAfterMs: 'number' },
 } as const satisfies Record<keyof KvApi, OptionTypes>;
-const SWAP_FIELDS = { expected: 'bytes', value: 'bytes' } as const;
+const SWAP_FIELDS = { expected: 'bytes', value: 'bytes', ttlMs: 'number', keepTtl: 'boolean' } as const;
 
 export class Kv implements KvApi {
   readonly #options: OptionChecker;
@@ -187,14 +187,26 @@ export class Kv implements KvApi {
     checkObject(request, 'the request of kv.compareAndSet', 'an object with expected and value');
     this.#options.check('kv.compareAndSet', request, SWAP_FIELDS);
     this.#check('compareAndSet', options);
-    const { expected, value } = request;
+    const { expected, value, ttlMs, keepTtl } = request;
     if (expected === undefined)
       throw wrongType('expected', expected, 'the current value, or null for a key that does not exist');
     const change = {
       expectAbsent: expected === null,
       expected: expected === null ? new Uint8Array(0) : bytesOf(expected, 'expected'),
       value: bytesOf(value),
+      ...(ttlMs !== undefined && { ttlMs: checkTtl(ttlMs, 'ttlMs') }),
+      ...(keepTtl === true && { keepTtl }),
     };
+    if (ttlMs !== undefined && keepTtl === true)
+      throw invalidArgument('keepTtl', 'keepTtl cannot be combined with ttlMs: pass only one of them');
+    if (ttlMs !== undefined || keepTtl === true) {
+      const deadline = this.context.readDeadline(options);
+      await this.placement.requireLevel(
+        LEVEL_OF.swapExpiry,
+        'the compare-and-set keeps or sets a TTL',
+        deadline,
+      );
+    }
     return await this.#swap(key, change, options);
   }
 

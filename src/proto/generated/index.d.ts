@@ -19159,6 +19159,12 @@ export namespace railkv {
             /** KvCompareAndSet remove. */
             remove: boolean;
 
+            /** KvCompareAndSet ttlMs. */
+            ttlMs: number;
+
+            /** KvCompareAndSet keepTtl. */
+            keepTtl: boolean;
+
             /**
              * Creates a new KvCompareAndSet instance using the specified properties.
              * @param [properties] Properties to set
@@ -19205,6 +19211,12 @@ export namespace railkv {
 
                 /** KvCompareAndSet remove */
                 remove?: (boolean|null);
+
+                /** KvCompareAndSet ttlMs */
+                ttlMs?: (number|null);
+
+                /** KvCompareAndSet keepTtl */
+                keepTtl?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -16,6 +16,12 @@ interface WriteValues {
   readonly requestId?: string;
 }
 
+interface CasValues extends WriteValues, TtlValues {
+  readonly expect?: string;
+  readonly absent?: true;
+  readonly keepTtl?: true;
+}
+
 interface AddValues extends WriteValues, TtlValues {
   readonly by: string;
   readonly floor?: string;
@@ -124,42 +130,47 @@ export function addCas(kv: Command, cli: Cli): void {
     .argument('<key>')
     .argument('<value>')
     .option('--expect <value>', 'the expected current value')
-    .option('--absent', 'expect that the key does not exist');
+    .option('--absent', 'expect that the key does not exist')
+    .option(
+      '--ttl <duration>',
+      'delete the key after this time, from 5s to 400d (default: keep it, even if it had a TTL)',
+    )
+    .addOption(new Option('--keep-ttl', "keep the key's expiry as it is").conflicts('ttl'));
   writing(command)
     .addHelpText(
       'after',
       examples(
-        ['railkv kv cas seats 100 --absent', 'railkv kv cas seats 99 --expect 100'],
+        [
+          'railkv kv cas seats 100 --absent',
+          'railkv kv cas seats 99 --expect 100',
+          'railkv kv cas session/ada idle --expect active --keep-ttl',
+        ],
         'For a lock, use railkv lock, because a key that cas writes outlives an owner that crashes.',
       ),
     )
-    .action(
-      (
-        key: string,
-        value: string,
-        values: WriteValues & { readonly expect?: string; readonly absent?: true },
-      ) =>
-        cli.run(command, 'changes', async (invocation) => {
-          if ((values.expect === undefined) !== (values.absent === true)) {
-            throw new UsageError(
-              'exactly one expectation is required',
-              'give either --expect VALUE or --absent',
-            );
-          }
-          const expected = values.expect ?? null;
-          const client = await invocation.client();
-          const answer = await settled(
-            client.kv.compareAndSet(key, { expected, value }, { ...invocation.call, ...requestIdOf(values) }),
+    .action((key: string, value: string, values: CasValues) =>
+      cli.run(command, 'changes', async (invocation) => {
+        if ((values.expect === undefined) !== (values.absent === true)) {
+          throw new UsageError(
+            'exactly one expectation is required',
+            'give either --expect VALUE or --absent',
           );
-          if (!answer.swapped) {
-            const now = answer.value === undefined ? 'no value' : `'${textOf(answer.value)}'`;
-            throw new CommandFailed('CAS_MISMATCH', `key '${key}' holds ${now}, so nothing was written`);
-          }
-          return {
-            human: `set ${escapeControls(key)}\n`,
-            json: { key, swapped: true, revision: answer.revision, position: { ...answer.position } },
-          };
-        }),
+        }
+        const { expect: expected = null, keepTtl } = values;
+        const request = { expected, value, ...ttlOf(values), ...(keepTtl && { keepTtl }) };
+        const client = await invocation.client();
+        const answer = await settled(
+          client.kv.compareAndSet(key, request, { ...invocation.call, ...requestIdOf(values) }),
+        );
+        if (!answer.swapped) {
+          const now = answer.value === undefined ? 'no value' : `'${textOf(answer.value)}'`;
+          throw new CommandFailed('CAS_MISMATCH', `key '${key}' holds ${now}, so nothing was written`);
+        }
+        return {
+          human: `set ${escapeControls(key)}\n`,
+          json: { key, swapped: true, revision: answer.revision, position: { ...answer.position } },
+        };
+      }),
     );
 }
 

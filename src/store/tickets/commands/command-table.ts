@@ -5,7 +5,7 @@
 import { fail } from '../../../env/invariant.js';
 import type { Bodies, CommandKind } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
-import { txnProblem, usesLockQueue } from '../../../proto/kv-txn.js';
+import { swapExpiryProblem, txnProblem, usesLockQueue } from '../../../proto/kv-txn.js';
 import { usesLinks } from '../../../proto/order-links.js';
 import { hasChoices } from '../../../proto/passenger-choices.js';
 import { SHORT_RUN } from '../../../proto/run-limits.js';
@@ -231,10 +231,13 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   },
   kvDelete: { problem: ({ key }) => keyProblem(key), apply: onKeys(kvDelete) },
   kvCompareAndSet: {
-    problem: ({ key, value, expected, expectAbsent }) =>
-      expectAbsent && (expected?.length ?? 0) > 0
+    problem: (body) =>
+      body.expectAbsent && (body.expected?.length ?? 0) > 0
         ? { field: 'expected', message: 'must be empty when the key is expected to be absent' }
-        : (keyProblem(key) ?? valueProblem('value', value) ?? valueProblem('expected', expected)),
+        : (keyProblem(body.key) ??
+          valueProblem('value', body.value) ??
+          valueProblem('expected', body.expected) ??
+          swapExpiryProblem(body)),
     apply: onKeys(kvCompareAndSet),
     later: [
       {
@@ -242,6 +245,15 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
         what: 'the command deletes a key conditionally',
         isIn: ({ remove }) => remove === true,
         drop: (body) => void delete body.remove,
+      },
+      {
+        level: LEVEL_OF.swapExpiry,
+        what: 'the compare-and-set keeps or sets a TTL',
+        isIn: ({ ttlMs, keepTtl }) => Boolean(ttlMs || keepTtl),
+        drop: (body) => {
+          delete body.ttlMs;
+          delete body.keepTtl;
+        },
       },
     ],
   },

@@ -21,7 +21,7 @@ function set(
   keys: KeyStore,
   key: string,
   value: Uint8Array | undefined,
-  expiry?: 'keep',
+  expiry?: number | 'keep',
 ): void {
   keys.setValue(plainRow(key), value, expiry);
   const { EVENT_KIND_KEY_SET, EVENT_KIND_KEY_DELETED } = pb.EventKind;
@@ -57,9 +57,10 @@ export function kvCompareAndSet(
     const kv = present === undefined ? { found: false } : { found: true, value: present };
     return { ...refuse('CAS_MISMATCH'), kv };
   }
-  if (!command.remove) return kvPut(at, keys, command);
-  kvDelete(at, keys, command);
-  return { kv: { found: false, ...written(keys) } };
+  const { remove, keepTtl, ttlMs } = command;
+  if (remove) kvDelete(at, keys, command);
+  else set(at, keys, key, command.value ?? EMPTY, keepTtl ? 'keep' : ttlMs ? at.nowMs + ttlMs : 0);
+  return { kv: { found: !remove, ...written(keys) } };
 }
 
 export function kvDecrement(
