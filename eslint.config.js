@@ -13,7 +13,7 @@ const ARROWS = {
   store: ['raft', 'env', 'proto'],
   shard: ['raft', 'store', 'env', 'proto'],
   client: ['env', 'proto'],
-  server: ['raft', 'store', 'shard', 'edge', 'text', 'env', 'proto'],
+  server: ['raft', 'store', 'shard', 'client', 'edge', 'text', 'env', 'proto'],
   sales: ['client', 'text', 'env', 'proto'],
   services: ['sales', 'fares', 'client', 'edge', 'text', 'env', 'proto'],
   timetable: ['client', 'text', 'env', 'proto'],
@@ -68,6 +68,9 @@ const importsDownward = {
     const check = ({ source }) => {
       if (!source?.value?.startsWith('.')) return;
       const target = folderOf(resolve(dirname(context.filename), source.value));
+      // Only the typed calls of a node use the SDK.
+      if (folder === 'server' && target === 'client' && !context.filename.includes(`${sep}typed${sep}`))
+        context.report({ node: source, message: 'In src/server, only typed/ may import client.' });
       if (target === folder || !(target in ARROWS) || allowed.includes(target)) return;
       const message = `src/${folder} may import only: ${allowed.join(', ') || 'no other folder of src'}.`;
       context.report({ node: source, message });

@@ -13,7 +13,7 @@ const protos = readdirSync(join(protoDir, 'railkv/v1'))
   .filter((name) => name.endsWith('.proto'))
   .sort()
   .map((name) => join(protoDir, 'railkv/v1', name))
-  .concat(join(protoDir, 'google/rpc/status.proto'));
+  .concat(['status', 'error_details'].map((name) => join(protoDir, `google/rpc/${name}.proto`)));
 const out = mkdtempSync(join(tmpdir(), 'railkv-codegen-'));
 const bin = (name) => join(root, 'node_modules/protobufjs-cli/bin', name);
 const js = join(out, 'index.js');

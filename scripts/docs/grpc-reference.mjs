@@ -18,7 +18,8 @@ listeners support server reflection and \`grpc.health.v1\`.
   their client address.
 - Without TLS, name the caller in the metadata \`x-railkv-caller\`. With TLS, use a [certificate or a token](../security.md#authentication).
 - [errors.md](../errors.md) describes the error model, and says which errors can be retried.
-- A client has to route each command to its group's leader, and to retry it with the same request id. [The SDK](../client.md) does both.
+- \`Keys\` and \`Sales\` can be [called at any node](../grpc.md). A client of \`Tickets\`, \`Kv\` and \`Changes\` has to route each call to its
+  group, and to retry a command with the same request id. [The SDK](../client.md) does both.
 - [Names in the API](../upgrading.md#names-in-the-api) explains unusual names.
 `;
 

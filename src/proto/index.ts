@@ -8,3 +8,4 @@ import { google, railkv } from './generated/index.js';
 
 export import pb = railkv.v1;
 export import rpc = google.rpc;
+export import wellKnown = google.protobuf;

@@ -61,7 +61,7 @@ export function valueProblem(field: string, value: Maybe<Uint8Array>): Problem |
   return { field, message: `must be at most ${PLAIN_VALUE_BYTES_MAX} bytes` };
 }
 
-function ttlProblem(field: string, ttlMs: number): Problem | undefined {
+export function ttlProblem(field: string, ttlMs: number): Problem | undefined {
   if (Number.isInteger(ttlMs) && ttlMs >= TTL_MS_MIN && ttlMs <= TTL_MS_MAX) return undefined;
   return { field, message: `must be from 5 seconds to 400 days in whole milliseconds, but is ${ttlMs}` };
 }

@@ -10,6 +10,7 @@ import {
   CUSTOMERS,
   EVERY_ROLE,
   KEY_READERS,
+  KEY_WRITERS,
   OPERATORS,
   PUBLISHERS,
   REFUNDERS,
@@ -207,6 +208,44 @@ export const CHANGES = {
     audited: true,
   }),
 } as const;
+
+// A node serves the typed calls (KEYS and SALES_CALLS) by calling the methods above under the caller's identity. Those methods and
+// COMMANDS therefore decide the permissions and the audit records.
+
+export const KEYS = {
+  put: unary('Keys/Put', pb.PutKeyRequest, pb.PutKeyResponse, { roles: KEY_WRITERS, work: 'sale' }),
+  get: unary('Keys/Get', pb.GetKeyRequest, pb.GetKeyResponse, { roles: KEY_READERS, work: 'query' }),
+  delete: unary('Keys/Delete', pb.DeleteKeyRequest, pb.DeleteKeyResponse, {
+    roles: KEY_WRITERS,
+    work: 'sale',
+  }),
+  scan: unary('Keys/Scan', pb.ScanKeysRequest, pb.ScanKeysResponse, { roles: KEY_READERS, work: 'query' }),
+  txn: unary('Keys/Txn', pb.TxnRequest, pb.TxnResponse, { roles: KEY_WRITERS, work: 'sale' }),
+  watch: serverStream('Keys/Watch', pb.WatchKeysRequest, pb.WatchKeysResponse, {
+    roles: KEY_READERS,
+    work: 'wait',
+  }),
+} as const;
+
+const RUN_SENDERS = SENDERS.filter((role) => role !== 'keys');
+
+export const SALES_CALLS = {
+  search: unary('Sales/Search', pb.SearchTrainsRequest, pb.SearchTrainsResponse, {
+    roles: SEARCHERS,
+    work: 'query',
+  }),
+  buy: unary('Sales/Buy', pb.BuyTicketsRequest, pb.TicketOrder, { roles: RUN_SENDERS, work: 'sale' }),
+  getOrder: unary('Sales/GetOrder', pb.GetTicketOrderRequest, pb.TicketOrder, {
+    roles: TICKETS.getOrder.roles,
+    work: 'query',
+  }),
+  refund: unary('Sales/Refund', pb.RefundTicketsRequest, pb.TicketOrder, { roles: RUN_SENDERS }),
+} as const;
+
+/** The unary typed calls. */
+export const TYPED_CALLS: readonly Rpc[] = [...Object.values(KEYS), ...Object.values(SALES_CALLS)].filter(
+  ({ shape }) => shape === 'unary',
+);
 
 /** The methods of the Placement service that concern routes and the timetable. */
 export const PLACEMENT_CATALOGUE = {
@@ -452,6 +491,8 @@ export const PEER = {
 /** The services of a node's client listener, by full name. */
 export const CLIENT_SERVICES = {
   'railkv.v1.Tickets': TICKETS,
+  'railkv.v1.Keys': KEYS,
+  'railkv.v1.Sales': SALES_CALLS,
   'railkv.v1.Kv': KV,
   'railkv.v1.Changes': CHANGES,
   'railkv.v1.Placement': PLACEMENT,

@@ -32,7 +32,7 @@ describe('an error on the wire', () => {
     );
     const status = rpc.Status.decode(details);
     const [info, , retry] = status.details;
-    expect(info?.typeUrl).toBe('type.googleapis.com/google.rpc.ErrorInfo');
+    expect(info?.type_url).toBe('type.googleapis.com/google.rpc.ErrorInfo');
     expect(rpc.ErrorInfo.decode(info?.value ?? new Uint8Array(0))).toMatchObject({
       reason: 'SERVER_BUSY',
       domain: ERROR_DOMAIN,
@@ -49,7 +49,7 @@ describe('an error on the wire', () => {
       message: 'slow down',
       details: [
         {
-          typeUrl: 'type.googleapis.com/google.rpc.ErrorInfo',
+          type_url: 'type.googleapis.com/google.rpc.ErrorInfo',
           value: rpc.ErrorInfo.encode({
             reason: 'RATE_LIMITED',
             domain: ERROR_DOMAIN,
@@ -57,7 +57,7 @@ describe('an error on the wire', () => {
           }).finish(),
         },
         {
-          typeUrl: 'type.googleapis.com/google.rpc.RetryInfo',
+          type_url: 'type.googleapis.com/google.rpc.RetryInfo',
           value: rpc.RetryInfo.encode({ retryDelay: { seconds: 2 } }).finish(),
         },
       ],

@@ -4,7 +4,7 @@
  * another source maps to the closest reason. The conversion never throws, because it already runs on the error path.
  */
 import { ERROR_DOMAIN, ERRORS, isReason, RailkvError, type Reason } from './errors.js';
-import { pb, rpc } from './index.js';
+import { pb, rpc, type wellKnown } from './index.js';
 
 const TYPE = 'type.googleapis.com/';
 const ERROR_INFO = `${TYPE}google.rpc.ErrorInfo`;
@@ -101,7 +101,7 @@ function errorFromDetails(bytes: Uint8Array): RailkvError | undefined {
     const status = rpc.Status.decode(bytes);
     let info: rpc.ErrorInfo | undefined;
     let retryAfterMs = 0;
-    for (const { typeUrl, value } of status.details) {
+    for (const { type_url: typeUrl, value } of status.details) {
       if (!value) continue;
       if (typeUrl === FAILURE) return errorFromFailure(pb.Failure.decode(value));
       if (typeUrl === ERROR_INFO) info = rpc.ErrorInfo.decode(value);
@@ -145,14 +145,14 @@ function encodeDetails(reason: Reason, failure: pb.Failure.$Properties): Uint8Ar
     domain: ERROR_DOMAIN,
     metadata: failure.metadata ?? null,
   }).finish();
-  const details: rpc.Any.$Properties[] = [
-    { typeUrl: ERROR_INFO, value: info },
-    { typeUrl: FAILURE, value: pb.Failure.encode(failure).finish() },
+  const details: wellKnown.Any.$Properties[] = [
+    { type_url: ERROR_INFO, value: info },
+    { type_url: FAILURE, value: pb.Failure.encode(failure).finish() },
   ];
   const retryMs = failure.retryAfterMs ?? 0;
   if (retryMs > 0) {
     const retryDelay = { seconds: Math.floor(retryMs / 1_000), nanos: (retryMs % 1_000) * 1_000_000 };
-    details.push({ typeUrl: RETRY_INFO, value: rpc.RetryInfo.encode({ retryDelay }).finish() });
+    details.push({ type_url: RETRY_INFO, value: rpc.RetryInfo.encode({ retryDelay }).finish() });
   }
   return rpc.Status.encode({ code: ERRORS[reason].grpc, message: failure.message ?? '', details }).finish();
 }
@@ -181,6 +181,6 @@ function wellFormedTexts(
 /** Replaces lone surrogates. They have no UTF-8 encoding, so neither protobuf nor a header could carry them. */
 const wellFormed = (text: string): string => text.replace(/\p{Surrogate}/gu, '?');
 
-function milliseconds(duration: rpc.Duration.$Properties | null | undefined): number {
+function milliseconds(duration: wellKnown.Duration.$Properties | null | undefined): number {
   return Math.ceil((duration?.seconds ?? 0) * 1_000 + (duration?.nanos ?? 0) / 1_000_000);
 }

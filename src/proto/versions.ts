@@ -11,10 +11,12 @@
  * - 2: statistics that nodes send to the leader of group 0 (node_report, figures), and the placement steps that this leader sends
  *   to nodes (the field `orders`, which is unrelated to ticket orders).
  * - 3: calls that a node forwards for a client, and their results.
+ * - 4: forwarded reads, which a node needs to serve typed calls for the groups that it does not host.
  */
 const PROTOCOL_MIN = 1;
-const PROTOCOL_MAX = 3;
+const PROTOCOL_MAX = 4;
 export const FORWARDING_PROTOCOL = 3;
+export const FORWARDED_READS_PROTOCOL = 4;
 
 // --- log entries ---
 

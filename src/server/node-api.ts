@@ -91,6 +91,22 @@ export interface ForwardingService {
   ): Promise<pb.ForwardResponse.$Properties>;
 }
 
+/** The typed calls, which this node routes to the groups that hold their keys. */
+export interface TypedService {
+  /**
+   * Serves one of TYPED_CALLS.
+   * @param from The caller's address and port.
+   * @param request The decoded request of the method at `path`.
+   */
+  call(path: string, caller: Caller, from: string, request: unknown, deadlineMs: number): Promise<unknown>;
+  /** Serves Keys.Watch. The iteration ends when the signal aborts. */
+  watch(
+    caller: Caller,
+    request: pb.WatchKeysRequest,
+    signal: AbortSignal,
+  ): AsyncIterable<pb.WatchKeysResponse.$Properties>;
+}
+
 export interface Services {
   readonly tickets: TicketsService;
   readonly kv: KvService;
@@ -100,4 +116,5 @@ export interface Services {
   readonly operations: OperationsService;
   readonly owed: OutboxService;
   readonly forwarding: ForwardingService;
+  readonly typed: TypedService;
 }

@@ -35,9 +35,11 @@ import { type Services, THIS_NODE } from './node-api.js';
 import type { PeerTransport } from './peer-transport.js';
 import type { Answered } from './relay/method-shapes.js';
 import { methodsOf } from './relay/methods.js';
+import type { RelayedMethod } from './relay/relayed-calls.js';
 import { meteredTickets } from './traffic/metered-tickets.js';
 import type { OrderCounts } from './traffic/order-counts.js';
 import { type Latencies, Traffic } from './traffic/traffic.js';
+import { NodeTypedService } from './typed/typed-service.js';
 
 export interface RailNodeOptions {
   readonly config: NodeConfig;
@@ -73,6 +75,9 @@ export class RailNode implements NodeRef {
     this.commandLatency = traffic.commandMs;
     const answers = new ResponseCache(options.config.limits.answerBytesMax);
     const forwarder = new Forwarder(this);
+    const { audit, answered } = options.forwarded ?? { audit: () => {}, answered: () => {} };
+    const methods = new Map<string, RelayedMethod>();
+    const calls = new ForwardedCalls(this, methods, rateLimitRefusals(options.env, audit));
     this.services = {
       tickets: meteredTickets(new NodeTicketsService(this, answers), traffic, options.env.clock),
       kv: new NodeKvService(this),
@@ -82,13 +87,10 @@ export class RailNode implements NodeRef {
       operations: new NodeOperationsService(this),
       owed: new NodeOutboxService(this),
       forwarding: forwarder,
+      typed: new NodeTypedService({ node: this, here: calls, forwarder }),
     };
-    const { audit, answered } = options.forwarded ?? { audit: () => {}, answered: () => {} };
-    const calls = new ForwardedCalls(
-      this,
-      methodsOf(this.services, answered),
-      rateLimitRefusals(options.env, audit),
-    );
+    // The methods are added last, because the typed calls are among them and also use them.
+    for (const [path, method] of methodsOf(this.services, answered)) methods.set(path, method);
     this.#forwarding = { calls, results: forwarder };
   }
 

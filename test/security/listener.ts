@@ -2,6 +2,7 @@
  * A test fixture: a client listener on a real socket whose services report the caller, with the CAs, certificates and tokens to
  * call it. Everything that a test opens is closed after it.
  */
+import { once } from 'node:events';
 import { type AddressInfo, connect as connectPlain, createServer } from 'node:net';
 import { afterAll, afterEach } from 'vitest';
 import type { CallMetadata, ClientTransport } from '../../src/client/client-transport.js';
@@ -53,6 +54,8 @@ export interface Served {
   readonly tls: ChangingTls;
   /** Whether commands of a batch are answered. */
   answers: boolean;
+  /** How many watches the node is serving. */
+  watches: number;
   nowMs: () => number;
   /** What a scan waits for after each chunk. */
   scanned: Promise<void>;
@@ -103,6 +106,7 @@ export async function serve(): Promise<Served> {
     audit: [],
     tls: new ChangingTls(main.tls('client-ca', 'n1.client')),
     answers: true,
+    watches: 0,
     nowMs: () => Date.now(),
     scanned: Promise.resolve(),
     tokenKeys: tokenKeysOf(main.read('token.pub')),
@@ -125,6 +129,14 @@ export async function serve(): Promise<Served> {
         served.callers.push(caller);
         if (!served.answers) return;
         setImmediate(() => reply((batch.commands ?? []).map(({ sequence }) => ({ sequence, answer: {} }))));
+      },
+    },
+    typed: {
+      async *watch(_caller: Caller, _request: unknown, signal: AbortSignal) {
+        served.watches += 1;
+        yield { caughtUp: true };
+        await once(signal, 'abort');
+        served.watches -= 1;
       },
     },
     placement: { getCluster: async () => ({ clusterId: 'c-1' }) },

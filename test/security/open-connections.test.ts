@@ -8,7 +8,7 @@ import { CommandStream } from '../../src/client/delivery/command-stream.js';
 import { tokenKeysOf } from '../../src/edge/grpc/secure-identity.js';
 import { testEnv } from '../../src/edge/grpc/testing.js';
 import { pb } from '../../src/proto/index.js';
-import { ADMIN, PLACEMENT, TICKETS } from '../../src/proto/services.js';
+import { ADMIN, KEYS, PLACEMENT, TICKETS } from '../../src/proto/services.js';
 import { DEFAULT_LIMITS } from '../../src/server/config/limits.js';
 import { until } from '../until.js';
 import { TestAuthority } from './certificates.js';
@@ -75,6 +75,23 @@ describe('a listener with TLS', () => {
     served.nowMs = () => Date.now() + 31_000;
     await until(() => stream.ended !== undefined);
     expect(stream.ended).toMatchObject({ reason: 'TOKEN_EXPIRED' });
+  });
+
+  it('ends an idle watch once its token has expired or its caller has left', async () => {
+    const served = await serve();
+    const open = async (validMs: number) => {
+      const client = transport(token(main.token('app', 'keys', validMs)));
+      const stream = client.serverStream(served.address, KEYS.watch, {}, { ...attempt, timeoutMs: 600_000 });
+      const responses = stream[Symbol.asyncIterator]();
+      await responses.next();
+      return responses;
+    };
+    const [expiring, leaving] = [await open(30_000), await open(600_000)];
+    served.nowMs = () => Date.now() + 31_000;
+    await expect(expiring.next()).rejects.toMatchObject({ reason: 'TOKEN_EXPIRED' });
+    expect(served.watches).toBe(1);
+    await leaving.return?.();
+    await until(() => served.watches === 0);
   });
 
   it('ends the streams of tokens whose key was removed, and keeps the others', async () => {

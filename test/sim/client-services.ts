@@ -7,7 +7,7 @@ import type { CallMetadata } from '../../src/client/client-transport.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { pb } from '../../src/proto/index.js';
 import type { Caller } from '../../src/proto/principal.js';
-import { FORWARDING, OWED, TICKETS } from '../../src/proto/services.js';
+import { FORWARDING, OWED, TICKETS, TYPED_CALLS } from '../../src/proto/services.js';
 import { errorFromFailure, failureFromError } from '../../src/proto/status-details.js';
 import type { Services } from '../../src/server/node-api.js';
 import { UNARY_METHODS } from '../../src/server/relay/methods.js';
@@ -31,6 +31,11 @@ const HANDLERS: ReadonlyMap<string, Handler> = new Map([
       const response = await method.run(services, caller, method.rpc.requestDeserialize(bytes), deadlineMs);
       return Buffer.isBuffer(response) ? response : method.rpc.responseSerialize(response);
     },
+  ]),
+  ...TYPED_CALLS.map(({ path, requestDeserialize, responseSerialize }): [string, Handler] => [
+    path,
+    async ({ typed }, caller, bytes, deadlineMs) =>
+      responseSerialize(await typed.call(path, caller, CLIENTS, requestDeserialize(bytes), deadlineMs)),
   ]),
   [
     FORWARDING.forward.path,

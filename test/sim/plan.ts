@@ -103,6 +103,8 @@ export interface Plan {
   readonly keys: boolean;
   /** Whether clients book itineraries, ticket changes and waitlist places. */
   readonly links: boolean;
+  /** Whether programs without the SDK send typed calls. */
+  readonly typed: boolean;
 }
 
 export interface PlanOptions {
@@ -118,6 +120,8 @@ export interface PlanOptions {
   readonly keys?: boolean;
   /** Whether clients book itineraries, ticket changes and waitlist places. By default each seed decides. */
   readonly links?: boolean;
+  /** Whether programs without the SDK send typed calls. By default each seed decides. */
+  readonly typed?: boolean;
 }
 
 /** The minimum and maximum duration of each kind of fault, in ms. */
@@ -199,6 +203,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     services: options.services ?? random.chance(0.5),
     keys: options.keys ?? forKeys.chance(0.5),
     links: options.links ?? new SeededRandom(seed ^ 0x11ed).chance(0.3),
+    typed: options.typed ?? new SeededRandom(seed ^ 0x79ed).chance(0.3),
   };
 }
 

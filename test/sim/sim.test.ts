@@ -61,6 +61,16 @@ describe('a simulated cluster', () => {
   );
 
   it(
+    'runs each typed call once, and reads current data, under splits and crashes',
+    async () => {
+      const kinds: FaultKind[] = ['splitGroup', 'crashLeader'];
+      const options = { ...ALONE, typed: true, kinds, durationMs: 6_000 };
+      expect(complaint(await simulate(first, options), options)).toBeUndefined();
+    },
+    PATIENCE_MS,
+  );
+
+  it(
     'settles linked orders and serves waiters in order under splits, crashes and evictions',
     async () => {
       const kinds: FaultKind[] = ['splitGroup', 'crashLeader', 'coldRows'];

@@ -8,6 +8,7 @@ import { silentLogger } from '../../src/env/env.js';
 import { notAsRequested, weakened } from './as-requested.js';
 import { ChangedReplicas } from './changed-replicas.js';
 import { createCheckers } from './checkers/index.js';
+import { SimClientTransport } from './client-transport.js';
 import { Cluster } from './cluster.js';
 import { connect } from './connect.js';
 import { apart, differing, hanging } from './convergence.js';
@@ -190,6 +191,10 @@ class Simulation implements World {
     this.#routes.push(routes);
     this.#clients.push(client);
     return client;
+  }
+
+  transport(): SimClientTransport {
+    return new SimClientTransport(this.cluster);
   }
 
   emit(event: SimEvent): void {

@@ -2,7 +2,9 @@
  * The view of a simulation that workloads and checkers get: all events in order, and the live components. Neither may affect the
  * simulated nodes, except as a client can.
  */
+
 import type { RailkvClient } from '../../src/client/api.js';
+import type { ClientTransport } from '../../src/client/client-transport.js';
 import type { KeyRange } from '../../src/proto/range-map.js';
 import type { GroupId, LogIndex, ReplicaId, Term } from '../../src/raft/ids.js';
 import type { Configuration, HardState, Message } from '../../src/raft/message.js';
@@ -197,6 +199,8 @@ export interface World {
   clock(): NodeClock;
   /** Connects an SDK client, and retries until a node responds. The client has a correct clock, but uses the faulty network. */
   connect(caller: string): Promise<RailkvClient>;
+  /** Returns a transport to the nodes over the faulty network, for a client without the SDK. */
+  transport(): ClientTransport;
   emit(event: SimEvent): void;
   /** Ends the run as a failure of the property. */
   fail(property: string, message: string): never;

@@ -129,7 +129,12 @@ export function serverStreamHandler<
   parts: HandlerParts,
   method: Method<Request, Decoded, Response, DecodedResponse>,
   work: Work,
-  run: (context: CallContext, request: Decoded, encoded: Buffer) => AsyncIterable<Response>,
+  run: (
+    context: CallContext,
+    request: Decoded,
+    encoded: Buffer,
+    ended?: AbortSignal,
+  ) => AsyncIterable<Response>,
 ): handleServerStreamingCall<Buffer, Buffer> {
   return (call) => {
     parts.reading.complete(call);
@@ -138,6 +143,7 @@ export function serverStreamHandler<
       let admitted: string | undefined;
       let audited: AuditedAct | undefined;
       let reason = 'OK';
+      let guard: StreamGuard | undefined;
       try {
         parts.checkOpen();
         const context = parts.contexts.of(call);
@@ -149,19 +155,51 @@ export function serverStreamHandler<
           contexts.checkCurrent(call); // A long scan can outlive the caller's token or certificate.
           return method.responseSerialize(response);
         };
-        await writeAll(call, run(context, request, call.request), encode);
+        if (work === 'wait') guard = guardStream(parts, call);
+        await writeAll(call, run(context, request, call.request, guard?.signal), encode);
         call.end();
       } catch (error) {
+        if (error === CALLER_LEFT) return;
         const failure = failureOf(error, parts.log, { path: method.path });
         reason = failure.reason ?? 'INTERNAL';
         call.emit('error', grpcStatus(failure));
       } finally {
+        guard?.stop();
         if (admitted !== undefined) parts.admission.release(admitted);
         if (audited) parts.audit({ ...audited, result: reason === 'OK' ? 'DONE' : reason });
         parts.ended(method.path, reason, parts.clock.monotonicMs() - startedMs);
       }
     })();
   };
+}
+
+/** How often a stream that waits for changes is checked. */
+const GUARD_MS = 1_000;
+const CALLER_LEFT = new Error('the caller has cancelled the stream');
+
+interface StreamGuard {
+  readonly signal: AbortSignal;
+  stop(): void;
+}
+
+/** Aborts a stream that may stay silent for long, once its caller has left, its credentials have expired or the server is stopping. */
+function guardStream(
+  { clock, contexts, checkOpen }: HandlerParts,
+  call: ServerWritableStream<Buffer, Buffer>,
+): StreamGuard {
+  const ended = new AbortController();
+  const check = (): void => {
+    try {
+      checkOpen();
+      contexts.checkCurrent(call);
+      timer = clock.after(GUARD_MS, check);
+    } catch (error) {
+      ended.abort(error);
+    }
+  };
+  let timer = clock.after(GUARD_MS, check);
+  call.once('cancelled', () => ended.abort(CALLER_LEFT));
+  return { signal: ended.signal, stop: () => timer.cancel() };
 }
 
 /** Writes messages with backpressure. If the call is cancelled, the iteration ends early, which releases the iterator's resources. */

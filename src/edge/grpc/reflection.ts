@@ -28,7 +28,7 @@ export function addReflection(server: Pick<Server, 'addService'>, services: read
     .map((name) => `railkv/v1/${name}`);
   const definitions = {
     ...withFiles(
-      loadSync([...files, 'google/rpc/status.proto'], { includeDirs: [directory], keepCase: true }),
+      loadSync([...files, 'google/rpc/error_details.proto'], { includeDirs: [directory], keepCase: true }),
     ),
     ...withFiles(loadSync(healthProto, { keepCase: true })),
   };

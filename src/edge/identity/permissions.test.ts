@@ -171,6 +171,7 @@ describe('a clerk', () => {
       'Orders/QuoteRefund',
       'Orders/Refund',
       'Orders/RefundInFull',
+      'Sales/GetOrder',
       'Tickets/GetOrder',
     ]);
     expect(commandsOf('clerk')).toEqual(commandsOf('staff'));
@@ -187,7 +188,7 @@ describe('the role keys', () => {
   it('may use plain keys and find their groups, and nothing else', () => {
     expect(
       methodsOf('keys')
-        .filter((name) => !/^Kv\/|^Changes\/Keys$/.test(name))
+        .filter((name) => !/^Kv\/|^Keys\/|^Changes\/Keys$/.test(name))
         .sort(),
     ).toEqual([
       'Forwarding/Forward',

@@ -25541,6 +25541,942 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a PutKeyRequest.
+         * @deprecated Use railkv.v1.PutKeyRequest.$Properties instead.
+         */
+        interface IPutKeyRequest extends railkv.v1.PutKeyRequest.$Properties {
+        }
+
+        /** Represents a PutKeyRequest. */
+        class PutKeyRequest {
+
+            /**
+             * Constructs a new PutKeyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PutKeyRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PutKeyRequest key. */
+            key: string;
+
+            /** PutKeyRequest value. */
+            value: Uint8Array;
+
+            /** PutKeyRequest text. */
+            text: string;
+
+            /** PutKeyRequest ttlMs. */
+            ttlMs: number;
+
+            /** PutKeyRequest requestId. */
+            requestId: string;
+
+            /**
+             * Creates a new PutKeyRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PutKeyRequest instance
+             */
+            static create(properties: railkv.v1.PutKeyRequest.$Shape): railkv.v1.PutKeyRequest & railkv.v1.PutKeyRequest.$Shape;
+            static create(properties?: railkv.v1.PutKeyRequest.$Properties): railkv.v1.PutKeyRequest;
+
+            /**
+             * Encodes the specified PutKeyRequest message. Does not implicitly {@link railkv.v1.PutKeyRequest.verify|verify} messages.
+             * @param message PutKeyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PutKeyRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PutKeyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PutKeyRequest & railkv.v1.PutKeyRequest.$Shape} PutKeyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PutKeyRequest & railkv.v1.PutKeyRequest.$Shape;
+        }
+
+        namespace PutKeyRequest {
+
+            /** Properties of a PutKeyRequest. */
+            interface $Properties {
+
+                /** PutKeyRequest key */
+                key?: (string|null);
+
+                /** PutKeyRequest value */
+                value?: (Uint8Array|null);
+
+                /** PutKeyRequest text */
+                text?: (string|null);
+
+                /** PutKeyRequest ttlMs */
+                ttlMs?: (number|null);
+
+                /** PutKeyRequest requestId */
+                requestId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PutKeyRequest. */
+            type $Shape = railkv.v1.PutKeyRequest.$Properties;
+        }
+
+        /**
+         * Properties of a PutKeyResponse.
+         * @deprecated Use railkv.v1.PutKeyResponse.$Properties instead.
+         */
+        interface IPutKeyResponse extends railkv.v1.PutKeyResponse.$Properties {
+        }
+
+        /** Represents a PutKeyResponse. */
+        class PutKeyResponse {
+
+            /**
+             * Constructs a new PutKeyResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.PutKeyResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PutKeyResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new PutKeyResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PutKeyResponse instance
+             */
+            static create(properties: railkv.v1.PutKeyResponse.$Shape): railkv.v1.PutKeyResponse & railkv.v1.PutKeyResponse.$Shape;
+            static create(properties?: railkv.v1.PutKeyResponse.$Properties): railkv.v1.PutKeyResponse;
+
+            /**
+             * Encodes the specified PutKeyResponse message. Does not implicitly {@link railkv.v1.PutKeyResponse.verify|verify} messages.
+             * @param message PutKeyResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.PutKeyResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PutKeyResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.PutKeyResponse & railkv.v1.PutKeyResponse.$Shape} PutKeyResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.PutKeyResponse & railkv.v1.PutKeyResponse.$Shape;
+        }
+
+        namespace PutKeyResponse {
+
+            /** Properties of a PutKeyResponse. */
+            interface $Properties {
+
+                /** PutKeyResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PutKeyResponse. */
+            type $Shape = railkv.v1.PutKeyResponse.$Properties;
+        }
+
+        /**
+         * Properties of a GetKeyRequest.
+         * @deprecated Use railkv.v1.GetKeyRequest.$Properties instead.
+         */
+        interface IGetKeyRequest extends railkv.v1.GetKeyRequest.$Properties {
+        }
+
+        /** Represents a GetKeyRequest. */
+        class GetKeyRequest {
+
+            /**
+             * Constructs a new GetKeyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetKeyRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetKeyRequest key. */
+            key: string;
+
+            /**
+             * Creates a new GetKeyRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetKeyRequest instance
+             */
+            static create(properties: railkv.v1.GetKeyRequest.$Shape): railkv.v1.GetKeyRequest & railkv.v1.GetKeyRequest.$Shape;
+            static create(properties?: railkv.v1.GetKeyRequest.$Properties): railkv.v1.GetKeyRequest;
+
+            /**
+             * Encodes the specified GetKeyRequest message. Does not implicitly {@link railkv.v1.GetKeyRequest.verify|verify} messages.
+             * @param message GetKeyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetKeyRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetKeyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetKeyRequest & railkv.v1.GetKeyRequest.$Shape} GetKeyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetKeyRequest & railkv.v1.GetKeyRequest.$Shape;
+        }
+
+        namespace GetKeyRequest {
+
+            /** Properties of a GetKeyRequest. */
+            interface $Properties {
+
+                /** GetKeyRequest key */
+                key?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetKeyRequest. */
+            type $Shape = railkv.v1.GetKeyRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GetKeyResponse.
+         * @deprecated Use railkv.v1.GetKeyResponse.$Properties instead.
+         */
+        interface IGetKeyResponse extends railkv.v1.GetKeyResponse.$Properties {
+        }
+
+        /** Represents a GetKeyResponse. */
+        class GetKeyResponse {
+
+            /**
+             * Constructs a new GetKeyResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetKeyResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetKeyResponse found. */
+            found: boolean;
+
+            /** GetKeyResponse value. */
+            value: Uint8Array;
+
+            /** GetKeyResponse revision. */
+            revision: number;
+
+            /** GetKeyResponse expiresMs. */
+            expiresMs: number;
+
+            /**
+             * Creates a new GetKeyResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetKeyResponse instance
+             */
+            static create(properties: railkv.v1.GetKeyResponse.$Shape): railkv.v1.GetKeyResponse & railkv.v1.GetKeyResponse.$Shape;
+            static create(properties?: railkv.v1.GetKeyResponse.$Properties): railkv.v1.GetKeyResponse;
+
+            /**
+             * Encodes the specified GetKeyResponse message. Does not implicitly {@link railkv.v1.GetKeyResponse.verify|verify} messages.
+             * @param message GetKeyResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetKeyResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetKeyResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetKeyResponse & railkv.v1.GetKeyResponse.$Shape} GetKeyResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetKeyResponse & railkv.v1.GetKeyResponse.$Shape;
+        }
+
+        namespace GetKeyResponse {
+
+            /** Properties of a GetKeyResponse. */
+            interface $Properties {
+
+                /** GetKeyResponse found */
+                found?: (boolean|null);
+
+                /** GetKeyResponse value */
+                value?: (Uint8Array|null);
+
+                /** GetKeyResponse revision */
+                revision?: (number|null);
+
+                /** GetKeyResponse expiresMs */
+                expiresMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetKeyResponse. */
+            type $Shape = railkv.v1.GetKeyResponse.$Properties;
+        }
+
+        /**
+         * Properties of a DeleteKeyRequest.
+         * @deprecated Use railkv.v1.DeleteKeyRequest.$Properties instead.
+         */
+        interface IDeleteKeyRequest extends railkv.v1.DeleteKeyRequest.$Properties {
+        }
+
+        /** Represents a DeleteKeyRequest. */
+        class DeleteKeyRequest {
+
+            /**
+             * Constructs a new DeleteKeyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.DeleteKeyRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeleteKeyRequest key. */
+            key: string;
+
+            /** DeleteKeyRequest requestId. */
+            requestId: string;
+
+            /**
+             * Creates a new DeleteKeyRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeleteKeyRequest instance
+             */
+            static create(properties: railkv.v1.DeleteKeyRequest.$Shape): railkv.v1.DeleteKeyRequest & railkv.v1.DeleteKeyRequest.$Shape;
+            static create(properties?: railkv.v1.DeleteKeyRequest.$Properties): railkv.v1.DeleteKeyRequest;
+
+            /**
+             * Encodes the specified DeleteKeyRequest message. Does not implicitly {@link railkv.v1.DeleteKeyRequest.verify|verify} messages.
+             * @param message DeleteKeyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.DeleteKeyRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeleteKeyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.DeleteKeyRequest & railkv.v1.DeleteKeyRequest.$Shape} DeleteKeyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.DeleteKeyRequest & railkv.v1.DeleteKeyRequest.$Shape;
+        }
+
+        namespace DeleteKeyRequest {
+
+            /** Properties of a DeleteKeyRequest. */
+            interface $Properties {
+
+                /** DeleteKeyRequest key */
+                key?: (string|null);
+
+                /** DeleteKeyRequest requestId */
+                requestId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeleteKeyRequest. */
+            type $Shape = railkv.v1.DeleteKeyRequest.$Properties;
+        }
+
+        /**
+         * Properties of a DeleteKeyResponse.
+         * @deprecated Use railkv.v1.DeleteKeyResponse.$Properties instead.
+         */
+        interface IDeleteKeyResponse extends railkv.v1.DeleteKeyResponse.$Properties {
+        }
+
+        /** Represents a DeleteKeyResponse. */
+        class DeleteKeyResponse {
+
+            /**
+             * Constructs a new DeleteKeyResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.DeleteKeyResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeleteKeyResponse found. */
+            found: boolean;
+
+            /** DeleteKeyResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new DeleteKeyResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeleteKeyResponse instance
+             */
+            static create(properties: railkv.v1.DeleteKeyResponse.$Shape): railkv.v1.DeleteKeyResponse & railkv.v1.DeleteKeyResponse.$Shape;
+            static create(properties?: railkv.v1.DeleteKeyResponse.$Properties): railkv.v1.DeleteKeyResponse;
+
+            /**
+             * Encodes the specified DeleteKeyResponse message. Does not implicitly {@link railkv.v1.DeleteKeyResponse.verify|verify} messages.
+             * @param message DeleteKeyResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.DeleteKeyResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeleteKeyResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.DeleteKeyResponse & railkv.v1.DeleteKeyResponse.$Shape} DeleteKeyResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.DeleteKeyResponse & railkv.v1.DeleteKeyResponse.$Shape;
+        }
+
+        namespace DeleteKeyResponse {
+
+            /** Properties of a DeleteKeyResponse. */
+            interface $Properties {
+
+                /** DeleteKeyResponse found */
+                found?: (boolean|null);
+
+                /** DeleteKeyResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeleteKeyResponse. */
+            type $Shape = railkv.v1.DeleteKeyResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ScanKeysRequest.
+         * @deprecated Use railkv.v1.ScanKeysRequest.$Properties instead.
+         */
+        interface IScanKeysRequest extends railkv.v1.ScanKeysRequest.$Properties {
+        }
+
+        /** Represents a ScanKeysRequest. */
+        class ScanKeysRequest {
+
+            /**
+             * Constructs a new ScanKeysRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ScanKeysRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ScanKeysRequest prefix. */
+            prefix: string;
+
+            /** ScanKeysRequest start. */
+            start: string;
+
+            /** ScanKeysRequest end. */
+            end: string;
+
+            /** ScanKeysRequest limit. */
+            limit: number;
+
+            /**
+             * Creates a new ScanKeysRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ScanKeysRequest instance
+             */
+            static create(properties: railkv.v1.ScanKeysRequest.$Shape): railkv.v1.ScanKeysRequest & railkv.v1.ScanKeysRequest.$Shape;
+            static create(properties?: railkv.v1.ScanKeysRequest.$Properties): railkv.v1.ScanKeysRequest;
+
+            /**
+             * Encodes the specified ScanKeysRequest message. Does not implicitly {@link railkv.v1.ScanKeysRequest.verify|verify} messages.
+             * @param message ScanKeysRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ScanKeysRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ScanKeysRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ScanKeysRequest & railkv.v1.ScanKeysRequest.$Shape} ScanKeysRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ScanKeysRequest & railkv.v1.ScanKeysRequest.$Shape;
+        }
+
+        namespace ScanKeysRequest {
+
+            /** Properties of a ScanKeysRequest. */
+            interface $Properties {
+
+                /** ScanKeysRequest prefix */
+                prefix?: (string|null);
+
+                /** ScanKeysRequest start */
+                start?: (string|null);
+
+                /** ScanKeysRequest end */
+                end?: (string|null);
+
+                /** ScanKeysRequest limit */
+                limit?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ScanKeysRequest. */
+            type $Shape = railkv.v1.ScanKeysRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ScanKeysResponse.
+         * @deprecated Use railkv.v1.ScanKeysResponse.$Properties instead.
+         */
+        interface IScanKeysResponse extends railkv.v1.ScanKeysResponse.$Properties {
+        }
+
+        /** Represents a ScanKeysResponse. */
+        class ScanKeysResponse {
+
+            /**
+             * Constructs a new ScanKeysResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ScanKeysResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ScanKeysResponse pairs. */
+            pairs: railkv.v1.KvPair[];
+
+            /** ScanKeysResponse nextStart. */
+            nextStart: string;
+
+            /**
+             * Creates a new ScanKeysResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ScanKeysResponse instance
+             */
+            static create(properties: railkv.v1.ScanKeysResponse.$Shape): railkv.v1.ScanKeysResponse & railkv.v1.ScanKeysResponse.$Shape;
+            static create(properties?: railkv.v1.ScanKeysResponse.$Properties): railkv.v1.ScanKeysResponse;
+
+            /**
+             * Encodes the specified ScanKeysResponse message. Does not implicitly {@link railkv.v1.ScanKeysResponse.verify|verify} messages.
+             * @param message ScanKeysResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ScanKeysResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ScanKeysResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ScanKeysResponse & railkv.v1.ScanKeysResponse.$Shape} ScanKeysResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ScanKeysResponse & railkv.v1.ScanKeysResponse.$Shape;
+        }
+
+        namespace ScanKeysResponse {
+
+            /** Properties of a ScanKeysResponse. */
+            interface $Properties {
+
+                /** ScanKeysResponse pairs */
+                pairs?: (railkv.v1.KvPair.$Properties[]|null);
+
+                /** ScanKeysResponse nextStart */
+                nextStart?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ScanKeysResponse. */
+            type $Shape = railkv.v1.ScanKeysResponse.$Properties;
+        }
+
+        /**
+         * Properties of a TxnRequest.
+         * @deprecated Use railkv.v1.TxnRequest.$Properties instead.
+         */
+        interface ITxnRequest extends railkv.v1.TxnRequest.$Properties {
+        }
+
+        /** Represents a TxnRequest. */
+        class TxnRequest {
+
+            /**
+             * Constructs a new TxnRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TxnRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnRequest conditions. */
+            conditions: railkv.v1.KvCondition[];
+
+            /** TxnRequest success. */
+            success: railkv.v1.KvOperation[];
+
+            /** TxnRequest failure. */
+            failure: railkv.v1.KvOperation[];
+
+            /** TxnRequest requestId. */
+            requestId: string;
+
+            /**
+             * Creates a new TxnRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TxnRequest instance
+             */
+            static create(properties: railkv.v1.TxnRequest.$Shape): railkv.v1.TxnRequest & railkv.v1.TxnRequest.$Shape;
+            static create(properties?: railkv.v1.TxnRequest.$Properties): railkv.v1.TxnRequest;
+
+            /**
+             * Encodes the specified TxnRequest message. Does not implicitly {@link railkv.v1.TxnRequest.verify|verify} messages.
+             * @param message TxnRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TxnRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TxnRequest & railkv.v1.TxnRequest.$Shape} TxnRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TxnRequest & railkv.v1.TxnRequest.$Shape;
+        }
+
+        namespace TxnRequest {
+
+            /** Properties of a TxnRequest. */
+            interface $Properties {
+
+                /** TxnRequest conditions */
+                conditions?: (railkv.v1.KvCondition.$Properties[]|null);
+
+                /** TxnRequest success */
+                success?: (railkv.v1.KvOperation.$Properties[]|null);
+
+                /** TxnRequest failure */
+                failure?: (railkv.v1.KvOperation.$Properties[]|null);
+
+                /** TxnRequest requestId */
+                requestId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnRequest. */
+            type $Shape = {
+              conditions?: railkv.v1.KvCondition.$Shape[]|null;
+              success?: railkv.v1.KvOperation.$Shape[]|null;
+              failure?: railkv.v1.KvOperation.$Shape[]|null;
+              requestId?: string|null;
+              $unknowns?: Uint8Array[];
+            };
+        }
+
+        /**
+         * Properties of a TxnResponse.
+         * @deprecated Use railkv.v1.TxnResponse.$Properties instead.
+         */
+        interface ITxnResponse extends railkv.v1.TxnResponse.$Properties {
+        }
+
+        /** Represents a TxnResponse. */
+        class TxnResponse {
+
+            /**
+             * Constructs a new TxnResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TxnResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TxnResponse succeeded. */
+            succeeded: boolean;
+
+            /** TxnResponse results. */
+            results: railkv.v1.KvOperationResult[];
+
+            /** TxnResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new TxnResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TxnResponse instance
+             */
+            static create(properties: railkv.v1.TxnResponse.$Shape): railkv.v1.TxnResponse & railkv.v1.TxnResponse.$Shape;
+            static create(properties?: railkv.v1.TxnResponse.$Properties): railkv.v1.TxnResponse;
+
+            /**
+             * Encodes the specified TxnResponse message. Does not implicitly {@link railkv.v1.TxnResponse.verify|verify} messages.
+             * @param message TxnResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TxnResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TxnResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TxnResponse & railkv.v1.TxnResponse.$Shape} TxnResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TxnResponse & railkv.v1.TxnResponse.$Shape;
+        }
+
+        namespace TxnResponse {
+
+            /** Properties of a TxnResponse. */
+            interface $Properties {
+
+                /** TxnResponse succeeded */
+                succeeded?: (boolean|null);
+
+                /** TxnResponse results */
+                results?: (railkv.v1.KvOperationResult.$Properties[]|null);
+
+                /** TxnResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TxnResponse. */
+            type $Shape = railkv.v1.TxnResponse.$Properties;
+        }
+
+        /**
+         * Properties of a WatchKeysRequest.
+         * @deprecated Use railkv.v1.WatchKeysRequest.$Properties instead.
+         */
+        interface IWatchKeysRequest extends railkv.v1.WatchKeysRequest.$Properties {
+        }
+
+        /** Represents a WatchKeysRequest. */
+        class WatchKeysRequest {
+
+            /**
+             * Constructs a new WatchKeysRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.WatchKeysRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchKeysRequest key. */
+            key: string;
+
+            /** WatchKeysRequest prefix. */
+            prefix: string;
+
+            /** WatchKeysRequest start. */
+            start: string;
+
+            /** WatchKeysRequest end. */
+            end: string;
+
+            /** WatchKeysRequest cursor. */
+            cursor: string;
+
+            /** WatchKeysRequest skipExisting. */
+            skipExisting: boolean;
+
+            /**
+             * Creates a new WatchKeysRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns WatchKeysRequest instance
+             */
+            static create(properties: railkv.v1.WatchKeysRequest.$Shape): railkv.v1.WatchKeysRequest & railkv.v1.WatchKeysRequest.$Shape;
+            static create(properties?: railkv.v1.WatchKeysRequest.$Properties): railkv.v1.WatchKeysRequest;
+
+            /**
+             * Encodes the specified WatchKeysRequest message. Does not implicitly {@link railkv.v1.WatchKeysRequest.verify|verify} messages.
+             * @param message WatchKeysRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.WatchKeysRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchKeysRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.WatchKeysRequest & railkv.v1.WatchKeysRequest.$Shape} WatchKeysRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.WatchKeysRequest & railkv.v1.WatchKeysRequest.$Shape;
+        }
+
+        namespace WatchKeysRequest {
+
+            /** Properties of a WatchKeysRequest. */
+            interface $Properties {
+
+                /** WatchKeysRequest key */
+                key?: (string|null);
+
+                /** WatchKeysRequest prefix */
+                prefix?: (string|null);
+
+                /** WatchKeysRequest start */
+                start?: (string|null);
+
+                /** WatchKeysRequest end */
+                end?: (string|null);
+
+                /** WatchKeysRequest cursor */
+                cursor?: (string|null);
+
+                /** WatchKeysRequest skipExisting */
+                skipExisting?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchKeysRequest. */
+            type $Shape = railkv.v1.WatchKeysRequest.$Properties;
+        }
+
+        /**
+         * Properties of a WatchKeysResponse.
+         * @deprecated Use railkv.v1.WatchKeysResponse.$Properties instead.
+         */
+        interface IWatchKeysResponse extends railkv.v1.WatchKeysResponse.$Properties {
+        }
+
+        /** Represents a WatchKeysResponse. */
+        class WatchKeysResponse {
+
+            /**
+             * Constructs a new WatchKeysResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.WatchKeysResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WatchKeysResponse changes. */
+            changes: railkv.v1.ChangedKey[];
+
+            /** WatchKeysResponse cursor. */
+            cursor: string;
+
+            /** WatchKeysResponse caughtUp. */
+            caughtUp: boolean;
+
+            /**
+             * Creates a new WatchKeysResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns WatchKeysResponse instance
+             */
+            static create(properties: railkv.v1.WatchKeysResponse.$Shape): railkv.v1.WatchKeysResponse & railkv.v1.WatchKeysResponse.$Shape;
+            static create(properties?: railkv.v1.WatchKeysResponse.$Properties): railkv.v1.WatchKeysResponse;
+
+            /**
+             * Encodes the specified WatchKeysResponse message. Does not implicitly {@link railkv.v1.WatchKeysResponse.verify|verify} messages.
+             * @param message WatchKeysResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.WatchKeysResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WatchKeysResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.WatchKeysResponse & railkv.v1.WatchKeysResponse.$Shape} WatchKeysResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.WatchKeysResponse & railkv.v1.WatchKeysResponse.$Shape;
+        }
+
+        namespace WatchKeysResponse {
+
+            /** Properties of a WatchKeysResponse. */
+            interface $Properties {
+
+                /** WatchKeysResponse changes */
+                changes?: (railkv.v1.ChangedKey.$Properties[]|null);
+
+                /** WatchKeysResponse cursor */
+                cursor?: (string|null);
+
+                /** WatchKeysResponse caughtUp */
+                caughtUp?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WatchKeysResponse. */
+            type $Shape = railkv.v1.WatchKeysResponse.$Properties;
+        }
+
+        /**
          * Properties of a KvGetRequest.
          * @deprecated Use railkv.v1.KvGetRequest.$Properties instead.
          */
@@ -34634,6 +35570,819 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a SearchTrainsRequest.
+         * @deprecated Use railkv.v1.SearchTrainsRequest.$Properties instead.
+         */
+        interface ISearchTrainsRequest extends railkv.v1.SearchTrainsRequest.$Properties {
+        }
+
+        /** Represents a SearchTrainsRequest. */
+        class SearchTrainsRequest {
+
+            /**
+             * Constructs a new SearchTrainsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SearchTrainsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SearchTrainsRequest fromStation. */
+            fromStation: string;
+
+            /** SearchTrainsRequest toStation. */
+            toStation: string;
+
+            /** SearchTrainsRequest date. */
+            date: string;
+
+            /** SearchTrainsRequest train. */
+            train: string;
+
+            /**
+             * Creates a new SearchTrainsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SearchTrainsRequest instance
+             */
+            static create(properties: railkv.v1.SearchTrainsRequest.$Shape): railkv.v1.SearchTrainsRequest & railkv.v1.SearchTrainsRequest.$Shape;
+            static create(properties?: railkv.v1.SearchTrainsRequest.$Properties): railkv.v1.SearchTrainsRequest;
+
+            /**
+             * Encodes the specified SearchTrainsRequest message. Does not implicitly {@link railkv.v1.SearchTrainsRequest.verify|verify} messages.
+             * @param message SearchTrainsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SearchTrainsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SearchTrainsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SearchTrainsRequest & railkv.v1.SearchTrainsRequest.$Shape} SearchTrainsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SearchTrainsRequest & railkv.v1.SearchTrainsRequest.$Shape;
+        }
+
+        namespace SearchTrainsRequest {
+
+            /** Properties of a SearchTrainsRequest. */
+            interface $Properties {
+
+                /** SearchTrainsRequest fromStation */
+                fromStation?: (string|null);
+
+                /** SearchTrainsRequest toStation */
+                toStation?: (string|null);
+
+                /** SearchTrainsRequest date */
+                date?: (string|null);
+
+                /** SearchTrainsRequest train */
+                train?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SearchTrainsRequest. */
+            type $Shape = railkv.v1.SearchTrainsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SearchTrainsResponse.
+         * @deprecated Use railkv.v1.SearchTrainsResponse.$Properties instead.
+         */
+        interface ISearchTrainsResponse extends railkv.v1.SearchTrainsResponse.$Properties {
+        }
+
+        /** Represents a SearchTrainsResponse. */
+        class SearchTrainsResponse {
+
+            /**
+             * Constructs a new SearchTrainsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SearchTrainsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SearchTrainsResponse offers. */
+            offers: railkv.v1.SeatOffer[];
+
+            /** SearchTrainsResponse unansweredLines. */
+            unansweredLines: string[];
+
+            /** SearchTrainsResponse ageMs. */
+            ageMs: number;
+
+            /**
+             * Creates a new SearchTrainsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SearchTrainsResponse instance
+             */
+            static create(properties: railkv.v1.SearchTrainsResponse.$Shape): railkv.v1.SearchTrainsResponse & railkv.v1.SearchTrainsResponse.$Shape;
+            static create(properties?: railkv.v1.SearchTrainsResponse.$Properties): railkv.v1.SearchTrainsResponse;
+
+            /**
+             * Encodes the specified SearchTrainsResponse message. Does not implicitly {@link railkv.v1.SearchTrainsResponse.verify|verify} messages.
+             * @param message SearchTrainsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SearchTrainsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SearchTrainsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SearchTrainsResponse & railkv.v1.SearchTrainsResponse.$Shape} SearchTrainsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SearchTrainsResponse & railkv.v1.SearchTrainsResponse.$Shape;
+        }
+
+        namespace SearchTrainsResponse {
+
+            /** Properties of a SearchTrainsResponse. */
+            interface $Properties {
+
+                /** SearchTrainsResponse offers */
+                offers?: (railkv.v1.SeatOffer.$Properties[]|null);
+
+                /** SearchTrainsResponse unansweredLines */
+                unansweredLines?: (string[]|null);
+
+                /** SearchTrainsResponse ageMs */
+                ageMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SearchTrainsResponse. */
+            type $Shape = railkv.v1.SearchTrainsResponse.$Properties;
+        }
+
+        /**
+         * Properties of a SeatOffer.
+         * @deprecated Use railkv.v1.SeatOffer.$Properties instead.
+         */
+        interface ISeatOffer extends railkv.v1.SeatOffer.$Properties {
+        }
+
+        /** Represents a SeatOffer. */
+        class SeatOffer {
+
+            /**
+             * Constructs a new SeatOffer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.SeatOffer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SeatOffer run. */
+            run?: (railkv.v1.RunKey|null);
+
+            /** SeatOffer origin. */
+            origin?: (railkv.v1.JourneyStop|null);
+
+            /** SeatOffer destination. */
+            destination?: (railkv.v1.JourneyStop|null);
+
+            /** SeatOffer departureMs. */
+            departureMs: number;
+
+            /** SeatOffer arrivalMs. */
+            arrivalMs: number;
+
+            /** SeatOffer open. */
+            open: boolean;
+
+            /** SeatOffer classes. */
+            classes: railkv.v1.ClassSeats[];
+
+            /**
+             * Creates a new SeatOffer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SeatOffer instance
+             */
+            static create(properties: railkv.v1.SeatOffer.$Shape): railkv.v1.SeatOffer & railkv.v1.SeatOffer.$Shape;
+            static create(properties?: railkv.v1.SeatOffer.$Properties): railkv.v1.SeatOffer;
+
+            /**
+             * Encodes the specified SeatOffer message. Does not implicitly {@link railkv.v1.SeatOffer.verify|verify} messages.
+             * @param message SeatOffer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.SeatOffer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SeatOffer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.SeatOffer & railkv.v1.SeatOffer.$Shape} SeatOffer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.SeatOffer & railkv.v1.SeatOffer.$Shape;
+        }
+
+        namespace SeatOffer {
+
+            /** Properties of a SeatOffer. */
+            interface $Properties {
+
+                /** SeatOffer run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** SeatOffer origin */
+                origin?: (railkv.v1.JourneyStop.$Properties|null);
+
+                /** SeatOffer destination */
+                destination?: (railkv.v1.JourneyStop.$Properties|null);
+
+                /** SeatOffer departureMs */
+                departureMs?: (number|null);
+
+                /** SeatOffer arrivalMs */
+                arrivalMs?: (number|null);
+
+                /** SeatOffer open */
+                open?: (boolean|null);
+
+                /** SeatOffer classes */
+                classes?: (railkv.v1.ClassSeats.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SeatOffer. */
+            type $Shape = railkv.v1.SeatOffer.$Properties;
+        }
+
+        /**
+         * Properties of a JourneyStop.
+         * @deprecated Use railkv.v1.JourneyStop.$Properties instead.
+         */
+        interface IJourneyStop extends railkv.v1.JourneyStop.$Properties {
+        }
+
+        /** Represents a JourneyStop. */
+        class JourneyStop {
+
+            /**
+             * Constructs a new JourneyStop.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.JourneyStop.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** JourneyStop station. */
+            station: string;
+
+            /** JourneyStop name. */
+            name: string;
+
+            /** JourneyStop stop. */
+            stop: number;
+
+            /** JourneyStop timezone. */
+            timezone: string;
+
+            /**
+             * Creates a new JourneyStop instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns JourneyStop instance
+             */
+            static create(properties: railkv.v1.JourneyStop.$Shape): railkv.v1.JourneyStop & railkv.v1.JourneyStop.$Shape;
+            static create(properties?: railkv.v1.JourneyStop.$Properties): railkv.v1.JourneyStop;
+
+            /**
+             * Encodes the specified JourneyStop message. Does not implicitly {@link railkv.v1.JourneyStop.verify|verify} messages.
+             * @param message JourneyStop message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.JourneyStop.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a JourneyStop message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.JourneyStop & railkv.v1.JourneyStop.$Shape} JourneyStop
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.JourneyStop & railkv.v1.JourneyStop.$Shape;
+        }
+
+        namespace JourneyStop {
+
+            /** Properties of a JourneyStop. */
+            interface $Properties {
+
+                /** JourneyStop station */
+                station?: (string|null);
+
+                /** JourneyStop name */
+                name?: (string|null);
+
+                /** JourneyStop stop */
+                stop?: (number|null);
+
+                /** JourneyStop timezone */
+                timezone?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a JourneyStop. */
+            type $Shape = railkv.v1.JourneyStop.$Properties;
+        }
+
+        /**
+         * Properties of a ClassSeats.
+         * @deprecated Use railkv.v1.ClassSeats.$Properties instead.
+         */
+        interface IClassSeats extends railkv.v1.ClassSeats.$Properties {
+        }
+
+        /** Represents a ClassSeats. */
+        class ClassSeats {
+
+            /**
+             * Constructs a new ClassSeats.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ClassSeats.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClassSeats seatClass. */
+            seatClass: string;
+
+            /** ClassSeats seatsLeft. */
+            seatsLeft: number;
+
+            /** ClassSeats seatsTotal. */
+            seatsTotal: number;
+
+            /**
+             * Creates a new ClassSeats instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClassSeats instance
+             */
+            static create(properties: railkv.v1.ClassSeats.$Shape): railkv.v1.ClassSeats & railkv.v1.ClassSeats.$Shape;
+            static create(properties?: railkv.v1.ClassSeats.$Properties): railkv.v1.ClassSeats;
+
+            /**
+             * Encodes the specified ClassSeats message. Does not implicitly {@link railkv.v1.ClassSeats.verify|verify} messages.
+             * @param message ClassSeats message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ClassSeats.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClassSeats message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ClassSeats & railkv.v1.ClassSeats.$Shape} ClassSeats
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ClassSeats & railkv.v1.ClassSeats.$Shape;
+        }
+
+        namespace ClassSeats {
+
+            /** Properties of a ClassSeats. */
+            interface $Properties {
+
+                /** ClassSeats seatClass */
+                seatClass?: (string|null);
+
+                /** ClassSeats seatsLeft */
+                seatsLeft?: (number|null);
+
+                /** ClassSeats seatsTotal */
+                seatsTotal?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClassSeats. */
+            type $Shape = railkv.v1.ClassSeats.$Properties;
+        }
+
+        /**
+         * Properties of a BuyTicketsRequest.
+         * @deprecated Use railkv.v1.BuyTicketsRequest.$Properties instead.
+         */
+        interface IBuyTicketsRequest extends railkv.v1.BuyTicketsRequest.$Properties {
+        }
+
+        /** Represents a BuyTicketsRequest. */
+        class BuyTicketsRequest {
+
+            /**
+             * Constructs a new BuyTicketsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BuyTicketsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BuyTicketsRequest offer. */
+            offer?: (railkv.v1.SeatOffer|null);
+
+            /** BuyTicketsRequest train. */
+            train: string;
+
+            /** BuyTicketsRequest date. */
+            date: string;
+
+            /** BuyTicketsRequest fromStation. */
+            fromStation: string;
+
+            /** BuyTicketsRequest toStation. */
+            toStation: string;
+
+            /** BuyTicketsRequest seatClass. */
+            seatClass: string;
+
+            /** BuyTicketsRequest passengers. */
+            passengers: railkv.v1.Passenger[];
+
+            /** BuyTicketsRequest requestId. */
+            requestId: string;
+
+            /** BuyTicketsRequest buyer. */
+            buyer: string;
+
+            /** BuyTicketsRequest noPrice. */
+            noPrice: boolean;
+
+            /**
+             * Creates a new BuyTicketsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BuyTicketsRequest instance
+             */
+            static create(properties: railkv.v1.BuyTicketsRequest.$Shape): railkv.v1.BuyTicketsRequest & railkv.v1.BuyTicketsRequest.$Shape;
+            static create(properties?: railkv.v1.BuyTicketsRequest.$Properties): railkv.v1.BuyTicketsRequest;
+
+            /**
+             * Encodes the specified BuyTicketsRequest message. Does not implicitly {@link railkv.v1.BuyTicketsRequest.verify|verify} messages.
+             * @param message BuyTicketsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BuyTicketsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BuyTicketsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BuyTicketsRequest & railkv.v1.BuyTicketsRequest.$Shape} BuyTicketsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BuyTicketsRequest & railkv.v1.BuyTicketsRequest.$Shape;
+        }
+
+        namespace BuyTicketsRequest {
+
+            /** Properties of a BuyTicketsRequest. */
+            interface $Properties {
+
+                /** BuyTicketsRequest offer */
+                offer?: (railkv.v1.SeatOffer.$Properties|null);
+
+                /** BuyTicketsRequest train */
+                train?: (string|null);
+
+                /** BuyTicketsRequest date */
+                date?: (string|null);
+
+                /** BuyTicketsRequest fromStation */
+                fromStation?: (string|null);
+
+                /** BuyTicketsRequest toStation */
+                toStation?: (string|null);
+
+                /** BuyTicketsRequest seatClass */
+                seatClass?: (string|null);
+
+                /** BuyTicketsRequest passengers */
+                passengers?: (railkv.v1.Passenger.$Properties[]|null);
+
+                /** BuyTicketsRequest requestId */
+                requestId?: (string|null);
+
+                /** BuyTicketsRequest buyer */
+                buyer?: (string|null);
+
+                /** BuyTicketsRequest noPrice */
+                noPrice?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BuyTicketsRequest. */
+            type $Shape = railkv.v1.BuyTicketsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GetTicketOrderRequest.
+         * @deprecated Use railkv.v1.GetTicketOrderRequest.$Properties instead.
+         */
+        interface IGetTicketOrderRequest extends railkv.v1.GetTicketOrderRequest.$Properties {
+        }
+
+        /** Represents a GetTicketOrderRequest. */
+        class GetTicketOrderRequest {
+
+            /**
+             * Constructs a new GetTicketOrderRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GetTicketOrderRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GetTicketOrderRequest reference. */
+            reference: string;
+
+            /** GetTicketOrderRequest buyer. */
+            buyer: string;
+
+            /**
+             * Creates a new GetTicketOrderRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GetTicketOrderRequest instance
+             */
+            static create(properties: railkv.v1.GetTicketOrderRequest.$Shape): railkv.v1.GetTicketOrderRequest & railkv.v1.GetTicketOrderRequest.$Shape;
+            static create(properties?: railkv.v1.GetTicketOrderRequest.$Properties): railkv.v1.GetTicketOrderRequest;
+
+            /**
+             * Encodes the specified GetTicketOrderRequest message. Does not implicitly {@link railkv.v1.GetTicketOrderRequest.verify|verify} messages.
+             * @param message GetTicketOrderRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GetTicketOrderRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GetTicketOrderRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GetTicketOrderRequest & railkv.v1.GetTicketOrderRequest.$Shape} GetTicketOrderRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GetTicketOrderRequest & railkv.v1.GetTicketOrderRequest.$Shape;
+        }
+
+        namespace GetTicketOrderRequest {
+
+            /** Properties of a GetTicketOrderRequest. */
+            interface $Properties {
+
+                /** GetTicketOrderRequest reference */
+                reference?: (string|null);
+
+                /** GetTicketOrderRequest buyer */
+                buyer?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GetTicketOrderRequest. */
+            type $Shape = railkv.v1.GetTicketOrderRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RefundTicketsRequest.
+         * @deprecated Use railkv.v1.RefundTicketsRequest.$Properties instead.
+         */
+        interface IRefundTicketsRequest extends railkv.v1.RefundTicketsRequest.$Properties {
+        }
+
+        /** Represents a RefundTicketsRequest. */
+        class RefundTicketsRequest {
+
+            /**
+             * Constructs a new RefundTicketsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RefundTicketsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RefundTicketsRequest reference. */
+            reference: string;
+
+            /** RefundTicketsRequest passengerIds. */
+            passengerIds: string[];
+
+            /** RefundTicketsRequest requestId. */
+            requestId: string;
+
+            /** RefundTicketsRequest buyer. */
+            buyer: string;
+
+            /**
+             * Creates a new RefundTicketsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RefundTicketsRequest instance
+             */
+            static create(properties: railkv.v1.RefundTicketsRequest.$Shape): railkv.v1.RefundTicketsRequest & railkv.v1.RefundTicketsRequest.$Shape;
+            static create(properties?: railkv.v1.RefundTicketsRequest.$Properties): railkv.v1.RefundTicketsRequest;
+
+            /**
+             * Encodes the specified RefundTicketsRequest message. Does not implicitly {@link railkv.v1.RefundTicketsRequest.verify|verify} messages.
+             * @param message RefundTicketsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RefundTicketsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RefundTicketsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RefundTicketsRequest & railkv.v1.RefundTicketsRequest.$Shape} RefundTicketsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RefundTicketsRequest & railkv.v1.RefundTicketsRequest.$Shape;
+        }
+
+        namespace RefundTicketsRequest {
+
+            /** Properties of a RefundTicketsRequest. */
+            interface $Properties {
+
+                /** RefundTicketsRequest reference */
+                reference?: (string|null);
+
+                /** RefundTicketsRequest passengerIds */
+                passengerIds?: (string[]|null);
+
+                /** RefundTicketsRequest requestId */
+                requestId?: (string|null);
+
+                /** RefundTicketsRequest buyer */
+                buyer?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RefundTicketsRequest. */
+            type $Shape = railkv.v1.RefundTicketsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a TicketOrder.
+         * @deprecated Use railkv.v1.TicketOrder.$Properties instead.
+         */
+        interface ITicketOrder extends railkv.v1.TicketOrder.$Properties {
+        }
+
+        /** Represents a TicketOrder. */
+        class TicketOrder {
+
+            /**
+             * Constructs a new TicketOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TicketOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TicketOrder reference. */
+            reference: string;
+
+            /** TicketOrder state. */
+            state: string;
+
+            /** TicketOrder run. */
+            run?: (railkv.v1.RunKey|null);
+
+            /** TicketOrder origin. */
+            origin?: (railkv.v1.JourneyStop|null);
+
+            /** TicketOrder destination. */
+            destination?: (railkv.v1.JourneyStop|null);
+
+            /** TicketOrder departureMs. */
+            departureMs: number;
+
+            /** TicketOrder arrivalMs. */
+            arrivalMs: number;
+
+            /** TicketOrder seatClass. */
+            seatClass: string;
+
+            /** TicketOrder tickets. */
+            tickets: railkv.v1.Ticket[];
+
+            /** TicketOrder createdMs. */
+            createdMs: number;
+
+            /**
+             * Creates a new TicketOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TicketOrder instance
+             */
+            static create(properties: railkv.v1.TicketOrder.$Shape): railkv.v1.TicketOrder & railkv.v1.TicketOrder.$Shape;
+            static create(properties?: railkv.v1.TicketOrder.$Properties): railkv.v1.TicketOrder;
+
+            /**
+             * Encodes the specified TicketOrder message. Does not implicitly {@link railkv.v1.TicketOrder.verify|verify} messages.
+             * @param message TicketOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TicketOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TicketOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TicketOrder & railkv.v1.TicketOrder.$Shape} TicketOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TicketOrder & railkv.v1.TicketOrder.$Shape;
+        }
+
+        namespace TicketOrder {
+
+            /** Properties of a TicketOrder. */
+            interface $Properties {
+
+                /** TicketOrder reference */
+                reference?: (string|null);
+
+                /** TicketOrder state */
+                state?: (string|null);
+
+                /** TicketOrder run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** TicketOrder origin */
+                origin?: (railkv.v1.JourneyStop.$Properties|null);
+
+                /** TicketOrder destination */
+                destination?: (railkv.v1.JourneyStop.$Properties|null);
+
+                /** TicketOrder departureMs */
+                departureMs?: (number|null);
+
+                /** TicketOrder arrivalMs */
+                arrivalMs?: (number|null);
+
+                /** TicketOrder seatClass */
+                seatClass?: (string|null);
+
+                /** TicketOrder tickets */
+                tickets?: (railkv.v1.Ticket.$Properties[]|null);
+
+                /** TicketOrder createdMs */
+                createdMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TicketOrder. */
+            type $Shape = railkv.v1.TicketOrder.$Properties;
+        }
+
+        /**
          * Properties of a GroupMetaRow.
          * @deprecated Use railkv.v1.GroupMetaRow.$Properties instead.
          */
@@ -35199,14 +36948,14 @@ export namespace railkv {
 /** Namespace google. */
 export namespace google {
 
-    /** Namespace rpc. */
-    namespace rpc {
+    /** Namespace protobuf. */
+    namespace protobuf {
 
         /**
          * Properties of an Any.
-         * @deprecated Use google.rpc.Any.$Properties instead.
+         * @deprecated Use google.protobuf.Any.$Properties instead.
          */
-        interface IAny extends google.rpc.Any.$Properties {
+        interface IAny extends google.protobuf.Any.$Properties {
         }
 
         /** Represents an Any. */
@@ -35216,13 +36965,13 @@ export namespace google {
              * Constructs a new Any.
              * @param [properties] Properties to set
              */
-            constructor(properties?: google.rpc.Any.$Properties);
+            constructor(properties?: google.protobuf.Any.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Any typeUrl. */
-            typeUrl: string;
+            /** Any type_url. */
+            type_url: string;
 
             /** Any value. */
             value: Uint8Array;
@@ -35232,26 +36981,26 @@ export namespace google {
              * @param [properties] Properties to set
              * @returns Any instance
              */
-            static create(properties: google.rpc.Any.$Shape): google.rpc.Any & google.rpc.Any.$Shape;
-            static create(properties?: google.rpc.Any.$Properties): google.rpc.Any;
+            static create(properties: google.protobuf.Any.$Shape): google.protobuf.Any & google.protobuf.Any.$Shape;
+            static create(properties?: google.protobuf.Any.$Properties): google.protobuf.Any;
 
             /**
-             * Encodes the specified Any message. Does not implicitly {@link google.rpc.Any.verify|verify} messages.
+             * Encodes the specified Any message. Does not implicitly {@link google.protobuf.Any.verify|verify} messages.
              * @param message Any message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: google.rpc.Any.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: google.protobuf.Any.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
              * Decodes an Any message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {google.rpc.Any & google.rpc.Any.$Shape} Any
+             * @returns {google.protobuf.Any & google.protobuf.Any.$Shape} Any
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.rpc.Any & google.rpc.Any.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.protobuf.Any & google.protobuf.Any.$Shape;
         }
 
         namespace Any {
@@ -35259,8 +37008,8 @@ export namespace google {
             /** Properties of an Any. */
             interface $Properties {
 
-                /** Any typeUrl */
-                typeUrl?: (string|null);
+                /** Any type_url */
+                type_url?: (string|null);
 
                 /** Any value */
                 value?: (Uint8Array|null);
@@ -35270,8 +37019,83 @@ export namespace google {
             }
 
             /** Shape of an Any. */
-            type $Shape = google.rpc.Any.$Properties;
+            type $Shape = google.protobuf.Any.$Properties;
         }
+
+        /**
+         * Properties of a Duration.
+         * @deprecated Use google.protobuf.Duration.$Properties instead.
+         */
+        interface IDuration extends google.protobuf.Duration.$Properties {
+        }
+
+        /** Represents a Duration. */
+        class Duration {
+
+            /**
+             * Constructs a new Duration.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: google.protobuf.Duration.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Duration seconds. */
+            seconds: number;
+
+            /** Duration nanos. */
+            nanos: number;
+
+            /**
+             * Creates a new Duration instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Duration instance
+             */
+            static create(properties: google.protobuf.Duration.$Shape): google.protobuf.Duration & google.protobuf.Duration.$Shape;
+            static create(properties?: google.protobuf.Duration.$Properties): google.protobuf.Duration;
+
+            /**
+             * Encodes the specified Duration message. Does not implicitly {@link google.protobuf.Duration.verify|verify} messages.
+             * @param message Duration message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: google.protobuf.Duration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Duration message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {google.protobuf.Duration & google.protobuf.Duration.$Shape} Duration
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.protobuf.Duration & google.protobuf.Duration.$Shape;
+        }
+
+        namespace Duration {
+
+            /** Properties of a Duration. */
+            interface $Properties {
+
+                /** Duration seconds */
+                seconds?: (number|null);
+
+                /** Duration nanos */
+                nanos?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Duration. */
+            type $Shape = google.protobuf.Duration.$Properties;
+        }
+    }
+
+    /** Namespace rpc. */
+    namespace rpc {
 
         /**
          * Properties of a Status.
@@ -35299,7 +37123,7 @@ export namespace google {
             message: string;
 
             /** Status details. */
-            details: google.rpc.Any[];
+            details: google.protobuf.Any[];
 
             /**
              * Creates a new Status instance using the specified properties.
@@ -35340,7 +37164,7 @@ export namespace google {
                 message?: (string|null);
 
                 /** Status details */
-                details?: (google.rpc.Any.$Properties[]|null);
+                details?: (google.protobuf.Any.$Properties[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -35428,77 +37252,6 @@ export namespace google {
         }
 
         /**
-         * Properties of a Duration.
-         * @deprecated Use google.rpc.Duration.$Properties instead.
-         */
-        interface IDuration extends google.rpc.Duration.$Properties {
-        }
-
-        /** Represents a Duration. */
-        class Duration {
-
-            /**
-             * Constructs a new Duration.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: google.rpc.Duration.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Duration seconds. */
-            seconds: number;
-
-            /** Duration nanos. */
-            nanos: number;
-
-            /**
-             * Creates a new Duration instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Duration instance
-             */
-            static create(properties: google.rpc.Duration.$Shape): google.rpc.Duration & google.rpc.Duration.$Shape;
-            static create(properties?: google.rpc.Duration.$Properties): google.rpc.Duration;
-
-            /**
-             * Encodes the specified Duration message. Does not implicitly {@link google.rpc.Duration.verify|verify} messages.
-             * @param message Duration message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: google.rpc.Duration.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Duration message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {google.rpc.Duration & google.rpc.Duration.$Shape} Duration
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): google.rpc.Duration & google.rpc.Duration.$Shape;
-        }
-
-        namespace Duration {
-
-            /** Properties of a Duration. */
-            interface $Properties {
-
-                /** Duration seconds */
-                seconds?: (number|null);
-
-                /** Duration nanos */
-                nanos?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Duration. */
-            type $Shape = google.rpc.Duration.$Properties;
-        }
-
-        /**
          * Properties of a RetryInfo.
          * @deprecated Use google.rpc.RetryInfo.$Properties instead.
          */
@@ -35518,7 +37271,7 @@ export namespace google {
             $unknowns?: Uint8Array[];
 
             /** RetryInfo retryDelay. */
-            retryDelay?: (google.rpc.Duration|null);
+            retryDelay?: (google.protobuf.Duration|null);
 
             /**
              * Creates a new RetryInfo instance using the specified properties.
@@ -35553,7 +37306,7 @@ export namespace google {
             interface $Properties {
 
                 /** RetryInfo retryDelay */
-                retryDelay?: (google.rpc.Duration.$Properties|null);
+                retryDelay?: (google.protobuf.Duration.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -11,8 +11,9 @@ import { authoriseCall } from '../../edge/identity/permissions.js';
 import { RailkvError } from '../../proto/errors.js';
 import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
 import { pb } from '../../proto/index.js';
-import { CALLER_SHAPE, isRole } from '../../proto/principal.js';
-import { TICKETS } from '../../proto/services.js';
+import { CALLER_SHAPE, type Caller, isRole } from '../../proto/principal.js';
+import { KV, TICKETS } from '../../proto/services.js';
+import { errorFromFailure } from '../../proto/status-details.js';
 import { whyUndecodable } from '../../proto/why-undecodable.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { RelayedMethod } from '../relay/relayed-calls.js';
@@ -44,13 +45,40 @@ export class ForwardedCalls {
     if (latest?.incarnation === incarnation && id <= latest.id) return;
     this.#latest.set(peer, { incarnation, id });
     this.#inProgress += 1;
-    this.#serve(peer, call, (result) => {
+    this.#serve(peer, `${call.from} through node ${peer}`, call, (result) => {
       this.#inProgress -= 1;
       this.node.core.versions.send(peer, { forwardedResults: [{ id, incarnation, ...result }] });
     });
   }
 
-  #serve(peer: string, call: pb.ForwardedCall.$Properties, respond: (result: Result) => void): void {
+  /** Runs a request that a typed call at this node makes, under the same checks and with the same audit record. */
+  run(
+    { id, role, prefixes = [] }: Caller,
+    from: string,
+    asked: pb.ForwardRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<Buffer> {
+    const { env, config } = this.node.core;
+    const call = {
+      asked,
+      caller: id,
+      role,
+      prefixes: [...prefixes],
+      timeoutMs: deadlineMs - env.clock.wallMs(),
+    };
+    return new Promise((resolve, reject) =>
+      this.#serve(config.nodeId, from, call, ({ response, failure }) =>
+        failure ? reject(errorFromFailure(failure)) : resolve(Buffer.from(response ?? [])),
+      ),
+    );
+  }
+
+  #serve(
+    peer: string,
+    from: string,
+    call: pb.ForwardedCall.$Properties,
+    respond: (result: Result) => void,
+  ): void {
     const { env } = this.node.core;
     const { asked, caller: id, role } = call;
     const method = FORWARDABLE.get(asked?.method ?? '');
@@ -60,7 +88,8 @@ export class ForwardedCalls {
       if (audited) this.audit({ ...audited, result: resultOf({ failure }) });
       respond({ failure });
     };
-    const done = (response: Buffer = Buffer.alloc(0)): void => {
+    const done = (whole: Buffer = Buffer.alloc(0)): void => {
+      const response = method?.path === KV.scan.path ? shortenedPage(whole) : whole;
       if (response.length > FORWARDED_BYTES_MAX) {
         fail(
           new RailkvError(
@@ -84,12 +113,7 @@ export class ForwardedCalls {
         );
       const caller = { id, role };
       const request = Buffer.from(asked?.request ?? []);
-      audited = auditedRequest(
-        method.path,
-        caller,
-        `${call.from} through node ${peer}`,
-        decoded(method.requestDeserialize, request),
-      );
+      audited = auditedRequest(method.path, caller, from, decoded(method.requestDeserialize, request));
       authoriseCall(role, method.path);
       if (this.#inProgress > IN_PROGRESS_MAX)
         throw new RailkvError(
@@ -104,6 +128,15 @@ export class ForwardedCalls {
       fail(error);
     }
   }
+}
+
+/** Removes pairs from the end of a scan's page until it can be forwarded. */
+function shortenedPage(response: Buffer): Buffer {
+  if (response.length <= FORWARDED_BYTES_MAX) return response;
+  const page = KV.scan.responseDeserialize(response);
+  page.pairs.length = Math.floor(page.pairs.length / 2);
+  page.more = true;
+  return shortenedPage(KV.scan.responseSerialize(page));
 }
 
 /** @throws RailkvError INVALID_REQUEST */

@@ -11,13 +11,14 @@ import { FORWARDABLE, FORWARDED_BYTES_MAX } from '../../proto/forwarding.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { errorFromFailure } from '../../proto/status-details.js';
-import { FORWARDING_PROTOCOL } from '../../proto/versions.js';
 import { monotonicDeadline } from '../api/call-deadline.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { ForwardingService } from '../node-api.js';
 
 /** The limits of the calls that wait for their results. They keep forwarded calls from delaying Raft messages for long. */
 export const CALLS_MAX = 1_024;
+/** Reads that wait for a change are forwarded only while fewer calls than this wait, so that they leave room for commands. */
+const CALLS_BEFORE_WAIT_MAX = CALLS_MAX / 2;
 const BYTES_MAX = 4 * 2 ** 20;
 /** How often the waiting calls are checked for a deadline that has passed or a leader that is gone. */
 const CHECK_MS = 50;
@@ -89,9 +90,16 @@ export class Forwarder implements ForwardingService {
     else waiting.resolve({ response: Buffer.from(response ?? []) });
   }
 
+  /** Returns why a method cannot be forwarded to a node at present, or undefined if it can. */
+  blocker(node: string, name: string): string | undefined {
+    const { liveness, versions } = this.node.core;
+    if (!liveness.isReachable(node)) return 'that node does not respond';
+    if (versions.protocolWith(node) >= (FORWARDABLE.get(name)?.protocol ?? 0)) return undefined;
+    return `that node's version accepts no forwarded calls of ${name}`;
+  }
+
   /** @throws RailkvError INVALID_REQUEST, PERMISSION_DENIED, NO_LEADER or SERVER_BUSY. */
   #check({ role }: Caller, name: string, node: string, bytes: number): void {
-    const { liveness, versions } = this.node.core;
     const method = FORWARDABLE.get(name);
     if (method === undefined)
       throw new RailkvError(
@@ -99,12 +107,12 @@ export class Forwarder implements ForwardingService {
         `the method "${name.slice(0, 64)}" cannot be forwarded: forward only methods that need a leader, such as Tickets/Execute`,
       );
     authoriseCall(role, method.path);
-    if (!liveness.isReachable(node)) throw this.#notSent(node, 'that node does not respond');
-    if (versions.protocolWith(node) < FORWARDING_PROTOCOL)
-      throw this.#notSent(node, 'that node accepts no forwarded calls from it');
+    const blocker = this.blocker(node, name);
+    if (blocker !== undefined) throw this.#notSent(node, blocker);
     if (bytes > FORWARDED_BYTES_MAX)
       throw this.#notSent(node, `the request has ${bytes} bytes, and the limit is ${FORWARDED_BYTES_MAX}`);
-    if (this.#waiting.size >= CALLS_MAX || this.#bytes + bytes > BYTES_MAX)
+    const callsMax = method.work === 'wait' ? CALLS_BEFORE_WAIT_MAX : CALLS_MAX;
+    if (this.#waiting.size >= callsMax || this.#bytes + bytes > BYTES_MAX)
       throw new RailkvError('SERVER_BUSY', 'this node is forwarding too many calls: wait, then retry', {
         retryAfterMs: 200,
       });

@@ -23,6 +23,7 @@ import {
   OWED,
   RPCS,
   TICKETS,
+  TYPED_CALLS,
   withEncodedResponse,
 } from '../../proto/services.js';
 import type { Limits } from '../config/limits.js';
@@ -115,20 +116,27 @@ function forwardedWork({ method, request }: pb.ForwardRequest): Work {
   return commandWork(decodeRequest(TICKETS.execute.requestDeserialize, Buffer.from(request)));
 }
 
+/** Adds the caller's address to a request, for the audit log of the node that runs it. */
+const withAddress = (asked: pb.ForwardRequest.$Properties, from: string): Buffer =>
+  Buffer.from(pb.ForwardedCall.encode({ asked, from }).finish());
+
 function relayed(parts: HandlerParts, relay: Relay, given: AnyMethod): UntypedHandleCall {
   if (given === FORWARDING.forward)
     return unaryHandler(
       parts,
       withEncodedResponse(FORWARDING.forward),
       forwardedWork,
-      (context, asked, _, from) =>
-        relay.unary(context, Buffer.from(pb.ForwardedCall.encode({ asked, from }).finish())),
+      (context, asked, _, from) => relay.unary(context, withAddress(asked, from)),
     );
   const method = withEncodedResponse(given);
   const work = workOfMethod(method.path);
   if (method.responseStream)
-    return serverStreamHandler(parts, method, work, (context, _, request) =>
-      relay.serverStream(context, request),
+    return serverStreamHandler(parts, method, work, (context, _, request, ended) =>
+      relay.serverStream(context, request, ended),
+    );
+  if (TYPED_CALLS.some(({ path }) => path === method.path))
+    return unaryHandler(parts, method, work, (context, _, request, from) =>
+      relay.unary(context, withAddress({ request }, from)),
     );
   return unaryHandler(parts, method, given === TICKETS.execute ? commandWork : work, (context, _, request) =>
     relay.unary(context, request),

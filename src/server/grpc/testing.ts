@@ -29,6 +29,7 @@ function services(given: Partly<Services>): Services {
     operations: part(given.operations),
     owed: part(given.owed),
     forwarding: part(given.forwarding),
+    typed: part(given.typed),
   };
 }
 

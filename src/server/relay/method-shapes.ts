@@ -4,8 +4,9 @@
  */
 import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { pb } from '../../proto/index.js';
-import { FORWARDING, type Method, OWED, TICKETS } from '../../proto/services.js';
-import type { ForwardingService, OutboxService, TicketsService } from '../node-api.js';
+import type { Caller } from '../../proto/principal.js';
+import { FORWARDING, type Method, OWED, type Rpc, TICKETS } from '../../proto/services.js';
+import type { ForwardingService, OutboxService, TicketsService, TypedService } from '../node-api.js';
 import type { RelayedMethod, ServedCall } from './relayed-calls.js';
 
 export type MethodRow = readonly [path: string, serve: RelayedMethod];
@@ -31,15 +32,30 @@ export function unary<Request, Decoded extends Request, Response, DecodedRespons
 
 export function serverStream<Request, Decoded extends Request, Response, DecodedResponse extends Response>(
   method: Method<Request, Decoded, Response, DecodedResponse>,
-  run: (request: Decoded) => AsyncIterable<Response>,
+  run: (request: Decoded, caller: Caller, cancelled: AbortSignal) => AsyncIterable<Response>,
 ): MethodRow {
   const serve = async (call: ServedCall, request: Buffer): Promise<void> => {
-    for await (const response of run(decodeRequest(method.requestDeserialize, request))) {
-      call.part(method.responseSerialize(response));
-      const goesOn = await new Promise<boolean>((resolve) =>
-        call.listen({ more: () => resolve(true), cancel: () => resolve(false) }),
-      );
-      if (!goesOn) break;
+    const cancelled = new AbortController();
+    let wake = (): void => {};
+    call.listen({
+      more: () => wake(),
+      cancel() {
+        cancelled.abort();
+        wake();
+      },
+    });
+    const { signal } = cancelled;
+    for await (const response of run(
+      decodeRequest(method.requestDeserialize, request),
+      call.caller,
+      signal,
+    )) {
+      if (signal.aborted) break;
+      await new Promise<void>((resolve) => {
+        wake = resolve;
+        call.part(method.responseSerialize(response));
+      });
+      if (signal.aborted) break;
     }
     call.done();
   };
@@ -76,6 +92,22 @@ export function forward(forwarding: ForwardingService): MethodRow {
     const { asked, from } = pb.ForwardedCall.decode(request);
     forwarding
       .forward(call.caller, from, asked ?? {}, call.deadlineMs)
+      .then((response) => call.done(responseSerialize(response)))
+      .catch((error: unknown) => call.fail(error));
+  };
+  return [path, serve];
+}
+
+/** Serves a unary typed call. The listener wraps its request like that of Forward. */
+export function typedCall(
+  { path, requestDeserialize, responseSerialize }: Rpc,
+  typed: TypedService,
+): MethodRow {
+  const serve: RelayedMethod = (call, wrapped) => {
+    const { asked, from } = pb.ForwardedCall.decode(wrapped);
+    const request = decodeRequest(requestDeserialize, Buffer.from(asked?.request ?? []));
+    typed
+      .call(path, call.caller, from, request, call.deadlineMs)
       .then((response) => call.done(responseSerialize(response)))
       .catch((error: unknown) => call.fail(error));
   };

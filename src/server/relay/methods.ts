@@ -3,16 +3,26 @@ import type { Caller } from '../../proto/principal.js';
 import {
   ADMIN,
   CHANGES,
+  KEYS,
   KV,
   OWED,
   PLACEMENT_CATALOGUE,
   PLACEMENT_OPERATIONS,
   type Rpc,
   TICKETS,
+  TYPED_CALLS,
 } from '../../proto/services.js';
 import { errorFromFailure } from '../../proto/status-details.js';
 import type { Services } from '../node-api.js';
-import { type Answered, commandBatch, follow, forward, serverStream, unary } from './method-shapes.js';
+import {
+  type Answered,
+  commandBatch,
+  follow,
+  forward,
+  serverStream,
+  typedCall,
+  unary,
+} from './method-shapes.js';
 import type { RelayedMethod } from './relayed-calls.js';
 
 /** The table of the methods that each part of the node's API serves. */
@@ -34,7 +44,7 @@ export interface UnaryMethod {
   run(services: Services, ...call: Parameters<Handler>): Promise<unknown>;
 }
 
-/** The unary methods of a node, except Forward. The types in node-api.ts guarantee that each has a handler of its name. */
+/** The unary methods of a node, except Forward and the typed calls. The types in node-api.ts guarantee that each has a handler of its name. */
 export const UNARY_METHODS: readonly UnaryMethod[] = TABLES.flatMap(([part, table]) =>
   Object.entries<Rpc>(table)
     .filter(([, { shape }]) => shape === 'unary')
@@ -65,6 +75,8 @@ export const methodsOf = (services: Services, answered: Answered): ReadonlyMap<s
     commandBatch(services.tickets, answered),
     serverStream(ADMIN.scanReplica, (request) => services.admin.scanReplica(request)),
     serverStream(ADMIN.scrub, (request) => services.admin.scrub(request)),
+    ...TYPED_CALLS.map((rpc) => typedCall(rpc, services.typed)),
+    serverStream(KEYS.watch, (request, caller, signal) => services.typed.watch(caller, request, signal)),
     follow(services.owed),
     forward(services.forwarding),
   ]);

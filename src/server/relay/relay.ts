@@ -66,21 +66,27 @@ export class Relay {
     };
   }
 
-  /** Relays a server stream. The node produces each message only after the previous one was consumed. */
-  async *serverStream(context: CallContext, request: Buffer): AsyncIterable<Buffer> {
+  /**
+   * Relays a server stream. The node produces each message only after the previous one was consumed.
+   * @param signal Ends the stream with its reason, even while the node has no message.
+   */
+  async *serverStream(context: CallContext, request: Buffer, signal?: AbortSignal): AsyncIterable<Buffer> {
     let waiting: { resolve(response?: Buffer): void; reject(error: RailkvError): void };
     const stream = this.stream(context, request, {
       part: (response) => waiting.resolve(response),
       done: () => waiting.resolve(),
       failed: (error) => waiting.reject(error),
     });
+    signal?.addEventListener('abort', () => stream.cancel());
     try {
       for (;;) {
         const response = await new Promise<Buffer | undefined>((resolve, reject) => {
           waiting = { resolve, reject };
         });
+        signal?.throwIfAborted();
         if (response === undefined) return;
         yield response;
+        signal?.throwIfAborted();
         stream.more(NO_MESSAGE);
       }
     } finally {

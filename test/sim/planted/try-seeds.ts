@@ -21,6 +21,7 @@ const [stage = 'nodes', first = '1', count = '1', faults = 'all', where = 'any']
 const options: SimulationOptions = {
   durationMs: DURATION_MS,
   links: where === 'links',
+  typed: where === 'typed',
   ...(faults !== 'all' && { kinds: FAULT_KINDS.filter((kind) => faults.split(',').includes(kind)) }),
 };
 

@@ -4,4 +4,4 @@ import type { Plan } from '../plan.js';
 import type { Workload } from '../world.js';
 import { Railway } from './railway.js';
 
-export const createWorkload = ({ keys, links }: Plan): Workload => new Railway(keys, links);
+export const createWorkload = ({ keys, links, typed }: Plan): Workload => new Railway(keys, links, typed);

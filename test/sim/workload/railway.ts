@@ -18,6 +18,7 @@ import { PAYER, Payers } from './payers.js';
 import { HOT_KEYS_MAX, putStock } from './plain-keys.js';
 import { Recorder } from './recorder.js';
 import { registrations, type Train, trains } from './timetable.js';
+import { TypedCallers } from './typed-callers.js';
 import { untilDone } from './until-done.js';
 
 const RAILWAY = 'railway';
@@ -31,6 +32,7 @@ export class Railway implements Workload {
   #archivist: Archivist | undefined;
   #bookings: LinkedBookings | undefined;
   #keyUsers: KeyUsers | undefined;
+  #typed: TypedCallers | undefined;
   #consumers: FeedConsumers | undefined;
   #messengers: { renew(): void } | undefined;
   #winding = false;
@@ -41,10 +43,12 @@ export class Railway implements Workload {
   /**
    * @param usesKeys whether transactions, locks and consumers of the change feed run too
    * @param usesLinks whether `LinkedBookings` runs too
+   * @param usesTyped whether `TypedCallers` runs too
    */
   constructor(
     private readonly usesKeys: boolean,
     private readonly usesLinks: boolean,
+    private readonly usesTyped: boolean,
   ) {}
 
   get tags(): readonly string[] {
@@ -69,6 +73,7 @@ export class Railway implements Workload {
     this.#archivist?.wind();
     this.#keyUsers?.wind();
     this.#bookings?.wind();
+    this.#typed?.wind();
   }
 
   /** Permanently kills a passenger who has a hold, unless only one passenger is left. */
@@ -83,9 +88,14 @@ export class Railway implements Workload {
   }
 
   get #isIdle(): boolean {
-    const othersDone = [this.#till, this.#amender, this.#archivist, this.#keyUsers, this.#bookings].every(
-      (each) => each?.done ?? true,
-    );
+    const othersDone = [
+      this.#till,
+      this.#amender,
+      this.#archivist,
+      this.#keyUsers,
+      this.#bookings,
+      this.#typed,
+    ].every((each) => each?.done ?? true);
     return (
       this.#ready &&
       this.#stocked &&
@@ -169,6 +179,10 @@ export class Railway implements Workload {
     if (this.usesLinks && !this.#winding) {
       this.#bookings = new LinkedBookings(world, random.fork(), timetable[0]?.plan.dayStartMs ?? 0);
       this.#bookings.start();
+    }
+    if (this.usesTyped && !this.#winding) {
+      this.#typed = new TypedCallers(world, random.fork(), timetable);
+      this.#typed.start();
     }
   }
 

@@ -21,7 +21,7 @@ function repeats(values: readonly string[]): boolean {
   return new Set(values).size !== values.length;
 }
 
-function passengersProblem(passengers: readonly pb.Passenger.$Properties[]): Problem | undefined {
+export function passengersProblem(passengers: readonly pb.Passenger.$Properties[]): Problem | undefined {
   if (passengers.length < 1 || passengers.length > PASSENGERS_MAX)
     return { field: 'passengers', message: `must be 1 to ${PASSENGERS_MAX}` };
   for (const [at, { passengerId, preference }] of passengers.entries()) {

@@ -1,0 +1,118 @@
+/** The handlers of the Keys service. Each checks its request, and translates it into one call of the SDK. */
+import type { RailkvClient } from '../../client/api.js';
+import type { KvCondition, KvOperation, KvRange } from '../../client/kv/kv-types.js';
+import { fail } from '../../env/invariant.js';
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { keyProblem, ttlProblem, txnProblem, valueProblem } from '../../proto/kv-txn.js';
+import type { KEYS } from '../../proto/services.js';
+import { countProblem } from '../../store/tickets/commands/field-rules.js';
+import { SCAN_LIMIT_DEFAULT, SCAN_VALUE_BYTES } from '../../store/tickets/limits.js';
+import { check, commandOptions, type Handlers } from './typed-call.js';
+
+const SCAN_LIMIT_MAX = 1_000;
+/** The SDK's operators, by their numbers in KvCondition.Operator. */
+const OPERATORS = ['=', '!=', '<', '>'] as const;
+
+export const KEY_HANDLERS: Handlers<typeof KEYS> = {
+  async put(call, { key, value, text, ttlMs, requestId }) {
+    const bytes = text === '' ? Buffer.from(value) : Buffer.from(text);
+    check(keyProblem(key) ?? valueProblem(text === '' ? 'value' : 'text', bytes));
+    if (text !== '' && value.length > 0) check({ field: 'text', message: 'must be empty if value is set' });
+    if (ttlMs !== 0) check(ttlProblem('ttl_ms', ttlMs));
+    return await call.client.kv.put(key, bytes, { ...commandOptions(call, requestId), ...ttlOf(ttlMs) });
+  },
+
+  async get({ client, options }, { key }) {
+    check(keyProblem(key));
+    const entry = await client.kv.get(key, { ...options, read: 'linearizable' });
+    if (entry === undefined) return {};
+    return { found: true, value: entry.value, revision: entry.revision, expiresMs: entry.expiresMs ?? 0 };
+  },
+
+  async delete(call, { key, requestId }) {
+    check(keyProblem(key));
+    return await call.client.kv.delete(key, commandOptions(call, requestId));
+  },
+
+  async scan({ client, options }, request) {
+    check(countProblem('limit', request.limit, 0, SCAN_LIMIT_MAX));
+    const limit = request.limit || SCAN_LIMIT_DEFAULT;
+    const pairs: pb.KvPair.$Properties[] = [];
+    let bytes = 0;
+    // One more pair is read, because its key is the start of the next page.
+    const scan = client.kv.scan({ ...rangeOf(request), ...options, limit: limit + 1, read: 'linearizable' });
+    for await (const pair of scan) {
+      if (pairs.length === limit || bytes >= SCAN_VALUE_BYTES) return { pairs, nextStart: pair.key };
+      pairs.push(pair);
+      bytes += pair.value.length;
+    }
+    return { pairs };
+  },
+
+  async txn(call, request) {
+    check(txnProblem(request));
+    const transaction = {
+      conditions: request.conditions.map(conditionOf),
+      success: request.success.map(operationOf),
+      failure: request.failure.map(operationOf),
+    };
+    const options = commandOptions(call, request.requestId);
+    const { succeeded, results, revision } = await call.client.kv.txn(transaction, options);
+    return { succeeded, results: [...results], revision };
+  },
+};
+
+/** An outage that outlasts the retries of one read ends the watch, because its caller may do better at another node. */
+export async function* watchKeys(
+  client: RailkvClient,
+  request: pb.WatchKeysRequest,
+  signal: AbortSignal,
+): AsyncGenerator<pb.WatchKeysResponse.$Properties, void, undefined> {
+  const { key, cursor, skipExisting } = request;
+  const range = rangeOf(request);
+  if (key !== '') check(keyProblem(key));
+  if (key !== '' && Object.keys(range).length > 0)
+    check({ field: 'key', message: 'cannot be combined with prefix, start or end' });
+  const onError = (cause: RailkvError): never => {
+    const message = `the watch was interrupted: resume it from its last cursor, at any node (${cause.message})`;
+    throw new RailkvError('UNREACHABLE', message, { cause });
+  };
+  const selection = { ...range, ...(key && { key }), ...(cursor && { cursor }) };
+  try {
+    for await (const batch of client.kv.watch({ ...selection, skipExisting, signal, onError }))
+      yield { changes: [...batch.changes], cursor: batch.cursor, caughtUp: batch.caughtUp };
+  } catch (error) {
+    if (error instanceof RailkvError && error.metadata['field'] === 'to')
+      check({ field: 'end', message: 'leaves no key to watch: correct prefix, start or end' });
+    throw error;
+  }
+}
+
+function rangeOf({ prefix, start, end }: pb.ScanKeysRequest | pb.WatchKeysRequest): KvRange {
+  for (const [field, bound] of Object.entries({ prefix, start, end })) {
+    const problem = bound === '' ? undefined : keyProblem(bound);
+    check(problem && { ...problem, field });
+  }
+  return { ...(prefix && { prefix }), ...(start && { from: start }), ...(end && { to: end }) };
+}
+
+const ttlOf = (ttlMs: number): { ttlMs?: number } => (ttlMs === 0 ? {} : { ttlMs });
+
+function conditionOf({ key, operator: number, revision, value }: pb.KvCondition): KvCondition {
+  const operator = OPERATORS[number] ?? fail('a valid condition has an unknown operator');
+  return value ? { key, operator, value } : { key, operator, revision: revision ?? 0 };
+}
+
+function operationOf({ key, get, put, add, renew }: pb.KvOperation): KvOperation {
+  if (get) return { op: 'get', key };
+  if (put) return { op: 'put', key, value: Buffer.from(put.value), ...ttlOf(put.ttlMs) };
+  if (renew) return { op: 'renew', key, ttlMs: renew.ttlMs };
+  if (!add) return { op: 'delete', key };
+  const { by, floor, ceiling, ttlMs } = add;
+  const bounds = {
+    ...(typeof floor === 'number' && { floor }),
+    ...(typeof ceiling === 'number' && { ceiling }),
+  };
+  return { op: 'add', key, by, ...bounds, ...ttlOf(ttlMs) };
+}

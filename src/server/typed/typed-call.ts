@@ -1,0 +1,43 @@
+/** What the handler of a typed call receives, and the checks that all handlers share. */
+import type { RailkvClient } from '../../client/api.js';
+import type { CallOptions, CommandOptions } from '../../client/call-options.js';
+import { NOT_AFTER_MS_MAX } from '../../client/delivery/command.js';
+import { RailkvError } from '../../proto/errors.js';
+import type { Rpc } from '../../proto/services.js';
+import { type Problem, requestIdProblem } from '../../store/tickets/commands/field-rules.js';
+
+export interface TypedCall {
+  /** A client that acts under the caller's identity. */
+  readonly client: RailkvClient;
+  /** The time that the call has left, and a signal that aborts when that time is over. */
+  readonly options: Required<CallOptions>;
+}
+
+/** The handlers of the unary methods of a table. */
+export type Handlers<Methods extends Readonly<Record<string, Rpc>>> = {
+  readonly [Name in keyof Methods as Methods[Name]['shape'] extends 'unary' ? Name : never]: (
+    call: TypedCall,
+    request: ReturnType<Methods[Name]['requestDeserialize']>,
+  ) => Promise<Parameters<Methods[Name]['responseSerialize']>[0]>;
+};
+
+/** @throws RailkvError INVALID_REQUEST with the name of the field, if there is a problem. */
+export function check(problem: Problem | undefined): void {
+  if (problem === undefined) return;
+  const { field, message } = problem;
+  throw new RailkvError('INVALID_REQUEST', `${field} ${message}`, { metadata: { field } });
+}
+
+/**
+ * Returns the options of a command.
+ *
+ * A command with the caller's request id gets the longest timeout, and only the signal ends it. The SDK derives the command's expiry
+ * from the timeout, so the result is stored for NOT_AFTER_MS_MAX. The SDK also does not abandon the id when the call's time is over,
+ * so the caller's retry can still succeed.
+ * @param requestId The caller's request id, or an empty string.
+ */
+export function commandOptions({ options }: TypedCall, requestId: string): CommandOptions {
+  if (requestId === '') return options;
+  check(requestIdProblem('request_id', requestId));
+  return { requestId, signal: options.signal, timeoutMs: NOT_AFTER_MS_MAX };
+}

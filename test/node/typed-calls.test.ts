@@ -1,0 +1,306 @@
+/** Tests the typed calls at nodes that have to route and forward them. */
+import { afterEach, describe, expect, it } from 'vitest';
+import type { AuditLine } from '../../src/edge/identity/audit.js';
+import type { RailkvError } from '../../src/proto/errors.js';
+import { pb } from '../../src/proto/index.js';
+import { plainKey } from '../../src/proto/keys.js';
+import type { Caller } from '../../src/proto/principal.js';
+import { KEYS, type Method, SALES_CALLS } from '../../src/proto/services.js';
+import { VERSIONS } from '../../src/proto/versions.js';
+import { WATCHES_MAX } from '../../src/server/typed/typed-service.js';
+import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
+import { changeGroup } from '../sim/change-group.js';
+import type { Cluster, ClusterOptions } from '../sim/cluster.js';
+import type { SimNode } from '../sim/sim-node.js';
+import { at, connect, onSale, runOf, soldOf } from '../sim/split-world.js';
+
+const OPERATOR: Caller = { id: 'app', role: 'operator' };
+const ALICE: Caller = { id: 'alice', role: 'buyer' };
+const FROM = '192.0.2.7:40000';
+const JOURNEY = { train: 'G5', date: runOf('G5').date, fromStation: 'VNP', toStation: 'AOH' };
+const PURCHASE = { ...JOURNEY, seatClass: 'second', passengers: [{ passengerId: 'p' }] };
+
+let cluster: Cluster;
+let group: number;
+afterEach(() => cluster.shutDown());
+
+async function start(options: Partial<ClusterOptions> = {}): Promise<void> {
+  ({ cluster, group } = await onSale(options));
+  await cluster.run(5_000);
+}
+
+/** Returns a node that does not lead the group. */
+async function other(of = PLAIN_GROUP): Promise<SimNode> {
+  const leader = await cluster.waitForLeader(of);
+  return cluster.nodes.find((node) => node !== leader && node.up)!;
+}
+
+async function call<Q, DQ extends Q, R, DR extends R>(
+  node: SimNode,
+  method: Method<Q, DQ, R, DR>,
+  request: NoInfer<Q>,
+  caller = OPERATOR,
+  timeoutMs = 10_000,
+): Promise<DR> {
+  const decoded = method.requestDeserialize(method.requestSerialize(request));
+  const served = node.services.typed.call(
+    method.path,
+    caller,
+    FROM,
+    decoded,
+    node.clock.wallMs() + timeoutMs,
+  );
+  return method.responseDeserialize(method.responseSerialize((await cluster.finish(served)) as R));
+}
+
+function watch(node: SimNode, request: pb.WatchKeysRequest.$Properties, caller = OPERATOR) {
+  const stop = new AbortController();
+  const decoded = KEYS.watch.requestDeserialize(KEYS.watch.requestSerialize(request));
+  const responses = node.services.typed.watch(caller, decoded, stop.signal)[Symbol.asyncIterator]();
+  const keys: string[] = [];
+  /** Reads until `count` keys have arrived in all, and returns the last cursor. */
+  const until = async (count: number): Promise<string> => {
+    for (;;) {
+      const response: pb.WatchKeysResponse.$Properties = (await cluster.finish(responses.next())).value;
+      keys.push(...(response.changes ?? []).map(({ key }) => key ?? ''));
+      if (keys.length >= count && response.caughtUp) return response.cursor ?? '';
+    }
+  };
+  return { keys, until, responses, stop };
+}
+
+const splitKeys = (key: string) => changeGroup(cluster, PLAIN_GROUP, { splitGroup: { key: plainKey(key) } });
+const denied = { reason: 'PERMISSION_DENIED' };
+
+describe('keys', () => {
+  it('are written, read, scanned and deleted at a node that hosts no replica of their groups', async () => {
+    await start({ replicas: 1, ackQuorum: 1 });
+    const node = await other();
+    const keys = Array.from({ length: 40 }, (_, number) => `k/${String(number).padStart(2, '0')}`);
+    for (const key of keys) await call(node, KEYS.put, { key, value: Buffer.alloc(60_000, key) });
+    await splitKeys('k/30');
+    const scanned: string[] = [];
+    for (let start: string | undefined = ''; start !== undefined; ) {
+      const page: pb.ScanKeysResponse = await call(node, KEYS.scan, { prefix: 'k/', start });
+      expect(page.pairs.length).toBeLessThan(20);
+      scanned.push(...page.pairs.map(({ key }) => key));
+      start = page.nextStart || undefined;
+    }
+    expect(scanned).toEqual(keys);
+    const { revision } = await call(node, KEYS.put, { key: 'z', text: '票', ttlMs: 60_000 });
+    const read = await call(node, KEYS.get, { key: 'z' });
+    expect([Buffer.from(read.value).toString(), read.revision, read.expiresMs > 0]).toEqual([
+      '票',
+      revision,
+      true,
+    ]);
+    const txn = await call(node, KEYS.txn, {
+      conditions: [{ key: 'z', revision: 0 }],
+      success: [{ key: 'z', put: {} }],
+      failure: [{ key: 'z', get: {} }],
+    });
+    expect(txn).toMatchObject({ succeeded: false, results: [{ found: true, revision }] });
+    expect((await call(node, KEYS.delete, { key: 'z' })).found).toBe(true);
+    expect((await call(node, KEYS.get, { key: 'z' })).found).toBe(false);
+  });
+
+  it('are not read without a quorum', async () => {
+    await start();
+    const node = await other();
+    await call(node, KEYS.put, { key: 'k', text: '1' });
+    for (const each of cluster.nodes) if (each !== node) cluster.network.cut(node.id, each.id);
+    await expect(call(node, KEYS.get, { key: 'k' })).rejects.toMatchObject({ name: 'RailkvError' });
+    await expect(call(node, KEYS.scan, {})).rejects.toMatchObject({ name: 'RailkvError' });
+  });
+
+  it('are served beside peers that accept no forwarded reads', async () => {
+    await start({ versions: { ...VERSIONS, protocolMax: 3 } });
+    const node = await other();
+    await call(node, KEYS.put, { key: 'k', text: '1' });
+    expect((await call(node, KEYS.get, { key: 'k' })).found).toBe(true);
+    expect((await call(await other(group), SALES_CALLS.buy, PURCHASE)).state).toBe('sold');
+  });
+});
+
+describe('a request id', () => {
+  it('returns the first result at every node, 13 minutes later and after a split', async () => {
+    await start();
+    const addition = { success: [{ key: 'n', add: { by: 1 } }], requestId: 'add' };
+    const purchase = { ...PURCHASE, requestId: 'buy' };
+    const sum = await call(await other(), KEYS.txn, addition);
+    const order = await call(await other(group), SALES_CALLS.buy, purchase);
+    await splitKeys('m');
+    await changeGroup(cluster, group, { splitGroup: { key: at('G3') } });
+    await cluster.run(13 * 60_000);
+    await call(await other(), KEYS.put, { key: 'o' }); // A command sweeps the expired results.
+    for (const node of cluster.nodes) {
+      expect(await call(node, KEYS.txn, addition)).toEqual(sum);
+      expect(await call(node, SALES_CALLS.buy, purchase)).toEqual(order);
+    }
+    expect(await soldOf(cluster, await connect(cluster, 'app'), runOf('G5'))).toBe(1);
+  });
+
+  it.each(['given', ''])('"%s" resolves an unknown outcome at another node', async (requestId) => {
+    await start();
+    const [leader, node] = [await cluster.waitForLeader(PLAIN_GROUP), await other()];
+    const success = [{ key: 'n', add: { by: 1 } }];
+    await call(node, KEYS.txn, { success });
+    cluster.network.cutOneWay(leader.id, node.id);
+    const error = await call(node, KEYS.txn, { success, requestId }, OPERATOR, 500).then(
+      () => undefined,
+      (thrown: RailkvError) => thrown,
+    );
+    expect(error?.reason).toBe('UNKNOWN');
+    const { results } = await call(leader, KEYS.txn, {
+      success,
+      requestId: error?.metadata['requestId'] ?? '',
+    });
+    expect(Buffer.from(results[0]!.value).toString()).toBe('2');
+  });
+});
+
+describe('tickets', () => {
+  it('are searched, bought, looked up and refunded by their owner only', async () => {
+    await start({ replicas: 1, ackQuorum: 1 });
+    const node = await other(group);
+    const [offer] = (await call(node, SALES_CALLS.search, JOURNEY, ALICE)).offers;
+    expect(offer).toMatchObject({ open: true, origin: { station: 'VNP' }, classes: [{ seatsLeft: 200 }] });
+    const purchase = { offer: offer!, seatClass: 'second', passengers: [{ passengerId: 'p', seat: '1-2A' }] };
+    const { reference, tickets } = await call(node, SALES_CALLS.buy, purchase, ALICE);
+    expect(tickets).toMatchObject([{ passengerId: 'p', coach: 1, seat: '2A', state: 'sold' }]);
+    const bob: Caller = { id: 'bob', role: 'buyer' };
+    for (const method of [SALES_CALLS.getOrder, SALES_CALLS.refund]) {
+      await expect(call(node, method, { reference }, bob)).rejects.toMatchObject({
+        reason: 'ORDER_NOT_FOUND',
+      });
+      await expect(call(node, method, { reference, buyer: 'alice' }, bob)).rejects.toMatchObject(denied);
+    }
+    await call(node, SALES_CALLS.refund, { reference }, ALICE);
+    expect((await call(node, SALES_CALLS.getOrder, { reference }, ALICE)).state).toBe('refunded');
+  });
+
+  it('obey the sales mode, and a sale without a price is audited once', async () => {
+    await start();
+    await cluster.finish((await connect(cluster, 'app')).operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID }));
+    await cluster.run(3_000);
+    const [leader, node] = [await cluster.waitForLeader(group), await other(group)];
+    const lines: AuditLine[] = [];
+    await expect(call(node, SALES_CALLS.buy, PURCHASE, ALICE)).rejects.toMatchObject({
+      reason: 'PAYMENT_REQUIRED',
+    });
+    await expect(call(node, SALES_CALLS.buy, { ...PURCHASE, noPrice: true }, ALICE)).rejects.toMatchObject(
+      denied,
+    );
+    leader.audit = (line) => lines.push(line);
+    for (const each of [node, leader]) {
+      const purchase = { ...PURCHASE, passengers: [{ passengerId: each.id }], noPrice: true, buyer: 'alice' };
+      await call(each, SALES_CALLS.buy, purchase, { id: 'counter', role: 'seller' });
+    }
+    const line = { caller: 'counter', act: 'purchase', buyer: 'alice', noPrice: true };
+    expect(lines.filter(({ result }) => result === 'DONE')).toMatchObject([
+      { ...line, from: `${FROM} through node ${node.id}` },
+      { ...line, from: FROM },
+    ]);
+  });
+});
+
+it("a token's prefixes and the reserved prefix apply at every node", async () => {
+  await start();
+  const basket: Caller = { id: 'app', role: 'keys', prefixes: ['basket/'] };
+  const unlimited: Caller = { id: 'app', role: 'keys' };
+  await call(await other(), KEYS.put, { key: 'railkv/secret' });
+  for (const node of cluster.nodes) {
+    await call(node, KEYS.put, { key: 'basket/1' }, basket);
+    for (const method of [KEYS.put, KEYS.get, KEYS.delete]) {
+      await expect(call(node, method, { key: 'stock/1' }, basket)).rejects.toMatchObject(denied);
+      await expect(call(node, method, { key: 'railkv/secret' }, unlimited)).rejects.toMatchObject(denied);
+    }
+    await expect(call(node, KEYS.txn, { success: [{ key: 's', get: {} }] }, basket)).rejects.toMatchObject(
+      denied,
+    );
+    await expect(call(node, KEYS.scan, {}, basket)).rejects.toMatchObject(denied);
+    await expect(watch(node, {}, basket).until(1)).rejects.toMatchObject(denied);
+    expect((await call(node, KEYS.scan, { prefix: 'basket/' }, basket)).pairs).toHaveLength(1);
+    expect((await call(node, KEYS.scan, {}, unlimited)).pairs).toMatchObject([{ key: 'basket/1' }]);
+  }
+});
+
+it('a malformed or oversized call names its field, and changes nothing', async () => {
+  await start();
+  const node = await other();
+  const [key, long, large] = ['k', 'k'.repeat(257), Buffer.alloc(65_537)];
+  const reference = 'line/G5/2026-12-02/id';
+  const calls: [field: string, send: () => Promise<unknown>][] = [
+    ['key', () => call(node, KEYS.put, {})],
+    ['key', () => call(node, KEYS.get, { key: long })],
+    ['key', () => call(node, KEYS.delete, {})],
+    ['value', () => call(node, KEYS.put, { key, value: large })],
+    ['text', () => call(node, KEYS.put, { key, text: large.toString() })],
+    ['text', () => call(node, KEYS.put, { key, text: 'a', value: Buffer.of(1) })],
+    ['ttl_ms', () => call(node, KEYS.put, { key, ttlMs: 2 ** 60 })],
+    ['request_id', () => call(node, KEYS.put, { key, requestId: 'a b' })],
+    ['limit', () => call(node, KEYS.scan, { limit: 1_001 })],
+    ['start', () => call(node, KEYS.scan, { start: long })],
+    ['transaction', () => call(node, KEYS.txn, {})],
+    ['success[1].action', () => call(node, KEYS.txn, { success: [{ key, put: {} }, { key }] })],
+    ['cursor', () => watch(node, { cursor: 'x' }).until(1)],
+    ['end', () => watch(node, { start: 'b', end: 'a' }).until(1)],
+    ['key', () => watch(node, { key, prefix: 'a' }).until(1)],
+    ['date', () => call(node, SALES_CALLS.search, { ...JOURNEY, date: '2026-02-30' })],
+    ['from_station', () => call(node, SALES_CALLS.search, {})],
+    ['train', () => call(node, SALES_CALLS.buy, {})],
+    ['offer', () => call(node, SALES_CALLS.buy, { ...PURCHASE, offer: {} })],
+    ['offer.origin.station', () => call(node, SALES_CALLS.buy, { offer: { run: runOf('G5') } })],
+    ['seat_class', () => call(node, SALES_CALLS.buy, JOURNEY)],
+    ['passengers', () => call(node, SALES_CALLS.buy, { ...PURCHASE, passengers: [] })],
+    ['buyer', () => call(node, SALES_CALLS.buy, { ...PURCHASE, buyer: 'a b' })],
+    ['reference', () => call(node, SALES_CALLS.getOrder, { reference: 'x' })],
+    ['passenger_ids[0]', () => call(node, SALES_CALLS.refund, { reference, passengerIds: [''] })],
+  ];
+  for (const [field, send] of calls)
+    await expect(send(), field).rejects.toMatchObject({ reason: 'INVALID_REQUEST', metadata: { field } });
+  expect((await call(node, KEYS.scan, {})).pairs).toEqual([]);
+  expect(await soldOf(cluster, await connect(cluster, 'app'), runOf('G5'))).toBe(0);
+});
+
+describe('a watch', () => {
+  it('follows a split, and resumes from its cursor at another node', async () => {
+    await start({ replicas: 1, ackQuorum: 1 });
+    const node = await other();
+    const put = (key: string) => call(node, KEYS.put, { key });
+    await put('w/a');
+    const first = watch(node, { prefix: 'w/' });
+    await first.until(1);
+    await splitKeys('w/m');
+    await put('w/z');
+    const cursor = await first.until(2);
+    expect(first.keys).toEqual(['w/a', 'w/z']);
+    await put('w/b');
+    await put('w/y');
+    const second = watch(cluster.nodes.find((each) => each !== node)!, { prefix: 'w/', cursor });
+    await second.until(2);
+    expect(second.keys.sort()).toEqual(['w/b', 'w/y']);
+  });
+
+  it('ends at a node that is cut off from its peers', async () => {
+    await start({ replicas: 1, ackQuorum: 1 });
+    const node = await other();
+    const watched = watch(node, {});
+    await watched.until(0);
+    for (const each of cluster.nodes) if (each !== node) cluster.network.cut(node.id, each.id);
+    await expect(watched.until(1)).rejects.toMatchObject({ reason: 'UNREACHABLE' });
+  });
+
+  it('is refused beyond the limit, until another is cancelled', async () => {
+    await start();
+    const node = await other();
+    const watches = Array.from({ length: WATCHES_MAX }, () => watch(node, {}));
+    for (const each of watches) await each.until(0);
+    await expect(watch(node, {}).until(0)).rejects.toMatchObject({ reason: 'SERVER_BUSY' });
+    const ended = watches[0]!.responses.next();
+    await cluster.run(100);
+    watches[0]!.stop.abort();
+    expect((await cluster.finish(ended)).done).toBe(true);
+    await watch(node, {}).until(0);
+  });
+});
