@@ -23,7 +23,15 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
   let cluster: TicketCluster;
   beforeAll(async () => {
     cluster = await TicketCluster.start({ lines: 0 });
-    await cli('timetable', 'import', join(projectRoot, 'examples/sample-feed'), '--from', DATE, '--days', '1');
+    await cli(
+      'timetable',
+      'import',
+      join(projectRoot, 'examples/sample-feed'),
+      '--from',
+      DATE,
+      '--days',
+      '1',
+    );
   });
   afterAll(() => cluster.end());
 
@@ -63,28 +71,33 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
   const lineGroup = async (): Promise<number> =>
     (await cluster.client.tickets.lines()).find(({ line }) => line === 'jinghu')!.group;
 
-  it.skipIf(lacksGrpcurl)('grpcurl puts, watches and buys at a follower, and shows error details', async () => {
-    const put = await block('Keys/Put');
-    expect(await printed('sh', '-ec', put)).toContain(`"value": "${btoa('hello')}"`);
-    const watching = run('sh', '-c', `exec ${await block('Keys/Watch')}`);
-    try {
-      await watching.printed(/"key": "greeting"/);
-      await cluster.client.kv.put('greeter', 'bob');
-      await watching.printed(/"key": "greeter"/);
-    } finally {
-      watching.child.kill('SIGKILL');
-    }
-    const buy = await block('Sales/Buy', await lineGroup());
-    const order = await printed('sh', '-ec', buy);
-    expect(JSON.parse(order)).toMatchObject({ reference: `jinghu/G1/${DATE}/trip-1`, state: 'sold' });
-    expect(await printed('sh', '-ec', buy)).toBe(order);
-    const { err } = await run('sh', '-ec', put.replace('greeting', '')).ended;
-    expect(err).toMatch(/InvalidArgument[^]*google.rpc.ErrorInfo[^]*"field": "key"/);
-  });
+  it.skipIf(lacksGrpcurl)(
+    'grpcurl puts, watches and buys at a follower, and shows error details',
+    async () => {
+      const put = await block('Keys/Put');
+      expect(await printed('sh', '-ec', put)).toContain(`"value": "${btoa('hello')}"`);
+      const watching = run('sh', '-c', `exec ${await block('Keys/Watch')}`);
+      try {
+        await watching.printed(/"key": "greeting"/);
+        await cluster.client.kv.put('greeter', 'bob');
+        await watching.printed(/"key": "greeter"/);
+      } finally {
+        watching.child.kill('SIGKILL');
+      }
+      const buy = await block('Sales/Buy', await lineGroup());
+      const order = await printed('sh', '-ec', buy);
+      expect(JSON.parse(order)).toMatchObject({ reference: `jinghu/G1/${DATE}/trip-1`, state: 'sold' });
+      expect(await printed('sh', '-ec', buy)).toBe(order);
+      const { err } = await run('sh', '-ec', put.replace('greeting', '')).ended;
+      expect(err).toMatch(/InvalidArgument.*google.rpc.ErrorInfo.*"field": "key"/s);
+    },
+  );
 
   it.skipIf(lacksPython)('Python puts and buys, also after splits and after leaders are killed', async () => {
     await printed('sh', '-ec', await block('protoc'));
-    expect(await printed(PYTHON, '-c', await block('Unpack'))).toBe('INVALID_ARGUMENT INVALID_REQUEST ttl_ms\n');
+    expect(await printed(PYTHON, '-c', await block('Unpack'))).toBe(
+      'INVALID_ARGUMENT INVALID_REQUEST ttl_ms\n',
+    );
     const program = await block('SalesStub');
     expect(program.trimEnd().split('\n').length).toBeLessThanOrEqual(15);
     const visit = async (passenger: string): Promise<string> => {
@@ -99,9 +112,13 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
     await cli('group', 'split', '1', '--plain-key', 'u');
     await cli('group', 'split', String(group), '--at', `jinghu/G1/${DATE}`);
     await visit('B');
-    const { routes } = await cluster.client.cluster.describe();
+    const routes = await cluster.client.cluster.routes();
     // The groups that the two splits created hold the key and the run.
-    for (const [at, child] of routes.map((route) => route.group).sort((a, b) => a - b).slice(-2).entries()) {
+    for (const [at, child] of routes
+      .map((route) => route.group)
+      .sort((a, b) => a - b)
+      .slice(-2)
+      .entries()) {
       const leader = await leaderOf(child);
       await cluster.nodes.end(leader, 'SIGKILL');
       await visit(`C${at}`);

@@ -181,7 +181,9 @@ describe('tickets', () => {
 
   it('obey the sales mode, and a sale without a price is audited once', async () => {
     await start();
-    await cluster.finish((await connect(cluster, 'app')).operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID }));
+    await cluster.finish(
+      (await connect(cluster, 'app')).operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID }),
+    );
     await cluster.run(3_000);
     const [leader, node] = [await cluster.waitForLeader(group), await other(group)];
     const lines: AuditLine[] = [];

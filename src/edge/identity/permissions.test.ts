@@ -81,6 +81,7 @@ describe('the permission tables', () => {
       'queryLine',
       'queryStream',
       'runs',
+      'search',
     ]);
     for (const kind of COMMAND_KINDS) expect(may('shop', kind), kind).toBe(false);
   });
