@@ -68,6 +68,7 @@ export class Reads {
   /**
    * Like `at`, for a caller that sends each attempt itself.
    * @param path The method whose round trips decide which replicas are near. Without it, all replicas are used.
+   * @param prefersLeader Whether the read goes to the leader first at any level, because the leader applies a change first.
    */
   async through<DR extends WithAsOf>(
     key: Uint8Array,
@@ -75,6 +76,7 @@ export class Reads {
     deadline: Deadline,
     send: (address: string, read: GroupRead, attempt: Attempt) => Promise<DR>,
     path?: string,
+    prefersLeader = false,
   ): Promise<Answered<DR>> {
     let attempts = 0;
     const answered = await callWithRetries<Answered<DR>>(this.context, deadline, {
@@ -84,7 +86,7 @@ export class Reads {
         const { route } = located;
         const effectiveLevel =
           level === 'session' && this.session.predatesSeenSplit(route) ? 'linearizable' : level;
-        const address = this.#replica(located, effectiveLevel, attempts > 0, tried, path);
+        const address = this.#replica(located, effectiveLevel, attempts > 0 || prefersLeader, tried, path);
         attempts += 1;
         const { group, epoch } = route;
         const index = effectiveLevel === 'session' ? this.session.seen(group) : 0;
@@ -109,12 +111,12 @@ export class Reads {
   #replica(
     { route, addresses }: Located,
     level: ReadLevel,
-    isRetry: boolean,
+    avoidsFollowers: boolean,
     tried: ReadonlySet<string>,
     path: string | undefined,
   ): string {
     const { directory, leaders } = this.context;
-    const leaderFirst = level === 'linearizable' || (level === 'session' && isRetry);
+    const leaderFirst = level === 'linearizable' || (level === 'session' && avoidsFollowers);
     const leader = leaderFirst ? leaders.addressOf(route.group) : undefined;
     const known = leader !== undefined && !directory.isUnavailable(leader);
     const ordered = known ? [leader, ...addresses.filter((address) => address !== leader)] : addresses;

@@ -318,8 +318,8 @@ export class Kv implements KvApi {
       'a lock has a TTL',
       this.context.readDeadline(options),
     );
-    const { context, placement, commands, feeds } = this;
-    return await acquireLock({ context, placement, commands, feeds }, key, options);
+    const { context, placement, commands, reads, feeds } = this;
+    return await acquireLock({ context, placement, commands, reads, feeds }, key, options);
   }
 
   async settle(key: string, requestId: string, options: SettleOptions = {}): Promise<KvSettlement> {

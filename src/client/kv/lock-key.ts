@@ -6,21 +6,28 @@ import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { txnProblem } from '../../proto/kv-txn.js';
+import { CHANGES } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { invalidArgument } from '../arguments.js';
 import type { CallOptions } from '../call-options.js';
+import type { Attempt } from '../client-transport.js';
 import type { ClientContext } from '../context.js';
 import type { Commands } from '../delivery/commands.js';
+import type { GroupRead, Reads } from '../delivery/reads.js';
 import { makeRandomId } from '../delivery/request-id.js';
 import { keySubject } from '../delivery/unknown-outcome.js';
 import type { Feeds } from '../feed/feeds.js';
 import type { Placement } from '../routing/placement.js';
 import { watchedRange } from './key-ranges.js';
 
+/** How long one request waits for a handover. It also bounds how long a node that has vanished can hide one. */
+const WAIT_MS_MAX = 10_000;
+
 export interface LockParts {
   readonly context: ClientContext;
   readonly placement: Placement;
   readonly commands: Commands;
+  readonly reads: Reads;
   readonly feeds: Feeds;
 }
 
@@ -85,10 +92,30 @@ export class LockKey {
   }
 
   /**
-   * Watches the key until it has passed to the ticket or is absent.
-   * @returns The revision at which it passed to the ticket, or 0 if the caller should try to acquire it.
+   * Waits until the key has passed to the ticket, for at most `waitMs`.
+   * @returns The revision at which it passed, or 0.
    */
-  async untilTurn(call: CallOptions): Promise<number> {
+  async untilTurn(waitMs: number, call: CallOptions): Promise<number> {
+    const { context, reads } = this.parts;
+    const range = watchedRange({ key: this.key });
+    let waitLeftMs = Math.ceil(Math.min(waitMs, WAIT_MS_MAX));
+    const timeoutMs = (call.timeoutMs ?? context.readTimeoutMs) + waitLeftMs;
+    const ask = (address: string, read: GroupRead, attempt: Attempt): Promise<pb.ChangesResponse> => {
+      const request = { ...read, range, ticket: this.#ticket, waitMs: waitLeftMs };
+      waitLeftMs = 0; // A retry does not wait, because the deadline allows for only one wait.
+      context.polls.hasStream(address);
+      return context.polls.ask(address, CHANGES.keys, request, {
+        ...attempt,
+        timeoutMs: attempt.timeoutMs + request.waitMs,
+      });
+    };
+    const deadline = context.readDeadline({ ...call, timeoutMs });
+    const { response } = await reads.through(range.start, 'session', deadline, ask, undefined, true);
+    return response.keys[0]?.revision ?? 0;
+  }
+
+  /** Watches the key until it is absent, or `call.signal` aborts. */
+  async untilAbsent(call: CallOptions): Promise<void> {
     const ranges = [watchedRange({ key: this.key })];
     let isHeld = false;
     try {
@@ -98,16 +125,13 @@ export class LockKey {
         call,
         ({ keys }) => keys,
       )) {
-        for (const { deleted, ticket, revision } of changes) {
-          if (ticket === this.#ticket) return revision ?? 0;
-          isHeld = !deleted;
-        }
-        if (caughtUp && !isHeld) break;
+        for (const { deleted } of changes) isHeld = !deleted;
+        if (caughtUp && !isHeld) return;
       }
     } catch (error) {
+      if (call.signal?.aborted === true) return;
       if (!(error instanceof RailkvError) || error.reason !== 'CURSOR_EXPIRED') throw error;
     }
-    return 0;
   }
 
   async #fenced(revision: number, action: pb.KvOperation.$Properties, call: CallOptions): Promise<boolean> {

@@ -1,5 +1,5 @@
 /**
- * Acquires a lock. A waiter keeps a ticket in the key's queue by renewing it, and learns from a watch that the key has passed to it. A
+ * Acquires a lock. A waiter keeps a ticket in the key's queue by renewing it, and learns from a waiting read that the key has passed to it. A
  * waiter without a ticket, because the queue is full or the cluster has no queues yet, tries again at the same interval, and whenever
  * the key is absent.
  */
@@ -53,15 +53,12 @@ export async function acquireLock(parts: LockParts, key: string, options: KvLock
   } finally {
     stopListening();
     cancelCleanup();
-    stop.abort();
   }
 }
 
 class Waiter {
   /** Ends when the caller gives up, and has no time limit. */
   readonly #waiting: Deadline;
-  /** The watch of the key. It continues while the ticket is renewed. */
-  #turn: Promise<number> | undefined;
 
   /** @param call It has no signal, because a cancelled request might leave a lock without a holder. */
   constructor(
@@ -118,21 +115,30 @@ class Waiter {
    * @returns The fencing token, or 0 if the waiter has to ask again.
    */
   async #handover(found: KeyState, untilMs: number): Promise<number> {
+    const { store, call, signal } = this;
     const { clock } = this.context.env;
     const leftMs = untilMs - clock.monotonicMs();
-    if (leftMs <= 0) return 0;
-    this.#turn ??= this.store.untilTurn({ ...this.call, signal: this.signal }).finally(() => {
-      this.#turn = undefined;
-    });
-    this.#turn.catch(() => {}); // If it fails between two rounds, the next round begins another.
+    if (leftMs <= 0 || signal.aborted) return 0;
     const round = new AbortController();
-    const timeout = new Deadline(clock, this.context.lifetime, leftMs, round.signal).sleep(leftMs);
+    const timer = clock.after(leftMs, () => round.abort());
+    const stopListening = onAbort(signal, () => round.abort());
     try {
-      const revision = (await Promise.race([this.#turn, timeout])) ?? 0;
-      // Only a handover after the last request has the expiry that this request gave the ticket. An earlier one has already ended.
-      return found.place && revision > (found.revision ?? 0) ? revision : 0;
+      if (!found.place) return await store.untilAbsent({ ...call, signal: round.signal }).then(() => 0);
+      for (;;) {
+        const revision = await store.untilTurn(untilMs - clock.monotonicMs(), {
+          ...call,
+          signal: round.signal,
+        });
+        // Only a handover after the last request has the expiry that this request gave the ticket. An earlier one has ended.
+        if (revision > (found.revision ?? 0)) return revision;
+        if (revision > 0 || clock.monotonicMs() >= untilMs) return 0;
+      }
+    } catch (error) {
+      if (round.signal.aborted) return 0;
+      throw error;
     } finally {
-      round.abort();
+      timer.cancel();
+      stopListening();
     }
   }
 

@@ -24144,6 +24144,9 @@ export namespace railkv {
             /** ChangesRequest read. */
             read?: (railkv.v1.ReadOptions|null);
 
+            /** ChangesRequest ticket. */
+            ticket: string;
+
             /**
              * Creates a new ChangesRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -24196,6 +24199,9 @@ export namespace railkv {
 
                 /** ChangesRequest read */
                 read?: (railkv.v1.ReadOptions.$Properties|null);
+
+                /** ChangesRequest ticket */
+                ticket?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24340,9 +24346,6 @@ export namespace railkv {
             /** ChangedKey expiresMs. */
             expiresMs: number;
 
-            /** ChangedKey ticket. */
-            ticket: string;
-
             /**
              * Creates a new ChangedKey instance using the specified properties.
              * @param [properties] Properties to set
@@ -24389,9 +24392,6 @@ export namespace railkv {
 
                 /** ChangedKey expiresMs */
                 expiresMs?: (number|null);
-
-                /** ChangedKey ticket */
-                ticket?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

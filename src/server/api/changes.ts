@@ -67,7 +67,7 @@ export class NodeChangesService implements ChangesService {
     const startedMs = clock.monotonicMs();
     const lastMs = monotonicDeadline(clock, deadlineMs) - DEADLINE_MARGIN_MS;
     const after = (waitMs: number): number => Math.min(startedMs + waitMs, lastMs);
-    let waitsUntilMs = cursor === undefined ? 0 : after(request.waitMs ?? 0);
+    let waitsUntilMs = cursor === undefined && !request.ticket ? 0 : after(request.waitMs ?? 0);
     const catchesUpUntilMs = after(core.config.limits.sessionWaitMsMax);
     for (;;) {
       if (core.stopping)
@@ -127,7 +127,7 @@ function feedRead(
   { config }: NodeCore,
   kind: FeedKind,
   { machine }: TicketReplica,
-  { range, limit }: Request,
+  { range, limit, ticket }: Request,
   cursor: pb.ChangesCursor | undefined,
 ): FeedRead {
   const [asked, owned] = [endOf(range), endOf(machine.state.range)];
@@ -136,6 +136,7 @@ function feedRead(
     start: toLatin1(range?.start ?? NOTHING),
     end: asked < owned ? asked : owned,
     limit: limitOf(limit, config.limits.changesPageItems),
+    ticket: ticket ?? '',
     after: cursor?.after ?? 0,
     pass: cursor?.next.length ? { began: cursor.began, next: toLatin1(cursor.next) } : undefined,
   };

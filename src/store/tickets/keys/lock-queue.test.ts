@@ -51,8 +51,10 @@ describe('the queue of a lock', () => {
     const before = group.read(KEY)?.revision ?? Infinity;
     group.nowMs += 1_000;
     group.send(command);
-    const [seen] = new Consumer('keys').page(group.replica).keys ?? [];
-    expect(seen).toMatchObject({ ticket: 'b', deleted: false, expiresMs: T0 + MINUTE });
+    const heldBy = (ticket: string) => new Consumer('keys', undefined, ticket).page(group.replica).keys ?? [];
+    const [seen] = heldBy('b');
+    expect(heldBy('a')).toEqual([]);
+    expect(seen).toMatchObject({ deleted: false, expiresMs: T0 + MINUTE });
     expect(seen?.revision).toBeGreaterThan(before);
     const expiresMs = group.nowMs + MINUTE;
     expect(ask(group, 'b')).toMatchObject({ acquired: true, revision: seen?.revision, expiresMs });

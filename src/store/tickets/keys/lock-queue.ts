@@ -36,6 +36,8 @@ export function decodeQueue(lock: string | undefined, nowMs: number): LockQueue 
   return { holder: row.holder, waiters: waiters.filter(({ expiresMs }) => expiresMs > nowMs) };
 }
 
+export const holderOf = (lock: string): string => decodeQueue(lock, 0).holder;
+
 export function encodeQueue({ holder, waiters }: LockQueue): string {
   if (holder === '' && waiters.length === 0) return '';
   return toLatin1(pb.LockRow.encode({ holder, waiters: [...waiters] }).finish());

@@ -12,7 +12,7 @@ import type { BucketId } from '../../state/bucket.js';
 import { plainKeyOfRow, plainRouteKey } from '../buckets.js';
 import { isTombstone, type TreeEntry } from '../keys/key-node.js';
 import { bytesOf } from '../keys/key-store.js';
-import { decodeQueue } from '../keys/lock-queue.js';
+import { holderOf } from '../keys/lock-queue.js';
 import { describeOrder } from '../orders/order.js';
 import { FIRST_REVISION } from '../revisions.js';
 import type { RunRevision } from '../runs/line-index.js';
@@ -35,6 +35,8 @@ export interface FeedRead extends Progress {
   readonly start: string;
   readonly end: string;
   readonly limit: number;
+  /** If it is not empty, the feed of keys has only the locks that this ticket holds. */
+  readonly ticket?: string;
 }
 
 type Items = Pick<pb.ChangesResponse.$Properties, 'keys' | 'runs' | 'orders'>;
@@ -109,13 +111,15 @@ export function keysChangedAfter(
 /** The first pass skips tombstones, because its consumer has no copy of their keys. */
 function* changedKeys(
   { keys }: TicketState,
-  { start, end, after, pass }: Omit<FeedRead, 'kind' | 'limit'>,
+  { start, end, after, pass, ticket }: Omit<FeedRead, 'kind' | 'limit'>,
 ): Generator<TreeEntry> {
   for (const [low, high] of PUBLIC_KEYS) {
     const from = later(later(start, low), pass?.next ?? '');
     const to = earlier(end, high);
-    if (from < to)
-      yield* keys.tree?.plainKeys(from.slice(1), to === AFTER_PLAIN ? '' : to.slice(1), after) ?? [];
+    if (from >= to) continue;
+    for (const entry of keys.tree?.plainKeys(from.slice(1), to === AFTER_PLAIN ? '' : to.slice(1), after) ??
+      [])
+      if (!ticket || holderOf(entry.lock) === ticket) yield entry;
   }
 }
 
@@ -131,7 +135,6 @@ function keysPage(state: TicketState, read: FeedRead): Page {
       deleted: isTombstone(entry),
       value: bytesOf(entry.value),
       expiresMs: entry.expiresMs,
-      ...(entry.lock !== '' && { ticket: decodeQueue(entry.lock, state.timeMs).holder }),
     });
     bytes += entry.key.length + entry.value.length;
   }

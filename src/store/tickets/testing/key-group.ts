@@ -66,6 +66,7 @@ export class Consumer {
   constructor(
     private readonly kind: FeedKind,
     public progress: Progress = { after: 0, pass: undefined },
+    private readonly ticket = '',
   ) {}
 
   /** Reads one page of the replica's whole range. */
@@ -75,6 +76,7 @@ export class Consumer {
     const read: FeedRead = {
       ...this.progress,
       kind: this.kind,
+      ticket: this.ticket,
       start,
       end: toLatin1(range.end) || '\xff',
       limit,
