@@ -179,6 +179,19 @@ describe('tickets', () => {
     expect((await call(node, SALES_CALLS.getOrder, { reference }, ALICE)).state).toBe('refunded');
   });
 
+  it('are not sold past a waiting room', async () => {
+    await start();
+    const node = await other(group);
+    const operator = await connect(cluster, 'app');
+    await cluster.finish(operator.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID }));
+    const opensMs = Math.floor(node.clock.wallMs());
+    const room = { id: 'spring', date: JOURNEY.date, opensMs, endsMs: opensMs + 600_000 };
+    await cluster.finish(operator.rooms.create(room));
+    await cluster.run(3_000);
+    await expect(call(node, SALES_CALLS.buy, { ...PURCHASE, noPrice: true })).rejects.toThrow('spring');
+    expect(await soldOf(cluster, operator, runOf('G5'))).toBe(0);
+  });
+
   it('obey the sales mode, and a sale without a price is audited once', async () => {
     await start();
     await cluster.finish(
