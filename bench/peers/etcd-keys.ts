@@ -36,8 +36,8 @@ async function lockTurns(address: string): Promise<Requests> {
       await unlocks.call(encode('UnlockRequest', { key }));
       leases.push(lease);
     },
-    close: async () => {
-      for (const calls of [grants, locks, unlocks]) await calls.close();
+    close: () => {
+      for (const calls of [grants, locks, unlocks]) calls.close();
     },
   };
 }
