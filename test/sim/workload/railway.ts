@@ -181,7 +181,7 @@ export class Railway implements Workload {
       this.#bookings.start();
     }
     if (this.usesTyped && !this.#winding) {
-      this.#typed = new TypedCallers(world, random.fork(), timetable);
+      this.#typed = new TypedCallers(world, random.fork(), timetable[0]?.plan.dayStartMs ?? 0);
       this.#typed.start();
     }
   }

@@ -9,11 +9,13 @@ import { CLUSTER_NAME } from '../client-transport.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { hotKey } from './plain-keys.js';
-import type { Train } from './timetable.js';
-import { pause, untilCertain } from './until-done.js';
+import { CLASS, DATES, LINES, planOf, stationOf } from './timetable.js';
+import { pause, untilCertain, untilDone } from './until-done.js';
 
 const CALLER = 'typed';
 const ADDITIONS_PER_KEY = 5;
+/** No other workload uses this run, because the search for a linearization needs every call on a run in its history. */
+const RUN = { line: LINES[0]!, train: 'T1', date: DATES[0] };
 
 export class TypedCallers {
   readonly #transport: ClientTransport;
@@ -24,7 +26,7 @@ export class TypedCallers {
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
-    private readonly timetable: readonly Train[],
+    private readonly dayStartMs: number,
   ) {
     this.#transport = world.transport();
   }
@@ -34,7 +36,7 @@ export class TypedCallers {
       for (; !this.#winding; await pause(this.world, this.random.between(1, 500))) await step();
     };
     // The notification service would have no contact for this buyer.
-    const buying = this.world.services ? undefined : repeat(() => this.#buy());
+    const buying = this.world.services ? undefined : this.#publish().then(() => repeat(() => this.#buy()));
     void Promise.all([repeat(() => this.#count()), buying]).then(() => {
       this.done = true;
     });
@@ -83,15 +85,19 @@ export class TypedCallers {
       world.fail('TypedReadsAreCurrent', `${key} was found after its deletion`);
   }
 
+  async #publish(): Promise<void> {
+    const { tickets } = await this.world.connect(CALLER);
+    await untilDone(this.world, () => tickets.publish(planOf(RUN, 3, this.dayStartMs), { timeoutMs: 5_000 }));
+  }
+
   async #buy(): Promise<void> {
-    const { world, random } = this;
-    const { run, stops, coaches } = random.pick(this.timetable).plan;
+    const { world } = this;
     const request = {
-      train: run.train,
-      date: run.date,
-      fromStation: stops[0]?.station ?? '',
-      toStation: stops[1]?.station ?? '',
-      seatClass: random.pick(coaches).class,
+      train: RUN.train,
+      date: RUN.date,
+      fromStation: stationOf(0),
+      toStation: stationOf(1),
+      seatClass: CLASS,
       passengers: [{ passengerId: this.#newId() }],
       requestId: this.#newId(),
     };
