@@ -258,6 +258,11 @@ it('a malformed or oversized call names its field, and changes nothing', async (
     ['start', () => call(node, KEYS.scan, { start: long })],
     ['transaction', () => call(node, KEYS.txn, {})],
     ['success[1].action', () => call(node, KEYS.txn, { success: [{ key, put: {} }, { key }] })],
+    ['success[0].action', () => call(node, KEYS.txn, { success: [{ key, leave: { ticket: 't' } }] })],
+    [
+      'failure[0].action',
+      () => call(node, KEYS.txn, { failure: [{ key, acquire: { ticket: 't', ttlMs: 5_000 } }] }),
+    ],
     ['cursor', () => watch(node, { cursor: 'x' }).until(1)],
     ['end', () => watch(node, { start: 'b', end: 'a' }).until(1)],
     ['key', () => watch(node, { key, prefix: 'a' }).until(1)],

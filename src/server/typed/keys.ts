@@ -54,8 +54,8 @@ export const KEY_HANDLERS: Handlers<typeof KEYS> = {
     check(txnProblem(request));
     const transaction = {
       conditions: request.conditions.map(conditionOf),
-      success: request.success.map(operationOf),
-      failure: request.failure.map(operationOf),
+      success: request.success.map((each, at) => operationOf(each, `success[${at}]`)),
+      failure: request.failure.map((each, at) => operationOf(each, `failure[${at}]`)),
     };
     const options = commandOptions(call, request.requestId);
     const { succeeded, results, revision } = await call.client.kv.txn(transaction, options);
@@ -104,12 +104,18 @@ function conditionOf({ key, operator: number, revision, value }: pb.KvCondition)
   return value ? { key, operator, value } : { key, operator, revision: revision ?? 0 };
 }
 
-function operationOf({ key, get, put, add, renew }: pb.KvOperation): KvOperation {
+function operationOf(operation: pb.KvOperation, path: string): KvOperation {
+  const { key, get, put, add, renew } = operation;
   if (get) return { op: 'get', key };
   if (put) return { op: 'put', key, value: Buffer.from(put.value), ...ttlOf(put.ttlMs) };
   if (renew) return { op: 'renew', key, ttlMs: renew.ttlMs };
-  if (!add) return { op: 'delete', key };
-  const { by, floor, ceiling, ttlMs } = add;
+  if (operation.delete) return { op: 'delete', key };
+  if (!add)
+    check({
+      field: `${path}.action`,
+      message: "must be get, put, delete, add or renew, because a lock's queue needs the SDK",
+    });
+  const { by, floor, ceiling, ttlMs } = add ?? fail('an operation has no action');
   const bounds = {
     ...(typeof floor === 'number' && { floor }),
     ...(typeof ceiling === 'number' && { ceiling }),
