@@ -90,6 +90,7 @@ describe.skipIf(lacksGrpcurl && lacksPython)('the gRPC manual', () => {
       expect(await printed('sh', '-ec', buy)).toBe(order);
       const { err } = await run('sh', '-ec', put.replace('greeting', '')).ended;
       expect(err).toMatch(/InvalidArgument.*google.rpc.ErrorInfo.*"field": "key"/s);
+      expect(err).toContain('"domain": "railkv"');
     },
   );
 

@@ -9,6 +9,8 @@ import { protoPath as healthProto } from 'grpc-health-check';
 import descriptors, { type IDescriptorProto } from 'protobufjs/ext/descriptor.js';
 
 const HEALTH = 'grpc.health.v1.Health';
+/** protobufjs describes each package as one file. This one has google.protobuf.Duration. */
+const WELL_KNOWN_TYPES = 'google_protobuf.proto';
 
 /** Finds the proto directory beside package.json by searching upwards, which works from both src/ and dist/. */
 function protoDirectory(from: string = dirname(fileURLToPath(import.meta.url))): string {
@@ -50,13 +52,14 @@ function withFiles(definitions: PackageDefinition): PackageDefinition {
 }
 
 /**
- * Corrects two deviations of protobufjs from google/protobuf/descriptor.proto, because clients that validate descriptors would
+ * Corrects three deviations of protobufjs from google/protobuf/descriptor.proto, because clients that validate descriptors would
  * reject the whole file. The entry type of a map field `seat_labels` must be named SeatLabelsEntry, not Seat_labels. The `end` of
- * a reserved range must be exclusive.
+ * a reserved range must be exclusive. A file must list its imports, and only the standard error details use a type of another package.
  */
 function asSpecified(bytes: Buffer): Buffer {
   const file = descriptors.FileDescriptorProto.decode(bytes);
   for (const message of file.messageType) correct(message);
+  if (file.package === 'google.rpc') file.dependency = [WELL_KNOWN_TYPES];
   return Buffer.from(descriptors.FileDescriptorProto.encode(file).finish());
 }
 

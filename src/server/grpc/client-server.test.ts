@@ -507,9 +507,9 @@ describe('health and reflection', () => {
     expect(text).toContain('not_after_ms');
   });
 
-  it('describes reserved field ranges with an exclusive end', async () => {
-    server = await TestServer.start({});
-    const symbol = Buffer.from('railkv.v1.Admin');
+  /** Returns the file that defines `name`, followed by its dependencies. */
+  async function filesOf(name: string) {
+    const symbol = Buffer.from(name);
     const answer = Reader.create(await reflect(Buffer.concat([Buffer.from([0x22, symbol.length]), symbol])));
     const files: ReturnType<typeof descriptors.FileDescriptorProto.decode>[] = [];
     while (answer.pos < answer.len) {
@@ -523,6 +523,19 @@ describe('health and reflection', () => {
         }
       }
     }
+    return files;
+  }
+
+  it('declares the import of the standard error details, without which grpcurl cannot decode them', async () => {
+    server = await TestServer.start({});
+    const [details, ...imported] = await filesOf('google.rpc.ErrorInfo');
+    expect(imported).toMatchObject([{ package: 'google.protobuf' }]);
+    expect(details?.dependency).toEqual(imported.map(({ name }) => name));
+  });
+
+  it('describes reserved field ranges with an exclusive end', async () => {
+    server = await TestServer.start({});
+    const files = await filesOf('railkv.v1.Admin');
     const messages: readonly IDescriptorProto[] = files.flatMap(({ messageType }) => messageType);
     const ranges = messages.flatMap((message) => message.reservedRange ?? []);
     expect(ranges.length).toBeGreaterThan(0);
