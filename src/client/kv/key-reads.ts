@@ -24,10 +24,10 @@ export class KeyReads {
   /** For each group without a quorum, the monotonic time until which its reads fall back at once. */
   readonly #outages = new Map<number, number>();
 
-  constructor(private readonly context: ClientContext) {}
+  constructor(private readonly context: Pick<ClientContext, 'env' | 'locks' | 'routes'>) {}
 
   /** @param level The level that the caller asked for. */
-  async at<R>(
+  async at<R extends { readonly route: { readonly group: number } }>(
     key: string,
     level: ReadLevel | undefined,
     deadline: Deadline,
@@ -38,10 +38,10 @@ export class KeyReads {
     if (level !== undefined || locks.size > 0)
       return { result: await read(level ?? 'linearizable', deadline), mark: {} };
     let cause: RailkvError | undefined;
-    if (!this.#isInOutage(key)) {
+    if (!this.#isInOutage(this.#cachedGroupOf(key))) {
       try {
         const result = await read('linearizable', deadline.lessBy(deadline.remainingMs * RESERVED_SHARE));
-        if (this.#outages.size > 0) this.#outages.delete(this.#groupOf(key));
+        this.#outages.delete(result.route.group);
         return { result, mark: {} };
       } catch (error) {
         if (!(error instanceof RailkvError && NO_QUORUM.has(error.reason)) || locks.size > 0) throw error;
@@ -52,8 +52,9 @@ export class KeyReads {
       // The first error says more than the end of the little time that was left.
       throw error instanceof RailkvError && error.reason === 'DEADLINE_EXCEEDED' ? (cause ?? error) : error;
     });
-    if (!this.#isInOutage(key)) {
-      const group = this.#groupOf(key);
+    // The route cache cannot name the group, because a failed read may have removed the route.
+    const { group } = result.route;
+    if (!this.#isInOutage(group)) {
       // The result for an absent key has no field that could carry the mark.
       if (!this.#outages.has(group))
         env.warn?.(
@@ -64,14 +65,14 @@ export class KeyReads {
     return { result, mark: { fallback: true } };
   }
 
-  #isInOutage(key: string): boolean {
-    if (this.#outages.size === 0) return false;
-    return this.context.env.clock.monotonicMs() < (this.#outages.get(this.#groupOf(key)) ?? 0);
+  #isInOutage(group: number | undefined): boolean {
+    return group !== undefined && this.context.env.clock.monotonicMs() < (this.#outages.get(group) ?? 0);
   }
 
-  /** Returns -1 if the key's route is not cached. */
-  #groupOf(key: string): number {
+  /** Looks the key up only during an outage, because the result is not needed otherwise. */
+  #cachedGroupOf(key: string): number | undefined {
+    if (this.#outages.size === 0) return undefined;
     const { routes, env } = this.context;
-    return routes.lookup(plainKey(key), env.clock.monotonicMs())?.group ?? -1;
+    return routes.lookup(plainKey(key), env.clock.monotonicMs())?.group;
   }
 }
