@@ -62,7 +62,9 @@ describe.skipIf(lacksBrowser)('in Chromium, the console', () => {
       await fake.request('/doctor', { method: 'POST' });
       const { page, faults } = await open('/', options);
       await page.emulateMedia({ colorScheme });
-      expect(await page.locator(options.script ? '.plot canvas' : '.plot svg').count()).toBe(3);
+      // The script draws the charts after the page has loaded.
+      const plots = page.locator(options.script ? '.plot canvas' : '.plot svg');
+      await expect.poll(() => plots.count(), PATIENTLY).toBe(3);
       const found: string[] = [];
       const check = async (path: string): Promise<void> => {
         await page.goto(`${listener.publicUrl}${path}`);
