@@ -244,8 +244,14 @@ export interface TicketsApi {
   /**
    * Registers lines: ensures that each has a Raft group, and adds its stations to the station catalogue that searches use. The call
    * is idempotent, and meant for the railway's administrators.
+   * @param options.linesPerGroup How many new lines share a group, from 1 (the default) to 64. Lines whose ids are adjacent in
+   *   byte order share one. A line whose id lies within the range of an existing group always joins that group.
+   * @throws RailkvError INVALID_REQUEST, or VERSION_TOO_OLD if `linesPerGroup` is above 1 before cluster level 24.
    */
-  registerLines(lines: readonly LineRegistration[], options?: CallOptions): Promise<Registration>;
+  registerLines(
+    lines: readonly LineRegistration[],
+    options?: CallOptions & { readonly linesPerGroup?: number },
+  ): Promise<Registration>;
 
   /**
    * Changes the cluster's record of which lines have fares, which `lines` returns. The order service keeps the record up to date. The

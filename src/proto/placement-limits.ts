@@ -6,5 +6,7 @@
  */
 export const STATIONS_PER_LINE_MAX = 4_096;
 export const GROUPS_MAX = 131_072;
+/** The most lines that one registration puts into a new group. */
+export const LINES_PER_GROUP_MAX = 64;
 /** The longest display name of a line or station, in bytes of UTF-8. */
 export const NAME_BYTES_MAX = 256;

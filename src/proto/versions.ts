@@ -42,6 +42,7 @@ export const FORWARDED_READS_PROTOCOL = 4;
  * - 15: linked orders and the waitlist.
  * - 16: a plain key has a queue of waiters, and passes to the first of them when it is deleted or expires. A compare-and-set
  *   can keep or set a TTL.
+ * - 17: a group that several lines share stores the removal mark of orders by line.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -59,7 +60,7 @@ export const CORRECTIONS_ENTRY_FORMAT = 13;
 export const REVISIONS_ENTRY_FORMAT = 14;
 export const LINKS_ENTRY_FORMAT = 15;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 16;
+export const ENTRY_FORMAT_MAX = 17;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -74,8 +75,9 @@ export const ENTRY_FORMAT_MAX = 16;
  * - 8: the cities, spellings and coordinates of stations.
  * - 9: preferred zones for leaders.
  * - 10: the wanted state of groups, requests of administrators, and changes of the default replication.
+ * - 11: several new lines can share a group.
  */
-export const PLACEMENT_FORMAT = 10;
+export const PLACEMENT_FORMAT = 11;
 
 // --- stored data ---
 
@@ -175,6 +177,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 15, placement: 9 },
   { entry: 15, placement: 10 },
   { entry: 16, placement: 10 },
+  { entry: 17, placement: 11 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -205,6 +208,7 @@ export const LEVEL_OF = {
   intents: 22,
   lockQueues: 23,
   swapExpiry: 23,
+  sharedGroups: 24,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

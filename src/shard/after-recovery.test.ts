@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
+import { lineRange } from '../proto/line-ranges.js';
 import { reconcile } from './after-recovery.js';
 import { FIRST_LINE_GROUP } from './descriptor.js';
-import { lineRange } from './place-group.js';
 import { encodePlacementEntry } from './placement-entry.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { PlacementView } from './placement-view.js';

@@ -27,7 +27,7 @@ describe('a cluster with almost as many groups as there can be', () => {
     expect(register(machine, 'a', 'b', 'c')).toEqual({
       kind: 'refused',
       reason: 'INVALID_REQUEST',
-      message: `each new line has a group of its own, and a cluster has at most 131072: there is room for 2 of the 3 new lines, and none was registered`,
+      message: `a cluster has at most 131072 groups: there is room for 2 of the 3 new groups, and no line was registered`,
     });
     expect(machine.view.groupForLine('a')).toBeUndefined();
     expect(machine.revision).toBe(revision);
@@ -39,7 +39,7 @@ describe('a cluster with almost as many groups as there can be', () => {
     vi.spyOn(machine.view, 'size', 'get').mockReturnValue(GROUPS_MAX);
     expect(register(machine, 'a')).toMatchObject({ kind: 'registered', response: { created: 0 } });
     expect(register(machine, 'b')).toMatchObject({
-      message: expect.stringContaining('there is room for 0 of the 1 new lines'),
+      message: expect.stringContaining('there is room for 0 of the 1 new groups'),
     });
   });
 });

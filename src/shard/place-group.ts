@@ -4,15 +4,30 @@
  */
 
 import { fail } from '../env/invariant.js';
-import { lineKey, prefixEnd } from '../proto/keys.js';
+import { compareLines, lineRange } from '../proto/line-ranges.js';
 import type { KeyRange } from '../proto/range-map.js';
 import type { GroupId } from '../raft/ids.js';
 import { newGroup, type PlacedGroup, type PlacedNode } from './descriptor.js';
+import type { PlacementView } from './placement-view.js';
 import { type NodeLoad, placeReplicas } from './replica-placement.js';
 
-export function lineRange(line: string): KeyRange {
-  const start = lineKey(line);
-  return { start, end: prefixEnd(start) };
+/**
+ * Returns the ranges of the groups that a registration creates. A line inside an existing range joins that group. An existing
+ * range is never extended, because a change feed that follows it would miss the added keys.
+ */
+export function newRanges(view: PlacementView, lines: readonly string[], linesPerGroup: number): KeyRange[] {
+  const fresh = [...new Set(lines)].filter((line) => view.groupForLine(line) === undefined);
+  // These groups are numbered in the order of the request, as replicas of older versions number them.
+  if (linesPerGroup <= 1) return fresh.map((line) => lineRange(line));
+  const pieces: { readonly first: string; last: string; count: number }[] = [];
+  for (const line of fresh.sort(compareLines)) {
+    const piece = pieces.at(-1);
+    if (piece !== undefined && piece.count < linesPerGroup && view.isFree(lineRange(piece.last, line))) {
+      piece.last = line;
+      piece.count += 1;
+    } else pieces.push({ first: line, last: line, count: 1 });
+  }
+  return pieces.map(({ first, last }) => lineRange(first, last));
 }
 
 /** Counts the replicas and leaders of each node, and keeps the counts current while several groups are placed in a row. */

@@ -7,7 +7,7 @@
 import type { Reason } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
-import { NAME_BYTES_MAX, STATIONS_PER_LINE_MAX } from '../proto/placement-limits.js';
+import { LINES_PER_GROUP_MAX, NAME_BYTES_MAX, STATIONS_PER_LINE_MAX } from '../proto/placement-limits.js';
 import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
 import { isOnEarth, stationFromWire } from '../proto/stations.js';
 
@@ -98,6 +98,8 @@ export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): 
   const lines = asked.lines ?? [];
   if (lines.length > LINES_PER_REQUEST_MAX)
     return invalid(`${lines.length} lines in one request, at most ${LINES_PER_REQUEST_MAX}: send several`);
+  if ((asked.linesPerGroup ?? 0) > LINES_PER_GROUP_MAX)
+    return invalid(`lines_per_group is ${asked.linesPerGroup}: use 1 to ${LINES_PER_GROUP_MAX}`);
   for (const [at, line] of lines.entries()) {
     if (!isIdentifier(line.line ?? ''))
       return invalid(

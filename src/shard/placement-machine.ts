@@ -50,7 +50,7 @@ import {
 } from './node-commands.js';
 import { endOperators, setSettings, startOperators, updateOperators } from './operator-commands.js';
 import type { OperatorRegistry } from './operator-registry.js';
-import { Loads, lineRange, placeGroup } from './place-group.js';
+import { Loads, newRanges, placeGroup } from './place-group.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import {
   checkBootstrap,
@@ -276,25 +276,27 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
       return refuse('NO_LEADER', 'the placement driver is not initialized yet: try again shortly');
     const loads = new Loads(view.nodes(), view.groups());
     const able = loads.list(head.defaultReplicas).length;
-    const refusal = checkRegisterLines(asked) ?? this.#checkCapacity(asked, recoveryEpoch, able);
+    const invalid = checkRegisterLines(asked);
+    if (invalid !== undefined) return invalid;
+    const ids = (asked.lines ?? []).map(({ line }) => line ?? '');
+    const ranges = newRanges(view, ids, asked.linesPerGroup ?? 0);
+    const created = ranges.length;
+    const refusal = this.#checkCapacity(asked, recoveryEpoch, able, created);
     if (refusal !== undefined) return refusal;
 
     const revision = this.#state.nextRevision;
     const made = { ackQuorum: head.defaultAckQuorum, revision, createdAtMs: timeMs };
     const first = nextGroupId(head.nextGroup, recoveryEpoch);
-    let nextGroup = first;
+    for (const [at, range] of ranges.entries())
+      this.#state.putGroup(
+        withFirstIntent(placeGroup(first + at, range, head.defaultReplicas, loads, made), head),
+      );
     let changed = false;
-    for (const { line, name, stations } of linesOf(asked)) {
-      if (view.groupForLine(line) === undefined) {
-        const group = placeGroup(nextGroup, lineRange(line), head.defaultReplicas, loads, made);
-        this.#state.putGroup(withFirstIntent(group, head));
-        nextGroup += 1;
-      }
+    for (const { line, name, stations } of linesOf(asked))
       changed = this.#state.enterLine(line, name, stations) || changed;
-    }
-    const created = nextGroup - first;
+    const nextGroup = first + created;
     if (changed || created > 0) this.#state.setHead({ ...head, revision, nextGroup });
-    const lines = linesOf(asked).map(({ line }) => this.#line(line));
+    const lines = ids.map((line) => this.#line(line));
     return { kind: 'registered', response: { lines, revision: this.revision, created } };
   }
 
@@ -364,35 +366,35 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
   /**
    * Checks the limits that depend on the current state.
    * @param able the number of nodes that can take a new group
+   * @param created the number of groups that the registration would create
    */
   #checkCapacity(
     asked: pb.RegisterLinesRequest.$Properties,
     recoveryEpoch: number,
     able: number,
+    created: number,
   ): PlacementRefusal | undefined {
-    const fresh = new Set<string>();
     const stationsOf = new Map<string, Set<string>>();
     for (const { line, stations } of linesOf(asked)) {
-      if (this.view.groupForLine(line) === undefined) fresh.add(line);
       const all = stationsOf.get(line) ?? new Set(this.#state.catalogue.line(line)?.stations);
       for (const station of stations) all.add(station.code);
       if (all.size > STATIONS_PER_LINE_MAX)
         return refuse('INVALID_REQUEST', `line ${line} would have over ${STATIONS_PER_LINE_MAX} stations`);
       stationsOf.set(line, all);
     }
-    if (fresh.size > 0 && recoveryEpoch > this.#state.head.reconciledEpoch)
+    if (created > 0 && recoveryEpoch > this.#state.head.reconciledEpoch)
       return refuse('RECOVERY_PENDING', NOT_ALL_REPORTED);
     const { defaultAckQuorum } = this.#state.head;
-    if (fresh.size > 0 && able < defaultAckQuorum)
+    if (created > 0 && able < defaultAckQuorum)
       return refuse(
         'NOT_ENOUGH_NODES',
         `the ack quorum is ${defaultAckQuorum}, and only ${able} of the nodes can take a new line: add ${defaultAckQuorum - able} first`,
       );
     const room = Math.max(0, GROUPS_MAX - this.view.size);
-    if (fresh.size > room)
+    if (created > room)
       return refuse(
         'INVALID_REQUEST',
-        `each new line has a group of its own, and a cluster has at most ${GROUPS_MAX}: there is room for ${room} of the ${fresh.size} new lines, and none was registered`,
+        `a cluster has at most ${GROUPS_MAX} groups: there is room for ${room} of the ${created} new groups, and no line was registered`,
       );
     return undefined;
   }

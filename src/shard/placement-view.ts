@@ -7,10 +7,11 @@
 import { fail } from '../env/invariant.js';
 import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
-import { lineKey, prefixEnd } from '../proto/keys.js';
+import { lineKey } from '../proto/keys.js';
 import { type LeaderZones, leaderZonesFromWire, leaderZonesToWire } from '../proto/leader-zones.js';
+import { lineRange } from '../proto/line-ranges.js';
 import { type SalesMode, salesFromWire, salesToWire } from '../proto/placement-names.js';
-import { RangeMap } from '../proto/range-map.js';
+import { type KeyRange, RangeMap } from '../proto/range-map.js';
 import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
 import { FIRST_LEVEL, levelFromWire, levelToWire } from '../proto/versions.js';
 import type { GroupId, ReplicaId } from '../raft/ids.js';
@@ -117,8 +118,12 @@ export class PlacementView {
 
   /** Every group that holds keys of the line, in key order: more than one once a line has been split. */
   groupsForLine(line: string): PlacedGroup[] {
-    const start = lineKey(line);
-    return this.#ranges.within({ start, end: prefixEnd(start) }).map((id) => this.#known(id));
+    return this.#ranges.within(lineRange(line)).map((id) => this.#known(id));
+  }
+
+  /** Whether no group has any key of the range. */
+  isFree(range: KeyRange): boolean {
+    return this.#ranges.overlapping(range) === undefined;
   }
 
   /**

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { pb } from '../proto/index.js';
+import { lineRange } from '../proto/line-ranges.js';
 import { FIRST_LINE_GROUP } from './descriptor.js';
-import { lineRange } from './place-group.js';
 import type { PlacementMachine } from './placement-machine.js';
 import { apply, bootstrapped, ENVELOPE, line } from './testing/machine.js';
 

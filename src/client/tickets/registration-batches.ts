@@ -4,6 +4,7 @@
  */
 
 import type { pb } from '../../proto/index.js';
+import { compareLines } from '../../proto/line-ranges.js';
 import { stationToWire } from '../../proto/stations.js';
 import type { LineRegistration } from '../types/ticket-types.js';
 
@@ -18,14 +19,20 @@ const COORDINATES_BYTES = 20;
 
 type Entry = pb.LineCatalogueEntry.$Properties & { readonly stations: pb.Station.$Properties[] };
 
-export function* registrationBatches(lines: readonly LineRegistration[]): Generator<readonly Entry[]> {
+/** Lines that are to share a group first appear in the same message, because a group's range is fixed when it is created. */
+export function* registrationBatches(
+  given: readonly LineRegistration[],
+  linesPerGroup = 1,
+): Generator<readonly Entry[]> {
+  const lines = linesPerGroup > 1 ? given.toSorted((a, b) => compareLines(a.line, b.line)) : given;
   /** The stations whose alternative names have already been sent. */
   const sentStations = new Set<string>();
   let batch: Entry[] = [];
   let bytes = 0;
-  for (const { line, name, stations } of lines) {
+  for (const [at, { line, name, stations }] of lines.entries()) {
     let entry: Entry = { line, name, stations: [] };
-    if (batch.length === LINES_MAX) {
+    const leftInGroup = linesPerGroup - (at % linesPerGroup);
+    if (batch.length + leftInGroup > LINES_MAX) {
       yield batch;
       [batch, bytes] = [[], 0];
     }
@@ -39,7 +46,8 @@ export function* registrationBatches(lines: readonly LineRegistration[]): Genera
       const names = [sent.also, sent.city, sent.cityNames, sent.spellings].flatMap((each) => each ?? []);
       const size = sizeOf(code, station.name, ...names) + (sent.coordinates ? COORDINATES_BYTES : 0);
       if (bytes + size > BYTES_MAX && entry.stations.length > 0) {
-        yield batch;
+        const neighbours = lines.slice(at + 1, at + leftInGroup);
+        yield [...batch, ...neighbours.map((each) => ({ line: each.line, name: each.name, stations: [] }))];
         entry = { line, name, stations: [] };
         [batch, bytes] = [[entry], sizeOf(line, name)];
       }

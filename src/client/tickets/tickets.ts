@@ -3,6 +3,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
+import { LINES_PER_GROUP_MAX } from '../../proto/placement-limits.js';
 import { PLACEMENT, TICKETS } from '../../proto/services.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import type { TicketsApi } from '../api.js';
@@ -243,12 +244,27 @@ export class Tickets implements TicketsApi {
     return sampleJourneys(this, this.context.env.clock.wallMs(), options);
   }
 
-  async registerLines(lines: readonly LineRegistration[], options: CallOptions = {}): Promise<Registration> {
+  async registerLines(
+    lines: readonly LineRegistration[],
+    { linesPerGroup = 1, ...options }: CallOptions & { readonly linesPerGroup?: number } = {},
+  ): Promise<Registration> {
+    if (!Number.isInteger(linesPerGroup) || linesPerGroup < 1 || linesPerGroup > LINES_PER_GROUP_MAX)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `linesPerGroup is ${linesPerGroup}: use a whole number from 1 to ${LINES_PER_GROUP_MAX}`,
+      );
     const deadline = this.context.commandDeadline({ timeoutMs: REGISTRATION_TIMEOUT_MS, ...options });
+    // An older node would ignore the field, and create a group for each line.
+    if (linesPerGroup > 1)
+      await this.placement.requireLevel(
+        LEVEL_OF.sharedGroups,
+        'the lines would have shared groups',
+        deadline,
+      );
     const registered = new Map<string, Line>();
     let created = 0;
-    for (const batch of registrationBatches(lines)) {
-      const request = { lines: [...batch] };
+    for (const batch of registrationBatches(lines, linesPerGroup)) {
+      const request = { lines: [...batch], ...(linesPerGroup > 1 && { linesPerGroup }) };
       const response = await this.placement.write(PLACEMENT.registerLines, request, deadline);
       for (const line of response.lines.map(lineFrom)) registered.set(line.line, line);
       created += response.created;

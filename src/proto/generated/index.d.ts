@@ -7750,6 +7750,9 @@ export namespace railkv {
             /** RegisterLinesRequest lines. */
             lines: railkv.v1.LineCatalogueEntry[];
 
+            /** RegisterLinesRequest linesPerGroup. */
+            linesPerGroup: number;
+
             /**
              * Creates a new RegisterLinesRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -7784,6 +7787,9 @@ export namespace railkv {
 
                 /** RegisterLinesRequest lines */
                 lines?: (railkv.v1.LineCatalogueEntry.$Properties[]|null);
+
+                /** RegisterLinesRequest linesPerGroup */
+                linesPerGroup?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1,6 +1,6 @@
 /**
  * Checks a timetable against the cluster's limits on railway lines before any line is registered. Registration cannot be undone,
- * because each line gets a Raft group and groups are never merged. The limits on a single run are checked while the feed is read.
+ * because lines are never removed and Raft groups are never merged. The limits on a single run are checked while the feed is read.
  */
 import type { Line, RailkvClient } from '../../client/index.js';
 import { GROUPS_MAX, STATIONS_PER_LINE_MAX } from '../../proto/placement-limits.js';
@@ -10,7 +10,7 @@ import { publishedId } from '../stations.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { TRAIN_LINES_MAX, TrainLines } from '../train-lines.js';
 
-/** An import creates more lines than this only if --line-by is given. */
+/** An import creates more groups than this only if --line-by is given. */
 export const UNCONFIRMED_LINES_MAX = 1_000;
 /** The Raft groups that hold no railway line: group 0 (cluster metadata) and the first group of key-value data. */
 const SYSTEM_GROUPS = 2;
@@ -30,6 +30,8 @@ export interface ExceededLimit {
 export interface LimitOptions {
   /** The value of --line-by, if the user gave one. */
   readonly lineBy?: string | undefined;
+  /** The value of --lines-per-group, if the user gave one. */
+  readonly linesPerGroup?: number | undefined;
   readonly railway?: string | undefined;
 }
 
@@ -62,12 +64,14 @@ export async function exceededInCluster(
  */
 export function exceededLimits(
   plan: TimetablePlan,
-  { lineBy, railway }: LimitOptions,
+  { lineBy, linesPerGroup = 1, railway }: LimitOptions,
   known: readonly Line[] = [],
   earlier: ReadonlyMap<string, number> = new Map(),
 ): ExceededLimit[] {
   const knownIds = new Set(known.map(({ line }) => line));
   const added = plan.lines.filter(({ line }) => !knownIds.has(line)).length;
+  // This is an estimate, because a new line may join an existing group, and an existing range may separate two new lines.
+  const groups = Math.ceil(added / linesPerGroup);
   const crowded = plan.lines
     .map(({ line, stations }) => ({ line, stations: stations.length + (earlier.get(line) ?? 0) }))
     .filter(({ stations }) => stations > STATIONS_PER_LINE_MAX);
@@ -85,17 +89,17 @@ export function exceededLimits(
       message: `line ${first.line} would have ${first.stations} stations, and a line has at most ${STATIONS_PER_LINE_MAX}${others.length === 0 ? '' : ` (${others.length} more lines have too many)`}`,
       next: regroup(),
     });
-  if (SYSTEM_GROUPS + known.length + added > GROUPS_MAX)
+  if (SYSTEM_GROUPS + new Set(known.map(({ group }) => group)).size + groups > GROUPS_MAX)
     exceeded.push({
       limit: 'GROUPS',
-      message: `each of the ${added} new lines needs a Raft group, and a cluster has at most ${GROUPS_MAX}`,
+      message: `the ${added} new lines need ${groups} Raft groups, and a cluster has at most ${GROUPS_MAX}`,
       next: regroup(),
     });
-  else if (lineBy === undefined && added > UNCONFIRMED_LINES_MAX)
+  else if (lineBy === undefined && groups > UNCONFIRMED_LINES_MAX)
     exceeded.push({
       limit: 'NEW_LINES',
-      message: `the feed has ${added} routes that would each become a line with a Raft group of its own, and groups cannot be merged later. An import creates more than ${UNCONFIRMED_LINES_MAX} lines only if --line-by is given`,
-      next: `${regroup()}; or pass --line-by route to create all ${added} groups`,
+      message: `the feed has ${added} routes that would each become a line, in ${groups} Raft groups, and groups cannot be merged later. An import creates more than ${UNCONFIRMED_LINES_MAX} groups only if --line-by is given`,
+      next: `${regroup()}; or pass --line-by route to create all ${groups} groups`,
     });
   return exceeded;
 }

@@ -23,6 +23,7 @@ export async function publishPlan(
     ...env,
     saleOf: values.saleOf,
     isDryRun: values.isDryRun,
+    linesPerGroup: values.linesPerGroup,
     match: async (retry) => {
       const feed = await matchFeed(env.client.tickets, plan, values, retry);
       refuseIfExceeded(await retry(() => exceededInCluster(env.client, feed.timetable, values)));

@@ -18,6 +18,7 @@ import {
 import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { addDays } from '../../proto/dates.js';
+import { compareLines } from '../../proto/line-ranges.js';
 import { matchesTrain } from '../../proto/train-names.js';
 import { dateIn } from '../../text/time-zones.js';
 import { groupBy } from '../group-by.js';
@@ -50,6 +51,8 @@ export interface PublishOptions {
   readonly saleOf?: ((plan: RunPlan) => SaleTimes) | undefined;
   /** Compares only. The runs that would be published are counted as published. */
   readonly isDryRun?: boolean | undefined;
+  /** How many new lines share a Raft group. The default is 1. */
+  readonly linesPerGroup?: number | undefined;
   readonly nowMs: () => number;
   readonly wait: (ms: number) => Promise<void>;
   readonly onProgress: (done: number, note: string) => void;
@@ -120,12 +123,16 @@ class Publication {
   }
 
   async #registerLines(planned: readonly LineRegistration[]): Promise<void> {
-    const { client } = this.#options;
+    const { client, linesPerGroup = 1 } = this.#options;
     const lines = planned.map(({ line, name, stations }) => ({ line, name, stations }));
-    for (let at = 0; at < lines.length; at += LINES_PER_BATCH) {
-      const batch = lines.slice(at, at + LINES_PER_BATCH);
+    if (linesPerGroup > 1) lines.sort((a, b) => compareLines(a.line, b.line));
+    const size = LINES_PER_BATCH - (LINES_PER_BATCH % linesPerGroup);
+    for (let at = 0; at < lines.length; at += size) {
+      const batch = lines.slice(at, at + size);
       this.#options.onProgress(0, `registering lines ${at + 1} to ${at + batch.length}`);
-      const { created } = await this.#withRetries(() => client.tickets.registerLines(batch));
+      const { created } = await this.#withRetries(() =>
+        client.tickets.registerLines(batch, { linesPerGroup }),
+      );
       this.#tally.lines += batch.length;
       this.#tally.created += created;
     }

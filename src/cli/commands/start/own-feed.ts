@@ -21,7 +21,7 @@ import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import { startProgress } from '../../output/progress.js';
 import type { Terminal } from '../../terminal.js';
 import { describeFares } from '../timetable/fares-report.js';
-import { type FeedValues, sourceOptions } from '../timetable/feed-options.js';
+import { type FeedValues, linesPerGroupOf, sourceOptions } from '../timetable/feed-options.js';
 import { renderTally, unpublishedAdvice } from '../timetable/import-report.js';
 import { nothingToPublish, renderOutline } from '../timetable/outline.js';
 import { publishWithProgress } from '../timetable/publish-with-progress.js';
@@ -95,7 +95,7 @@ export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
       const progress = startProgress(terminal, 'runs', current.runCount);
       const tally = await publishWithProgress(
         current,
-        { lineBy, isWhole: true },
+        { lineBy, linesPerGroup: linesPerGroupOf(values), isWhole: true },
         { client, terminal, progress },
       );
       const { aside, next = '' } = unpublishedAdvice(tally);
@@ -120,6 +120,7 @@ function windowOf(
     shiftDays: (Date.parse(date) - Date.parse(feedDate)) / DAY_MS,
     layout: resolve(values.layout ?? defaultLayout),
     lineBy,
+    linesPerGroup: linesPerGroupOf(values),
     numberBy,
     modes,
     encoding,
@@ -135,17 +136,18 @@ async function readPlan({
   terminal,
 }: OwnFeedOptions): Promise<{ plan: TimetablePlan; source: SourceOptions }> {
   const source = { ...sourceOptions(path, values, terminal.now()), layout: values.layout ?? defaultLayout };
+  const linesPerGroup = linesPerGroupOf(values);
   let { lineBy } = values;
   let plan = await readSource(source);
   if (plan.runCount === 0) {
     const { next = '' } = nothingToPublish(plan);
     throw new UsageError(`nothing to publish: ${renderOutline(plan).trimEnd()}`, next);
   }
-  if (lineBy === undefined && exceededLimits(plan, {}).length > 0) {
+  if (lineBy === undefined && exceededLimits(plan, { linesPerGroup }).length > 0) {
     ({ lineBy } = suggestTrainLines(plan));
     plan = await readSource({ ...source, lineBy });
   }
-  refuseIfExceeded(exceededLimits(plan, { lineBy }));
+  refuseIfExceeded(exceededLimits(plan, { lineBy, linesPerGroup }));
   const last = plan.dates.findLast(({ runs }) => runs > 0)?.date ?? '';
   if (last < dateIn(plan.timezone, terminal.now()))
     throw new UsageError(

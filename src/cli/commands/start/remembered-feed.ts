@@ -25,6 +25,7 @@ const schema = z
     fareMedium: z.string(),
     layout: path,
     lineBy: z.string(),
+    linesPerGroup: z.string(),
     numberBy: z.string(),
     mode: z.array(z.enum([...MODES, 'all'])).readonly(),
     encoding: z.string(),

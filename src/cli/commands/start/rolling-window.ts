@@ -34,6 +34,7 @@ const feedSchema = z.object({
   shiftDays: z.number().int(),
   layout: z.string().optional(),
   lineBy: z.string().optional(),
+  linesPerGroup: z.number().int().min(1).optional(),
   numberBy: z.string().optional(),
   modes: z.array(z.enum(MODES)).readonly().optional(),
   encoding: z.string().optional(),
@@ -127,7 +128,7 @@ export class RollingWindow {
     const { feed } = stored;
     const common = { client, settleMs, clock: { nowMs: () => terminal.now(), wait } };
     if (feed !== 'sample') {
-      const values = { isWhole: true, lineBy: feed.lineBy };
+      const values = { isWhole: true, lineBy: feed.lineBy, linesPerGroup: feed.linesPerGroup };
       return new TimetableFollower({ ...common, values, source: (nowMs) => feedSource(feed, nowMs) });
     }
     if (sample === undefined) return undefined;

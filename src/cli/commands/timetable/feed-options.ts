@@ -1,6 +1,7 @@
 /** The options that say how to read a GTFS feed, which `timetable import` and `start --feed` share. */
 
 import { Option } from 'commander';
+import { LINES_PER_GROUP_MAX } from '../../../proto/placement-limits.js';
 import type { SourceOptions } from '../../../timetable/publish/source.js';
 import { DAYS_MAX } from '../../../timetable/read-timetable.js';
 import { MODES, type Mode } from '../../../timetable/transport-mode.js';
@@ -11,6 +12,7 @@ export interface FeedValues {
   readonly days: string;
   readonly as?: string | undefined;
   readonly lineBy?: string | undefined;
+  readonly linesPerGroup?: string | undefined;
   readonly numberBy?: string | undefined;
   readonly mode?: readonly (Mode | 'all')[] | undefined;
   readonly layout?: string | undefined;
@@ -26,6 +28,10 @@ export const feedOptions = (): Option[] => [
   new Option(
     '--line-by <column>',
     'how to group trains into lines: by route, agency, a column of routes.txt, or train:N for N lines by train number (default: route)',
+  ),
+  new Option(
+    '--lines-per-group <n>',
+    `how many new lines share a Raft group, up to ${LINES_PER_GROUP_MAX}: 10 makes sales over hundreds of lines faster (default: 1)`,
   ),
   new Option(
     '--number-by <column>',
@@ -49,3 +55,9 @@ export function sourceOptions(path: string, values: FeedValues, nowMs: number): 
   const days = parseCount(values.days, '--days', 1, DAYS_MAX);
   return { path, from, days, as, lineBy, numberBy, modes, layout, encoding, nowMs };
 }
+
+/** @throws UsageError if --lines-per-group is invalid */
+export const linesPerGroupOf = ({ linesPerGroup }: Pick<FeedValues, 'linesPerGroup'>): number | undefined =>
+  linesPerGroup === undefined
+    ? undefined
+    : parseCount(linesPerGroup, '--lines-per-group', 1, LINES_PER_GROUP_MAX);

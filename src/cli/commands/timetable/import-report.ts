@@ -56,7 +56,7 @@ export function renderCounts(tally: Tally): string {
   const seconds = tally.elapsedMs / 1_000;
   const rate = seconds > 0 && tally.published > 0 ? `, ${Math.round(tally.published / seconds)} runs/s` : '';
   return [
-    `${plural(tally.lines, 'line')} (${tally.created} new)\n`,
+    `${plural(tally.lines, 'line')} (${plural(tally.created, 'new group')})\n`,
     `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there, ${refusedRuns(tally)} refused`,
     ` in ${formatElapsed(tally.elapsedMs)}${rate}\n`,
     renderRefusals(tally),

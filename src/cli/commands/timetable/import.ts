@@ -62,7 +62,8 @@ even if their ids, numbers or names change. A train that may or may not be a pub
 Published runs that differ from the feed or are missing from it are listed, and are changed only with --amend.
 GTFS has no seat data, so seats come from a layout file. The default is the one that railkv start --feed saved for this
 cluster, or else examples/layouts/china-high-speed.yaml, which also documents the format.
-Each line is a Raft group. If the feed has a route for each train, group the trains with --line-by train:N.
+Each new line gets a Raft group, unless --lines-per-group lets several share one. Groups cannot be merged later.
+If the feed has a route for each train, group the trains with --line-by train:N.
 The import does not store fares. To charge the feed's own fares, pass the feed to railkv services --fares.`;
 
 export function addImport(timetable: Command, cli: Cli): void {

@@ -8,10 +8,12 @@ import { DAYS_MAX } from '../../../timetable/read-timetable.js';
 import { gtfsTime } from '../../../timetable/service-day.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';
 import { parseCount } from '../../options.js';
+import { linesPerGroupOf } from './feed-options.js';
 
 export interface PublishFlags {
   readonly line?: readonly string[];
   readonly lineBy?: string | undefined;
+  readonly linesPerGroup?: string | undefined;
   readonly railway?: string;
   readonly renamed?: true;
   readonly supplement?: true;
@@ -40,14 +42,21 @@ export function publishOptions(command: Command): Command {
     .option('--closes-before <duration>', 'close the sale this long before the departure, such as 5m');
 }
 
-/** @throws UsageError if --railway is invalid */
-export function publishValues({ railway, lineBy, renamed, supplement }: PublishFlags): PublishValues {
+/** @throws UsageError if --railway or --lines-per-group is invalid */
+export function publishValues(flags: PublishFlags): PublishValues {
+  const { railway, lineBy, renamed, supplement } = flags;
   if (railway !== undefined && !/^[\p{L}\p{N}_-]{1,16}$/u.test(railway))
     throw new UsageError(
       `'${railway}' is not a valid railway key`,
       'use 1 to 16 letters and digits, such as --railway harbour',
     );
-  return { railway, lineBy, isRenamed: renamed === true, isWhole: supplement !== true };
+  return {
+    railway,
+    lineBy,
+    linesPerGroup: linesPerGroupOf(flags),
+    isRenamed: renamed === true,
+    isWhole: supplement !== true,
+  };
 }
 
 export const hasOpeningTime = ({ opensAt, opensTable }: PublishFlags): boolean =>
