@@ -70,6 +70,12 @@ export const BUSY = refusal(
   'SERVER_BUSY',
   'the gateway has too many requests in progress: try again in a second',
 );
+export const SEARCH_SHED = refusal(
+  'busy',
+  503,
+  'SERVER_BUSY',
+  'the gateway receives more searches than it can answer: try again in a second',
+);
 
 export const HEADERS_TOO_LARGE = refusal(
   'headers',

@@ -11,6 +11,7 @@ import { type Clock, silentLogger } from '../../env/env.js';
 import { assetsApp } from '../http/assets.js';
 import { REPLAY_MS } from '../http/replay-cache.js';
 import { NO_CLUSTER } from '../http/request-guard.js';
+import { WAIT_MS_MAX } from '../http/search-queue.js';
 import { readAssets } from './asset-files.js';
 import { type ListenerLimits, WebListener } from './web-listener.js';
 import { WebMetrics } from './web-metrics.js';
@@ -25,7 +26,12 @@ interface Reply {
 }
 
 async function serve(
-  options: { publicUrl?: string; limits?: Partial<ListenerLimits>; trustedProxies?: string[] } = {},
+  options: {
+    publicUrl?: string;
+    limits?: Partial<ListenerLimits>;
+    trustedProxies?: string[];
+    soon?: Clock['soon'];
+  } = {},
 ) {
   const state = { nowMs: 0, calls: 0, isBlocked: false, waiting: [] as (() => void)[] };
   const clock: Clock = {
@@ -35,13 +41,14 @@ async function serve(
       const timer = setTimeout(callback, ms);
       return { cancel: () => clearTimeout(timer) };
     },
-    soon: setImmediate,
+    soon: options.soon ?? setImmediate,
   };
   const counted = (headers: Record<string, string>) => () =>
     new Response(Buffer.from(String(++state.calls)), { headers: { ...headers } });
   const PUBLIC = { 'cache-control': 'public, max-age=1' };
   const api = new Hono()
     .get('/v1/public', counted(PUBLIC))
+    .get('/v1/offers', counted(PUBLIC))
     .get('/v1/private', counted({}))
     .get('/v1/varies', counted({ ...PUBLIC, vary: 'accept-language' }))
     .get('/v1/cookie', counted({ ...PUBLIC, 'set-cookie': 'a=b' }))
@@ -50,7 +57,7 @@ async function serve(
     .get('/', (context) => context.text(`home ${context.req.query('q')}`))
     .get('/orders/:id', (context) => context.text(context.req.path))
     .get('/redirect', (context) => context.redirect(`/${'x'.repeat(Number(context.req.query('bytes')))}`))
-    .get('/slow', async (context) => {
+    .on('GET', ['/slow', '/en/trains'], async (context) => {
       await new Promise<void>((resolve) => state.waiting.push(resolve));
       return context.text('done');
     })
@@ -257,6 +264,44 @@ it('serves assets and uPlot with a tag, compressed if the browser accepts it', a
   expect((await send(path, { 'if-none-match': plain.headers.etag ?? '' })).status).toBe(304);
   for (const name of ['missing.js', '..%2Fgateway.js', '../gateway.js'])
     expect((await send(`/assets/${name}`)).status).toBe(404);
+});
+
+describe('a search', () => {
+  it('is overtaken by other requests, and gets 503 with Retry-After once it has waited too long', async () => {
+    const due: (() => void)[] = [];
+    const { send, text, state, metrics } = await serve({ soon: (callback) => void due.push(callback) });
+    const searchAfter = async (waitMs: number): Promise<Reply> => {
+      const reply = send('/v1/offers?from=A');
+      await until(() => due.length > 0);
+      expect(await text('/v1/echo', {}, 'order')).toBe('200 order');
+      state.nowMs += waitMs;
+      due.pop()?.();
+      return await reply;
+    };
+    const secure = { 'x-content-type-options': 'nosniff' };
+    const shed = {
+      status: 503,
+      headers: { ...secure, 'retry-after': '1' },
+      body: Buffer.from('SERVER_BUSY'),
+    };
+    expect([await searchAfter(WAIT_MS_MAX + 1), await searchAfter(WAIT_MS_MAX + 1)]).toMatchObject([
+      shed,
+      shed,
+    ]);
+    expect(state.calls).toBe(0);
+    expect(await searchAfter(WAIT_MS_MAX)).toMatchObject({ status: 200, headers: secure });
+    expect(await metrics()).toContain('railkv_web_refusals_total{cause="busy"} 2');
+  });
+
+  it('leaves a quarter of the requests in progress to other requests', async () => {
+    const { send, text, state } = await serve({ limits: { requestsInProgress: 4 } });
+    const slow = [1, 2, 3].map(() => text('/en/trains'));
+    await until(() => state.waiting.length === 3);
+    expect((await send('/v1/offers')).status).toBe(503);
+    expect(await text('/v1/echo', {}, 'order')).toBe('200 order');
+    for (const finish of state.waiting) finish();
+    expect(await Promise.all(slow)).toEqual(Array(3).fill('200 done'));
+  });
 });
 
 describe('a connection', () => {

@@ -2,7 +2,13 @@
  * One HTTP or HTTPS listener of the gateway. It enforces the limits on connections and requests, sets the security headers, removes
  * the path prefix, and passes each request to the hono application that owns its path.
  */
-import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http';
+import {
+  createServer,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
 import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
@@ -21,8 +27,11 @@ import {
   isSafeMethod,
   type Refusal,
   RequestGuard,
+  SEARCH_SHED,
 } from '../http/request-guard.js';
+import { isSearch, SearchQueue } from '../http/search-queue.js';
 import { securityHeaders } from '../http/security-headers.js';
+import { RecordedResponse } from './recorded-response.js';
 
 export interface ListenerLimits {
   /** The maximum number of open connections. Any further connection is closed as soon as it is accepted. */
@@ -57,7 +66,7 @@ export interface Mount {
   readonly forPrograms?: true;
   /** Returns the refusal that every request gets while the application cannot work. */
   readonly blocker?: () => Refusal | undefined;
-  /** Renders a refusal in the application's own format. The default is plain text. */
+  /** Renders a refusal in the application's own format. It is called once for each kind of refusal. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
 }
 
@@ -80,19 +89,22 @@ const ADAPTER = { autoCleanupIncoming: false } as const;
 /** The listener logs at most one warning in this time, because any visitor can cause one. */
 const WARNING_INTERVAL_MS = 60_000;
 const TEXT = 'text/plain; charset=utf-8';
+/** No search starts once this share of `requestsInProgress` is in use, so that searches that wait for the cluster leave room for orders. */
+const SEARCH_SHARE = 0.75;
 
-interface Mounted extends Mount {
-  readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+
+interface RenderedRefusal {
+  readonly status: number;
+  readonly headers: OutgoingHttpHeaders;
+  readonly body: Uint8Array;
 }
 
-/** A response that keeps the body passed to `end`, so that the replay cache can store it. */
-class RecordedResponse<Request extends IncomingMessage = IncomingMessage> extends ServerResponse<Request> {
-  body: unknown;
-
-  override end(...parts: unknown[]): this {
-    [this.body] = parts;
-    return Reflect.apply(super.end, this, parts);
-  }
+interface Mounted extends Mount {
+  readonly handle: Handler;
+  readonly handleSearch: Handler;
+  /** Refusals are rendered once, because they must cost much less than the requests that they replace. */
+  readonly refusals: WeakMap<Refusal, Promise<RenderedRefusal>>;
 }
 
 export class WebListener {
@@ -100,6 +112,7 @@ export class WebListener {
   readonly basePath: string;
   readonly #guard: RequestGuard;
   readonly #replays: ReplayCache;
+  readonly #searches: SearchQueue;
   readonly #headers: ReturnType<typeof securityHeaders>;
   #mounts: readonly Mounted[] = [];
   #inProgress = 0;
@@ -154,6 +167,7 @@ export class WebListener {
     this.basePath = new URL(publicUrl).pathname.replace(/\/$/, '');
     this.#guard = new RequestGuard({ publicUrl, loopback, trustedProxies, ...limits }, clock);
     this.#replays = new ReplayCache(clock);
+    this.#searches = new SearchQueue(clock);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
     server.on('drop', () => events.refused('connections'));
@@ -170,7 +184,10 @@ export class WebListener {
         this.#warn({ app: mount.name, bytes }, 'response replaced: its headers are too large');
         return mount.refusal?.(HEADERS_TOO_LARGE) ?? new Response(`${error.message}\n`, { status });
       });
-      return { ...mount, handle: getRequestListener(fetch, ADAPTER) };
+      const handle = getRequestListener(fetch, ADAPTER);
+      // The API's searches skip the header limit, because they set no cookie or location, and the check needs a costly `Headers` object.
+      const handleSearch = mount.forPrograms ? getRequestListener(mount.app.fetch, ADAPTER) : handle;
+      return { ...mount, handle, handleSearch, refusals: new WeakMap() };
     });
   }
 
@@ -186,7 +203,7 @@ export class WebListener {
     const untilMs = this.clock.monotonicMs() + graceMs;
     // The loop waits at least once, so that responses that have just ended are written to their sockets.
     do await new Promise<void>((resolve) => this.clock.after(20, resolve));
-    while (this.#inProgress > 0 && this.clock.monotonicMs() < untilMs);
+    while (this.#inProgress + this.#searches.length > 0 && this.clock.monotonicMs() < untilMs);
     this.server.closeAllConnections();
   }
 
@@ -205,7 +222,7 @@ export class WebListener {
       this.events.replayed(mount.name, replay.route);
       return;
     }
-    for (const [name, value] of this.#headers) response.setHeader(name, value);
+    response.defaults = this.#headers;
     if (this.#isClosing) response.setHeader('connection', 'close');
     if (refusal !== undefined) this.#refuse(request, response, refusal, mount);
     else if (url === undefined || mount === undefined) {
@@ -233,19 +250,25 @@ export class WebListener {
       if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, mount);
       Object.assign(request, { rawBody });
     }
-    if (this.#inProgress >= this.settings.limits.requestsInProgress)
-      return this.#refuse(request, response, BUSY, mount);
     const startedMs = this.clock.monotonicMs();
+    const givesWay = isSafeMethod(method) && isSearch(url);
+    if (givesWay) {
+      const isAdmitted = await new Promise<boolean>((decide) => this.#searches.add(decide));
+      if (request.socket.destroyed) return;
+      if (!isAdmitted) return this.#refuse(request, response, SEARCH_SHED, mount);
+    }
+    if (this.#inProgress >= this.settings.limits.requestsInProgress * (givesWay ? SEARCH_SHARE : 1))
+      return this.#refuse(request, response, BUSY, mount);
     this.#inProgress += 1;
     try {
-      await mount.handle(request, response);
+      await (givesWay ? mount.handleSearch : mount.handle)(request, response);
     } finally {
       this.#inProgress -= 1;
     }
     const route = routeOf(mount, method, url);
-    const { statusCode: status, body } = response;
+    const { statusCode: status, headers, body } = response;
     this.events.responded(mount.name, route, status, this.clock.monotonicMs() - startedMs);
-    if (isReplayable) this.#replays.offer(url, route, { status, headers: response.getHeaders(), body });
+    if (isReplayable) this.#replays.offer(url, route, { status, headers, body });
   }
 
   #warn(fields: Record<string, unknown>, message: string): void {
@@ -259,23 +282,37 @@ export class WebListener {
     request: IncomingMessage,
     response: ServerResponse,
     refusal: Refusal,
-    mount: Mount | undefined,
+    mount: Mounted | undefined,
   ): void {
-    const { cause, status, error } = refusal;
+    const { cause } = refusal;
     this.events.refused(cause);
     if (cause === 'host')
       this.#warn(
         { host: request.headers.host?.slice(0, 255), publicUrl: this.publicUrl },
         'request refused: unknown Host header',
       );
-    if (error.retryAfterMs > 0) response.setHeader('retry-after', Math.ceil(error.retryAfterMs / 1_000));
     // Closing the connection saves reading a body that is too large or of unknown length.
     const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
     if (Number(length) > BODY_BYTES_MAX || encoding !== undefined) response.setHeader('connection', 'close');
-    const render = mount?.refusal;
-    if (render !== undefined) void getRequestListener(() => render(refusal), ADAPTER)(request, response);
-    else response.writeHead(status, { 'content-type': TEXT }).end(`${error.message}\n`);
+    const rendered = mount?.refusals.get(refusal) ?? render(refusal, mount);
+    mount?.refusals.set(refusal, rendered);
+    rendered
+      .then(({ status, headers, body }) => response.writeHead(status, headers).end(body))
+      .catch(() => response.destroy());
   }
+}
+
+async function render(refusal: Refusal, mount: Mount | undefined): Promise<RenderedRefusal> {
+  const { status, error } = refusal;
+  const own = await mount?.refusal?.(refusal);
+  const body = own === undefined ? Buffer.from(`${error.message}\n`) : Buffer.from(await own.arrayBuffer());
+  const headers = {
+    'content-type': TEXT,
+    ...(error.retryAfterMs > 0 && { 'retry-after': String(Math.ceil(error.retryAfterMs / 1_000)) }),
+    ...Object.fromEntries(own?.headers ?? []),
+    'content-length': body.length,
+  };
+  return { status: own?.status ?? status, headers, body };
 }
 
 /**
