@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { pb } from '../../../proto/index.js';
 import { KEY_RANGES_ENTRY_FORMAT, LEDGER_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { MemoryDisk } from '../../memory/memory-disk.js';
@@ -86,6 +86,12 @@ describe.each([
     const range = { start: new Uint8Array(), end: new Uint8Array() };
     keys = new Keys(await newGroup(store, metaOf(2, 'jinghu', { range })), formatOf);
     await append(store, 2, entries(2, 100, 1), hard(1, 1, 100));
+  });
+
+  it('reads no hash bucket in a new group', async () => {
+    const view = vi.spyOn(keys.state, 'view');
+    expect(await keys.names()).toEqual([false]);
+    expect(view).not.toHaveBeenCalled();
   });
 
   it('has them in the order of their UTF-8, from, to and up to a limit', async () => {

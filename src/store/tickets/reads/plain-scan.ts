@@ -46,7 +46,7 @@ export async function kvScan(
   const asked = { from: plainRow(request.from ?? ''), to: request.to ? plainRow(request.to) : ROWS_END };
   const stretches = withServiceKeys ? [asked] : aroundServiceKeys(asked);
   const pages = [scanTree(keys, stretches, limit)];
-  if (!keys.isMigrated) {
+  if (!machine.canSplitKeys) {
     keys.flushBuckets();
     const buckets = keys.unmigratedBuckets();
     pages.push(await scanHashBuckets(view(buckets), buckets, stretches, limit));
