@@ -64,7 +64,7 @@ export interface SplitRows {
   readonly keys: CutDigests | undefined;
 }
 
-/** Changed rows are flushed after this many commands. Encoding them then takes a few milliseconds. */
+/** Runs with many changed rows are flushed after this many commands. Encoding them then takes a few milliseconds. */
 const FLUSH_COMMANDS = 1_000;
 
 /** Whether any key of the line lies in the range. A split may cut a line between two trains. */
@@ -106,6 +106,8 @@ export class TicketState {
   #ledgerDirty = false;
   readonly groupLines = new GroupLines();
   readonly #lines = new Map<BucketId, LineIndex>();
+  /** Whether all lines have their index. It stays true, because no index is evicted, and a line is added only after its index is loaded. */
+  #hasAllLines = false;
   readonly #touchedLines = new Set<LineIndex>();
   readonly #events: EventRows;
   readonly group: GroupId;
@@ -244,9 +246,11 @@ export class TicketState {
 
   /** The buckets that must be loaded before any read or entry: the group's own rows and the indexes of its lines. */
   missingResident(): BucketId[] {
+    if (this.#hasAllLines) return [];
     if (!this.#clockKnown) return [groupBucket(this.group)];
     const missing: BucketId[] = [];
     for (const { bucket } of this.groupLines.values()) if (!this.#lines.has(bucket)) missing.push(bucket);
+    this.#hasAllLines = missing.length === 0;
     return missing;
   }
 
@@ -455,23 +459,23 @@ export class TicketState {
   // --- rows ---
 
   /**
-   * Flushes the changed rows every `FLUSH_COMMANDS` commands, so that a checkpoint has little left to encode and does not block
+   * Flushes the busy runs every `FLUSH_COMMANDS` commands, so that a checkpoint has little left to encode and does not block
    * the node for seconds. A row that changes with every command is still encoded only once for many commands.
    */
   flushWhatIsDue(): void {
     this.runs.flushFilled();
     this.keys.flushTree(true);
-    if (this.#unflushed >= FLUSH_COMMANDS) this.#flushRunsAndBuckets();
-  }
-
-  #flushRunsAndBuckets(): void {
+    this.runs.flushExcess();
+    if (this.#unflushed < FLUSH_COMMANDS) return;
     this.#unflushed = 0;
-    this.runs.flush();
+    this.runs.flushBusy();
     this.keys.flushBuckets();
   }
 
   flush(): void {
-    this.#flushRunsAndBuckets();
+    this.#unflushed = 0;
+    this.runs.flush();
+    this.keys.flushBuckets();
     this.keys.flushTree();
     for (const line of this.#touchedLines)
       line.flush((row, value) => this.store.put(line.bucket, row, value));

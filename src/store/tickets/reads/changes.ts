@@ -143,6 +143,7 @@ function keysPage(state: TicketState, read: FeedRead): Page {
 
 /** The changed runs that the pass has not finished, in key order. */
 function changedRuns(state: TicketState, { start, end, after, pass }: FeedRead): RunRevision[] {
+  if (after > 0 && after >= state.revisions.last) return [];
   state.runs.updateLineIndexes();
   const next = pass?.next ?? '';
   return state.groupLines.names

@@ -262,6 +262,11 @@ export class RequestTable implements RequestLog {
 
   // --- rows ---
 
+  /** The rows and index pages that have changed since they were written. */
+  get dirtyRows(): number {
+    return this.#dirty.size + this.index.dirtyPages;
+  }
+
   /**
    * Writes the rows that have become full. A row without deadlines or tasks is dropped from memory immediately, so that its objects are
    * garbage-collected while they are still in the young generation.

@@ -168,6 +168,10 @@ export class RunIndex {
     this.#withRoom.add(page);
   }
 
+  get dirtyPages(): number {
+    return this.#dirty.size;
+  }
+
   /** Writes the changed pages. All changed rows must be written first. @returns the page list and digest for the index's stored header */
   flush(): IndexHead {
     for (const page of this.#dirty) {

@@ -82,6 +82,8 @@ export class LineIndex {
   readonly trains = new Map<string, Train>();
   readonly due = new Map<RowKey, DueRun>();
   readonly #revisions = new Map<RowKey, RunRevision>();
+  /** An upper bound of `#revisions`, so that a read of the change feed skips a quiet line. */
+  #lastRevision = FIRST_REVISION;
   readonly #dirtyRevisions = new Set<RowKey>();
   readonly #byNumber = new Map<string, Train[]>();
   readonly #byStation = new Map<string, Set<Train>>();
@@ -112,6 +114,7 @@ export class LineIndex {
       else if (key.startsWith('v')) {
         const { train, date, revision } = pb.RunRevisionRow.decode(value);
         index.#revisions.set(key, index.#runRevision(train, date, revision));
+        index.#lastRevision = Math.max(index.#lastRevision, revision);
       }
       yield value.length;
     }
@@ -248,8 +251,10 @@ export class LineIndex {
   /** @returns whether the revision is new */
   setRevision(train: string, date: string, revision: number): boolean {
     const key = runRevisionRow(train, date);
-    if (this.#revisions.get(key)?.revision === revision) return false;
-    this.#revisions.set(key, this.#runRevision(train, date, revision));
+    const known = this.#revisions.get(key);
+    if (known?.revision === revision) return false;
+    this.#revisions.set(key, known ? { ...known, revision } : this.#runRevision(train, date, revision));
+    this.#lastRevision = Math.max(this.#lastRevision, revision);
     this.#dirtyRevisions.add(key);
     return true;
   }
@@ -266,6 +271,7 @@ export class LineIndex {
 
   /** The published runs with a higher revision, in no particular order. */
   runsChangedAfter(after: number): RunRevision[] {
+    if (after >= this.#lastRevision) return [];
     if (after >= FIRST_REVISION)
       return [...this.#revisions.values()].filter(({ revision }) => revision > after);
     return [...this.trains.values()].flatMap(({ name, dates }) =>

@@ -21,12 +21,23 @@ export interface OpenRunsParts extends RunParts {
   noteRevision(run: Run): void;
 }
 
+/** The most runs of a group with unflushed changes. It bounds how long a flush or a checkpoint blocks the thread. */
+export const TOUCHED_RUNS_MAX = 1_000;
+/**
+ * A run with at most this many changed rows of records and index pages waits for the checkpoint. Flushing it earlier would cost as
+ * much as several sales and save nothing, because its next sale changes the same rows again.
+ */
+const WAITING_ROWS_MAX = 3;
+
 const fingerprintOf = ({ rows }: Run): number => rows.digest.digest.low | 0;
 
 export class OpenRuns {
   readonly #runs = new Map<BucketId, Run>();
-  /** Runs that may have changed since they were flushed. */
+  /** Runs that may have changed since they were flushed, in the order of their first change. */
   readonly #touched = new Set<Run>();
+  /** The touched runs that may have changed since `updateOutboxCounts`, and since `updateLineIndexes`. */
+  readonly #staleCounts = new Set<Run>();
+  readonly #staleRevisions = new Set<Run>();
   /** Runs in which orders were placed since their full rows were written. */
   readonly #selling = new Set<Run>();
   /**
@@ -108,6 +119,8 @@ export class OpenRuns {
 
   touch(run: Run): void {
     this.#touched.add(run);
+    this.#staleCounts.add(run);
+    this.#staleRevisions.add(run);
   }
 
   emptied(run: Run): void {
@@ -127,12 +140,22 @@ export class OpenRuns {
 
   /** Brings the outbox counts of all runs up to date without writing the runs. */
   updateOutboxCounts(): void {
-    for (const run of this.#touched) this.parts.noteOwes(run);
+    for (const run of this.#staleCounts) this.#updateCounts(run);
+  }
+
+  #updateCounts(run: Run): void {
+    this.parts.noteOwes(run);
+    this.#staleCounts.delete(run);
   }
 
   /** Brings the revisions of all runs and the removal mark up to date. A purchase leaves that for later, because it costs two lookups. */
   updateLineIndexes(): void {
-    for (const run of this.#touched) this.parts.noteRevision(run);
+    for (const run of this.#staleRevisions) this.#updateRevision(run);
+  }
+
+  #updateRevision(run: Run): void {
+    this.parts.noteRevision(run);
+    this.#staleRevisions.delete(run);
   }
 
   /** Writes the rows of orders that have become full, while their objects are still in the processor's cache. */
@@ -141,14 +164,26 @@ export class OpenRuns {
     this.#selling.clear();
   }
 
+  /** Flushes the runs that changed first, until at most `TOUCHED_RUNS_MAX` are left. */
+  flushExcess(): void {
+    for (const run of this.#touched) {
+      if (this.#touched.size <= TOUCHED_RUNS_MAX) return;
+      this.#flush(run);
+    }
+  }
+
+  flushBusy(): void {
+    for (const run of this.#touched) if (run.requests.dirtyRows > WAITING_ROWS_MAX) this.#flush(run);
+  }
+
   flush(): void {
     for (const run of this.#touched) this.#flush(run);
   }
 
   #flush(run: Run): void {
     run.flush(this.parts.store);
-    this.parts.noteOwes(run);
-    this.parts.noteRevision(run);
+    this.#updateCounts(run);
+    this.#updateRevision(run);
     this.#touched.delete(run);
     this.#selling.delete(run);
   }
