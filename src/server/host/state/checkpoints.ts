@@ -35,6 +35,17 @@ const AGED_LOGS_MAX = 64;
  */
 const NEW_BUCKETS_MAX = 2_048;
 
+/** The multiples of this number, modulo 1, are spread evenly for any count of consecutive group ids. */
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
+/**
+ * Returns when a change is due for a checkpoint by age, which is at most one period later. Each group has its own moment in the
+ * period, because groups that begin to sell together would otherwise always write together.
+ */
+export function checkpointDueMs(group: GroupId, changedMs: number, periodMs: number): number {
+  return changedMs + periodMs - ((changedMs + group * GOLDEN_RATIO * periodMs) % periodMs);
+}
+
 export class Checkpoints {
   readonly #running = new Map<HostedReplica, Promise<LogIndex>>();
   /** The replicas that are due for a checkpoint. The last element is the next to start. */
@@ -120,8 +131,9 @@ export class Checkpoints {
 
   #isDue(replica: HostedReplica, nowMs: number): boolean {
     if (replica.dirtySinceMs === undefined || this.#running.has(replica)) return false;
+    const periodMs = Math.min(this.node.config.limits.checkpointAgeMs, LOG_AGE_MS);
     return (
-      nowMs - replica.dirtySinceMs >= Math.min(this.node.config.limits.checkpointAgeMs, LOG_AGE_MS) ||
+      nowMs >= checkpointDueMs(replica.group, replica.dirtySinceMs, periodMs) ||
       replica.logBytesSinceCheckpoint >= this.node.config.limits.checkpointLogBytes ||
       replica.state.dirtyBytes >= this.node.config.limits.checkpointLogBytes
     );
