@@ -70,8 +70,6 @@ class LongestFirst extends BaseSequencer {
 
 const shared = {
   setupFiles: ['test/fixed-seed.ts'],
-  // Hundreds of short-lived processes would each rehearse a sale. The tests of the warm-up switch it on.
-  env: { RAILKV_WARM_UP: 'off' },
   // Tests wait for events, never for a time. A busy machine can be many times slower, so the timeout ends only a test that hangs.
   testTimeout: 300_000,
   hookTimeout: 300_000,

@@ -78,7 +78,7 @@ const directory = scratchDirectory();
 const stages: Stage[] = [];
 let purchases = 0;
 
-async function start(name: string, warmsUp: boolean): Promise<Stage> {
+async function start(name: string, warmsUp = true): Promise<Stage> {
   const options = { executable, environment: { RAILKV_WARM_UP: warmsUp ? 'on' : 'off' } };
   const cluster = await BenchCluster.start(join(directory, name), ownDist, flags.lines, 2, options);
   const stage = { cluster, client: await cluster.connect() };
@@ -143,7 +143,7 @@ try {
   const node = versionOf(executable);
   say(`${flags.lines} lines, nodes on Node.js ${node}, warm-up ${flags.warmUp ? 'on' : 'off'}`);
   say('The buyers are warm: they buy from a second cluster before each opening.');
-  const practice = await start('practice', false);
+  const practice = await start('practice');
   await sell(practice, practice.cluster.runs, 3 * flags.seconds);
   const startedMs = Date.now();
   const stage = await start('measured', flags.warmUp);

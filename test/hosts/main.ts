@@ -79,7 +79,6 @@ async function runIsolated(): Promise<number> {
   // The environment is new, so that no proxy or cluster of the caller's is used. The shell is process 1, and reaps the units' processes.
   const env = {
     PATH,
-    RAILKV_WARM_UP: process.env['RAILKV_WARM_UP'],
     LAB_FOLDER: folder,
     LAB_NO_PROGRAM: options.program ? '' : '1',
   };

@@ -9,7 +9,7 @@ import { onParentGone, PARENT_PIPE_ENV } from '../../local-cluster/parent-pipe.j
 import { EXIT, type ExitCode } from '../../proto/exit-codes.js';
 import { tuneGarbageCollector } from '../../server/main/garbage-collector.js';
 import { readKnownCluster } from '../../server/main/known-cluster.js';
-import { type RunningNode, type RunOptions, runNode } from '../../server/main/run-node.js';
+import { type RunOptions, runNode } from '../../server/main/run-node.js';
 import { exitOnSignalDuring, serveUntilStopped } from '../../server/main/serve-node.js';
 import { runAgainWithThreadPool, threadPoolProblem } from '../../server/main/thread-pool.js';
 import { RailNode } from '../../server/node.js';
@@ -123,7 +123,7 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
     return rail;
   });
   const node = await exitOnSignalDuring(started, signals);
-  const serving = serveUntilStopped(warmsUp && rail ? warmed(node, rail) : node, signals);
+  const serving = serveUntilStopped(warmsUp && rail ? withWarmUp(node, rail) : node, signals);
   onParentGone(() => serving.stop('the process that started this node is gone'));
   let removed = false;
   void node.removed.then((why) => {
@@ -137,15 +137,6 @@ async function serve(options: Omit<RunOptions, 'environment'>): Promise<ExitCode
     'this node was removed from its cluster and must not start again',
   );
   return EXIT.removed;
-}
-
-function warmed(node: RunningNode, { core }: RailNode): Pick<RunningNode, 'env' | 'stop'> {
-  core.preloader.start();
-  return withWarmUp(
-    node,
-    () => ({ at: core.view.sales === 'open' ? 'nodes' : 'services', listenerHost: node.listenerHost }),
-    async () => core.preloader.nextOpeningMs,
-  );
 }
 
 /**

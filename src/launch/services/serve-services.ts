@@ -34,7 +34,6 @@ import { brandOf, shopUrlOf } from '../brand.js';
 import type { ConnectionValues, Launcher } from '../launcher.js';
 import { packageRoot } from '../package-root.js';
 import { findSeeds } from '../seeds.js';
-import { isWarmUpOn, withWarmUp } from '../warm-up/warm-up.js';
 import { credentialsOfServices } from './credentials.js';
 import { isSampleFares, recordFaresAfterFailedStart } from './fare-record.js';
 import { openSandbox } from './sandbox.js';
@@ -102,7 +101,6 @@ async function serveWith(
   const isSample = isSampleFares(set.tariff?.fares ?? '', host.main);
   const tariff = set.tariff && (await TariffFiles.open({ ...set.tariff, isSample }, env));
   const providers = await makeProviders(set.providers, env.clock);
-  const warmsUp = isWarmUpOn(terminal.env);
   tuneGarbageCollector();
   const signals = listenForStop();
   let serving: Serving | undefined;
@@ -135,8 +133,7 @@ async function serveWith(
   tariff?.start();
   try {
     const running = await exitOnSignalDuring(started, signals);
-    const served = warmsUp ? withWarmUp(running, () => ({ at: 'services' }), running.nextOpeningMs) : running;
-    serving = serveUntilStopped(served, signals, SERVICES);
+    serving = serveUntilStopped(running, signals, SERVICES);
     await serving.stopped;
   } finally {
     credentials.stop();

@@ -5,7 +5,6 @@ import { hostScratchListener, type ListenerHost } from '../../server/main/scratc
 import { type RehearsalPlan, rehearse } from './rehearsal.js';
 import { Scratch } from './scratch.js';
 import { startScratchCluster } from './scratch-cluster.js';
-import { startScratchServices } from './scratch-services.js';
 
 const listeners = (): number =>
   process.getActiveResourcesInfo().filter((kind) => kind === 'TCPServerWrap').length;
@@ -17,13 +16,9 @@ function oneBurst(plan: RehearsalPlan, stop = new AbortController()): Promise<nu
 }
 
 describe('a rehearsal', () => {
-  it.each<RehearsalPlan>([
-    { at: 'nodes' },
-    { at: 'services', listenerHost: hostScratchListener },
-    { at: 'gateway' },
-  ])('sells at the $at, and closes its listeners', async (plan) => {
+  it.each(['open', 'paid'] as const)('sells in the mode %s, and closes its listeners', async (sales) => {
     const before = listeners();
-    expect(await oneBurst(plan)).toBeGreaterThan(0);
+    expect(await oneBurst({ sales, listenerHost: hostScratchListener })).toBeGreaterThan(0);
     await closedDownTo(before);
   });
 
@@ -34,28 +29,14 @@ describe('a rehearsal', () => {
       hostScratchListener(setup);
       stop.abort();
     };
-    expect(await oneBurst({ at: 'nodes', listenerHost }, stop)).toBe(0);
-    await closedDownTo(before);
-  });
-
-  it('closes its listeners if it is ended while its services connect', async () => {
-    const before = listeners();
-    const scratch = new Scratch();
-    const connectAs = await startScratchCluster(scratch, 1, 'paid', hostScratchListener);
-    await new Promise<void>((resolve, reject) => {
-      startScratchServices(scratch, async (role) => {
-        const client = await connectAs(role);
-        setImmediate(() => resolve(scratch.close()));
-        return client;
-      }).catch(reject);
-    });
+    expect(await oneBurst({ sales: 'open', listenerHost }, stop)).toBe(0);
     await closedDownTo(before);
   });
 
   it('fails if a listener cannot start', async () => {
     const listenerHost: ListenerHost = (setup) =>
       hostScratchListener({ ...setup, tls: { ...setup.tls, key: 'invalid' } });
-    await expect(oneBurst({ at: 'nodes', listenerHost })).rejects.toThrow();
+    await expect(oneBurst({ sales: 'open', listenerHost })).rejects.toThrow();
   });
 
   it('fails, and leaves the process running, after a fatal error or an exception in a timer', async () => {
@@ -71,7 +52,7 @@ describe('a rehearsal', () => {
   it('refuses a caller without its certificate', async ({ onTestFinished }) => {
     const scratch = new Scratch();
     onTestFinished(() => scratch.close());
-    const own = await (await startScratchCluster(scratch, 1, 'open', hostScratchListener))('reader');
+    const own = await (await startScratchCluster(scratch, 'open', hostScratchListener))('reader');
     const seeds = (await own.cluster.nodes()).map(({ clientAddress }) => clientAddress);
     const { ca } = scratch.tlsOf({ kind: 'node', cluster: 'other', node: 'n1' }).current;
     await expect(connect({ seeds, caller: 'stranger', tls: { ca } })).rejects.toMatchObject({

@@ -3,19 +3,19 @@
  * parts are the production classes, because V8 discards compiled code that meets objects of another shape.
  */
 import { once } from 'node:events';
-import type { RailkvClient } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
 import { RailkvError } from '../../proto/errors.js';
-import { hostScratchListener, type ListenerHost } from '../../server/main/scratch-listener.js';
+import type { ListenerHost } from '../../server/main/scratch-listener.js';
 import { Scratch } from './scratch.js';
-import { type Connect, startScratchCluster } from './scratch-cluster.js';
-import { publishScratchRuns, type ScratchPurchase, scratchPurchase } from './scratch-trains.js';
+import { startScratchCluster } from './scratch-cluster.js';
+import { type Buy, startPaidSale } from './scratch-orders.js';
+import { publishScratchRuns, scratchPurchase } from './scratch-trains.js';
 
 export interface RehearsalPlan {
-  /** Where the buyers order. At the services and the gateway they also pay, and are notified. */
-  readonly at: 'nodes' | 'services' | 'gateway';
-  /** The listener thread of a node. With it the scratch cluster has two nodes instead of one, so that replication runs too. */
-  readonly listenerHost?: ListenerHost;
+  /** Whether the buyers purchase directly, or hold, pay and are notified. */
+  readonly sales: 'open' | 'paid';
+  /** The node's listener thread, in which the scratch listeners run. */
+  readonly listenerHost: ListenerHost;
 }
 
 export interface Pacing {
@@ -27,33 +27,23 @@ export interface Pacing {
 
 /** The number of buyers in total, in one burst, and at one time. The total bounds the CPU and memory that a rehearsal takes. */
 const BUYERS = {
-  nodes: { total: 10_000, burst: 400, concurrent: 64 },
-  services: { total: 1_000, burst: 50, concurrent: 16 },
-  gateway: { total: 500, burst: 25, concurrent: 8 },
+  open: { total: 10_000, burst: 400, concurrent: 64 },
+  paid: { total: 2_000, burst: 50, concurrent: 16 },
 } as const;
-const REGISTRATION_POLL_MS = 100;
 const BUYERS_PER_SEARCH = 8;
 
-type Buy = (wanted: ScratchPurchase, buyer: string) => Promise<unknown>;
-
 /** @returns The number of scratch sales. Everything is closed before it returns or throws. */
-export async function rehearse({ at, listenerHost }: RehearsalPlan, pacing: Pacing): Promise<number> {
+export async function rehearse({ sales, listenerHost }: RehearsalPlan, pacing: Pacing): Promise<number> {
   const { signal } = pacing;
   if (signal.aborted) return 0;
   const scratch = new Scratch();
   let sold = 0;
   const sell = async (): Promise<void> => {
-    const mode = at === 'nodes' ? 'open' : 'paid';
-    const connect = await startScratchCluster(
-      scratch,
-      listenerHost ? 2 : 1,
-      mode,
-      listenerHost ?? hostScratchListener,
-    );
+    const connect = await startScratchCluster(scratch, sales, listenerHost);
     const runs = await publishScratchRuns(await connect('railway'));
-    const client = await connect('seller');
+    const client = await connect(sales === 'open' ? 'seller' : 'service');
     const buy: Buy =
-      at === 'nodes' ? (wanted) => client.tickets.buy(wanted) : await paidSale(scratch, connect, client, at);
+      sales === 'open' ? (wanted) => client.tickets.buy(wanted) : startPaidSale(scratch, client);
     const visit = async (n: number): Promise<void> => {
       const wanted = scratchPurchase(runs, n);
       const { run, from, to } = wanted.offer;
@@ -66,7 +56,7 @@ export async function rehearse({ at, listenerHost }: RehearsalPlan, pacing: Paci
         if (!(error instanceof RailkvError && error.reason === 'SOLD_OUT')) throw error;
       }
     };
-    const { total, burst, concurrent } = BUYERS[at];
+    const { total, burst, concurrent } = BUYERS[sales];
     for (let first = 0; first < total && !signal.aborted; first += burst) {
       await inParallel(
         Array.from({ length: burst }, (_, n) => first + n),
@@ -82,25 +72,4 @@ export async function rehearse({ at, listenerHost }: RehearsalPlan, pacing: Paci
   } finally {
     await scratch.close();
   }
-}
-
-/** The services and the gateway are imported only here, so that a process does not load code that its rehearsal never runs. */
-async function paidSale(
-  scratch: Scratch,
-  connect: Connect,
-  client: RailkvClient,
-  at: 'services' | 'gateway',
-): Promise<Buy> {
-  const { payByCard, sdkCheckout, startScratchServices } = await import('./scratch-services.js');
-  const contact = await startScratchServices(scratch, connect);
-  while ((await client.cluster.describe()).services.length === 0)
-    await new Promise<void>((resolve) => scratch.env.clock.after(REGISTRATION_POLL_MS, resolve));
-  const checkout =
-    at === 'services'
-      ? sdkCheckout(client)
-      : await (await import('./scratch-gateway.js')).startScratchGateway(scratch, connect);
-  return async (wanted, buyer) => {
-    await client.orders.setContact(contact, { buyer });
-    await payByCard(await checkout(wanted, buyer));
-  };
 }

@@ -18,23 +18,24 @@ import { GrpcPeerTransport } from '../../server/transport/grpc-peer-transport.js
 import { MemoryDisk } from '../../store/memory/memory-disk.js';
 import { LOOPBACK, SCRATCH_NAME, type Scratch } from './scratch.js';
 
-export const SCRATCH_LIMITS: Limits = Object.freeze({ ...DEFAULT_LIMITS, drain: 0 });
+/** Two nodes are enough to run replication too. */
+const NODES = 2;
+const SCRATCH_LIMITS: Limits = Object.freeze({ ...DEFAULT_LIMITS, drain: 0 });
 const CACHE_BYTES = 16 * 2 ** 20;
 const DISK_BYTES = 64 * 2 ** 20;
 
-export type Connect = (role: CallerRole) => Promise<RailkvClient>;
+type Connect = (role: CallerRole) => Promise<RailkvClient>;
 
 /** @returns A function that connects to the new cluster. */
 export async function startScratchCluster(
   scratch: Scratch,
-  size: number,
   sales: SalesMode,
   host: ListenerHost,
 ): Promise<Connect> {
   const { clusterId } = scratch;
   const nodes: NodeAddress[] = [];
   const mailboxes = new Map<string, Mailbox>();
-  for (let at = 1; at <= size; at += 1) {
+  for (let at = 1; at <= NODES; at += 1) {
     const nodeId = `scratch-${at}`;
     const tls = scratch.tlsOf({ kind: 'node', cluster: SCRATCH_NAME, node: nodeId }).current;
     const setup = { clusterId, clusterName: SCRATCH_NAME, limits: SCRATCH_LIMITS, tls };
@@ -52,8 +53,8 @@ export async function startScratchCluster(
       versions: VERSIONS,
       dataDirectory: '',
       nodes,
-      defaultReplicas: size,
-      defaultAckQuorum: Math.floor(size / 2) + 1,
+      defaultReplicas: NODES,
+      defaultAckQuorum: NODES,
       sales,
       limits: hostLimits({ ...SCRATCH_LIMITS, lowSpace: 0 }, CACHE_BYTES),
     });

@@ -6,12 +6,11 @@ import { DAY_MS } from '../../proto/dates.js';
 const LINES = 16;
 const TRAINS = 3;
 const STOPS = 12;
-export const SEAT_CLASS = 'second';
+const SEAT_CLASS = 'second';
 
 const lineOf = (line: number): string => `line-${line}`;
 const stationsOf = (line: string): string[] => Array.from({ length: STOPS }, (_, stop) => `${line}-${stop}`);
 const LINE_IDS = Array.from({ length: LINES }, (_, line) => lineOf(line));
-export const STATIONS: readonly string[] = LINE_IDS.flatMap(stationsOf);
 
 const coaches = (count: number, rows: number): Coach[] =>
   Array.from({ length: count }, (_, at) => ({

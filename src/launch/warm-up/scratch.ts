@@ -12,7 +12,6 @@ import { cryptoRandom, realClock } from '../../server/main/real-env.js';
 
 export const SCRATCH_NAME = 'warm-up';
 export const LOOPBACK = '127.0.0.1';
-export const ANY_PORT = `${LOOPBACK}:0`;
 
 /** How long one part may take to close. A scratch node that has failed may never finish. */
 const CLOSE_MS_MAX = 3_000;
@@ -24,7 +23,6 @@ export class Scratch {
   readonly failed: Promise<never>;
   readonly #authority = certify(SCRATCH_NAME, {}, undefined);
   readonly #closers: (() => unknown)[] = [];
-  #isClosing = false;
   #isClosed = false;
 
   constructor() {
@@ -80,21 +78,8 @@ export class Scratch {
     throw new Error('the rehearsal has ended');
   }
 
-  /**
-   * Starts a part that needs the scratch cluster. `close` waits for the start, because a part that has lost the cluster would keep its
-   * listener open and wait forever.
-   * @throws Error if the rehearsal has ended.
-   */
-  async start<Part extends { stop(): unknown }>(start: () => Promise<Part>): Promise<Part> {
-    if (this.#isClosing) throw new Error('the rehearsal has ended');
-    const starting = start();
-    this.onClose(async () => (await starting).stop());
-    return await starting;
-  }
-
   /** Closes the parts in reverse order, and silences their remaining timers. It never throws. */
   async close(): Promise<void> {
-    this.#isClosing = true;
     for (let close = this.#closers.pop(); close !== undefined; close = this.#closers.pop()) {
       const closed = Promise.allSettled([Promise.resolve().then(close)]);
       await new Promise<void>((resolve) => {

@@ -1,12 +1,12 @@
-/** Connects the warm-up to a process: the variable that switches it off, and the process's load and memory. */
+/** Connects the warm-up to a node: the variable that switches it off, and the process's load and memory. */
 import { freemem } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
-import type { Env } from '../../env/env.js';
 import { processMemory } from '../../server/main/process-memory.js';
+import type { RunningNode } from '../../server/main/run-node.js';
+import type { RailNode } from '../../server/node.js';
 import { UsageError } from '../../text/usage-error.js';
-import type { RehearsalPlan } from './rehearsal.js';
-import { type ScheduleParts, WarmUpSchedule } from './schedule.js';
+import { WarmUpSchedule } from './schedule.js';
 
 /** @throws UsageError */
 export function isWarmUpOn(environment: Readonly<Record<string, string | undefined>>): boolean {
@@ -15,23 +15,25 @@ export function isWarmUpOn(environment: Readonly<Record<string, string | undefin
   throw new UsageError(`RAILKV_WARM_UP is ${JSON.stringify(value)}`, 'set it to on or off, or unset it');
 }
 
-interface Running {
-  readonly env: Env;
-  stop(): Promise<void>;
-}
-
-/** Starts the warm-up of a running node, services process or gateway. @returns A handle that stops both. */
+/** Starts the preloader and the rehearsals of a running node. @returns A handle that stops the node with them. */
 export function withWarmUp(
-  running: Running,
-  plan: () => RehearsalPlan,
-  nextOpeningMs: ScheduleParts['nextOpeningMs'],
-): Running {
-  const { env } = running;
+  running: RunningNode,
+  { core, commandLatency }: RailNode,
+): Pick<RunningNode, 'env' | 'stop'> {
+  const { env, listenerHost } = running;
+  core.preloader.start();
   const schedule = new WarmUpSchedule({
     env,
-    nextOpeningMs,
-    // Imported on first use, so that loading it does not delay the start.
-    rehearse: async (pacing) => await (await import('./rehearsal.js')).rehearse(plan(), pacing),
+    nextOpeningMs: () => core.preloader.nextOpeningMs,
+    async rehearse(pacing) {
+      const { rehearse } = await import('./rehearsal.js'); // a node without openings never loads it
+      return await rehearse({ sales: core.view.sales === 'open' ? 'open' : 'paid', listenerHost }, pacing);
+    },
+    realWork: () => ({
+      ticketsSold: core.orderCounts.ticketsSold,
+      commands: commandLatency.counts.reduce((sum, count) => sum + count),
+      latencyMs: commandLatency.sumMs,
+    }),
     busyMs: () => performance.eventLoopUtilization().active,
     spareBytes,
   });

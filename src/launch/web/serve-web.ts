@@ -18,7 +18,6 @@ import { runGateway, type SiteOptions } from '../../web/main/run-gateway.js';
 import type { Launcher } from '../launcher.js';
 import { findSeeds } from '../seeds.js';
 import { certificateEndOf, presentTls } from '../services/credentials.js';
-import { isWarmUpOn, withWarmUp } from '../warm-up/warm-up.js';
 import { credentialsOfSite } from './credentials.js';
 import { type Site, type WebSettings, type WebValues, webSettingsOf } from './settings.js';
 
@@ -79,7 +78,6 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       'no token is accepted, by the API, the console or the staff site: set security.tokens in the cluster file',
     );
 
-  const warmsUp = isWarmUpOn(terminal.env) && sites.shop !== undefined;
   keepCompiledCode();
   const signals = listenForStop();
   let serving: Serving | undefined;
@@ -96,8 +94,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       env,
     );
     const gateway = await exitOnSignalDuring(started, signals);
-    const served = warmsUp ? withWarmUp(gateway, () => ({ at: 'gateway' }), gateway.nextOpeningMs) : gateway;
-    serving = serveUntilStopped(served, signals, SHUTDOWN);
+    serving = serveUntilStopped(gateway, signals, SHUTDOWN);
     terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`);
     await serving.stopped;
   } finally {

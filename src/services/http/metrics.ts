@@ -12,11 +12,8 @@ export class ServicesMetrics {
   readonly #calls: Histogram<'method' | 'reason'>;
 
   /** @param figures Returns the current values of the services' metrics. */
-  constructor(
-    private readonly figures: () => readonly MetricSample[],
-    processMetrics = true,
-  ) {
-    if (processMetrics) collectDefaultMetrics({ register: this.#registry });
+  constructor(private readonly figures: () => readonly MetricSample[]) {
+    collectDefaultMetrics({ register: this.#registry });
     this.#calls = new Histogram({
       name: 'railkv_services_call_seconds',
       help: 'Duration of calls, by method and by result (OK or the error reason)',

@@ -83,16 +83,12 @@ export interface ServicesOptions extends Pick<ConnectClusterOptions, 'connect' |
   readonly certificateUntilMs?: (() => number) | undefined;
   /** The railkv version, for the log. */
   readonly version: string;
-  /** True in a rehearsal, which needs no reflection, and no metrics of the process, whose collectors can never be stopped. */
-  readonly isScratch?: boolean;
 }
 
 export interface RunningServices {
   readonly env: Env;
   /** The bound addresses. */
   readonly addresses: { readonly client: string; readonly http: string; readonly webhooks?: string };
-  /** Asks a node when the next sale opens, in milliseconds since the epoch. */
-  readonly nextOpeningMs: () => Promise<number | undefined>;
   /** Shuts down after finishing or handing back the tasks in progress. A second call waits for the same shutdown. */
   stop(): Promise<void>;
 }
@@ -166,7 +162,7 @@ class ServicesRun {
     private readonly env: Env,
   ) {
     const { clock, random } = env;
-    this.#metrics = new ServicesMetrics(() => this.#figures(), options.isScratch !== true);
+    this.#metrics = new ServicesMetrics(() => this.#figures());
     this.#admission = new Admission({
       limits: options.limits,
       nowMs: clock.monotonicMs,
@@ -232,7 +228,6 @@ class ServicesRun {
         },
         audit: (line) => auditLog.info({ ...line }, 'administrative action'),
         security: options.security,
-        reflection: options.isScratch !== true,
         faults: () => this.#faults(),
         refusal: (needs) => readiness.refusal(needs),
         certificateUntilMs: options.certificateUntilMs,
@@ -258,7 +253,6 @@ class ServicesRun {
     return {
       env,
       addresses: { client, http, ...(webhooks && { webhooks }) },
-      nextOpeningMs: async () => (await railkv.cluster.describe()).nextOpeningMs,
       stop: () => this.stop(),
     };
   }

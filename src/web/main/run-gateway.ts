@@ -61,8 +61,6 @@ export interface GatewayOptions extends IdentitySettings {
   readonly brand?: Brand | undefined;
   readonly trustedProxies: readonly string[];
   readonly limits: ListenerLimits & IdentitySettings['limits'];
-  /** True in a rehearsal, which omits the metrics of the process, because their collectors can never be stopped. */
-  readonly isScratch?: boolean;
 }
 
 export interface RunningGateway {
@@ -74,8 +72,6 @@ export interface RunningGateway {
     readonly metrics: string;
     readonly staff?: string;
   };
-  /** Asks a node when the next sale opens, in milliseconds since the epoch. */
-  readonly nextOpeningMs: () => Promise<number | undefined>;
   /** Finishes the requests in progress, and closes the listeners and the connections to the cluster. */
   stop(): Promise<void>;
 }
@@ -105,7 +101,6 @@ class GatewayRun {
   readonly #listeners: WebListener[] = [];
   readonly #clients: Pick<RailkvClient, 'close'>[] = [];
   readonly #watches: ClusterWatch[] = [];
-  #shopClient: RailkvClient | undefined;
   #poller: ClusterPoller | undefined;
   #reload: Timer | undefined;
   #httpsUntilMs: number | undefined;
@@ -115,7 +110,7 @@ class GatewayRun {
     private readonly options: GatewayOptions,
     private readonly env: Env,
   ) {
-    this.#metrics = new WebMetrics(options.isScratch !== true);
+    this.#metrics = new WebMetrics();
     this.#assets = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets(options.brand)) };
     const { registry } = this.#metrics;
     this.#metrics.watchCertificates(() => ({
@@ -156,7 +151,6 @@ class GatewayRun {
     return {
       env,
       urls,
-      nextOpeningMs: async () => (await this.#shopClient?.cluster.describe())?.nextOpeningMs,
       stop: () => this.stop(),
     };
   }
@@ -184,7 +178,6 @@ class GatewayRun {
   #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
     const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
     const { identity, auth } = shopIdentity(gateway, this.options);
-    this.#shopClient = gateway.railkv;
     const sales = new Sales(gateway);
     this.#metrics.watchCache(() => sales.cacheCounters());
     return [

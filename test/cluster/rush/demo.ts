@@ -27,9 +27,6 @@ const say = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
 
-// Seven processes would rehearse on this one machine while the demo measures its speed, which would delay the opening by minutes.
-process.env['RAILKV_WARM_UP'] ??= 'off';
-
 const plan = { ...(flags.short ? SHORT : FULL), ...(flags.rate && { rateMax: flags.rate }) };
 const options = {
   services: [ALL, ALL],

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import type { Env } from '../../../../env/env.js';
 import { seededRandom } from '../../../../env/seeded-random.js';
 import { httpSend } from '../../../http/http-client.js';
-import { Bank, type Journal } from '../bank.js';
+import { Bank } from '../bank.js';
 import { BankApi } from '../bank-api.js';
-import type { Book } from '../book.js';
 import { noFaults, seededFaults } from '../fault-profile.js';
 import { WebhookSender } from '../webhook-sender.js';
 import { listen } from './http-listener.js';
@@ -64,22 +63,9 @@ async function checkAlone({ directory, secret }: BankOptions): Promise<void> {
 
 /** @throws LedgerDamaged, LedgerInUse, or a file system or network error. */
 export async function runBank(options: BankOptions, env: Omit<Env, 'log'>): Promise<RunningBank> {
-  const { directory } = options;
+  const { directory, host, secret, trouble = 0, seed = 1 } = options;
   await checkAlone(options);
   const { book, journal } = await LedgerFile.open(directory, env);
-  const bank = await serveBank(book, journal, options, env);
-  await writeFile(join(directory, ADDRESS_FILE), bank.address);
-  return { address: bank.address, stop: () => bank.stop().then(() => journal.close()) };
-}
-
-/** Runs a bank on a ledger that the caller has opened. */
-export async function serveBank(
-  book: Book,
-  journal: Journal,
-  options: Omit<BankOptions, 'directory'>,
-  env: Omit<Env, 'log'>,
-): Promise<RunningBank> {
-  const { host, secret, trouble = 0, seed = 1 } = options;
   const bank = new Bank(book, journal, env);
   const mood = trouble > 0 ? seededFaults(seededRandom(seed), trouble) : noFaults;
   let address = '';
@@ -88,6 +74,7 @@ export async function serveBank(
   address = `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
   const sender = new WebhookSender(httpSend, secret, env.clock, mood, (line) => bank.webhookDelivered(line));
   bank.begin((line, account) => sender.schedule(line, account));
+  await writeFile(join(directory, ADDRESS_FILE), address);
   return {
     address,
     async stop() {
@@ -96,6 +83,7 @@ export async function serveBank(
         server.close(() => resolve());
         server.closeAllConnections();
       });
+      await journal.close();
     },
   };
 }

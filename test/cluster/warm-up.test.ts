@@ -1,0 +1,41 @@
+/** The warm-up of a real node with default settings. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { connect } from '../../src/client/index.js';
+import { publishScratchRuns } from '../../src/launch/warm-up/scratch-trains.js';
+import { NodeProcesses, START_MS_MAX } from './node-processes.js';
+
+it('railkv serve loads no service code, even when it rehearses paid orders', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'railkv-warm-up-'));
+  const environment: Record<string, string> = {};
+  const cluster = await NodeProcesses.create({ directory, nodes: 1, replicas: 1, ackQuorum: 1, environment });
+  onTestFinished(async () => {
+    await cluster.endAll('SIGKILL');
+    rmSync(directory, { recursive: true, force: true });
+  });
+  environment['NODE_DEBUG'] = 'esm'; // logs the URL of every module that is loaded
+  cluster.startAll();
+  delete environment['NODE_DEBUG'];
+  await cluster.ready();
+  const railkv = await connect({ seeds: [cluster.nodes[0]!.client], caller: 'railway' });
+  onTestFinished(() => railkv.close());
+  cluster.railkv('sales', 'paid');
+  const [run] = await publishScratchRuns(railkv);
+  const log = (): string => readFileSync(cluster.logPath('n1'), 'utf8');
+
+  // The opening keeps moving, because a node on a busy machine may miss one.
+  await vi.waitUntil(
+    async () => {
+      await railkv.tickets.setSaleTimes(run!, { opensMs: Date.now() + 16_000 });
+      return /warm-up (finished|failed)/.test(log());
+    },
+    { interval: 2_000, timeout: START_MS_MAX },
+  );
+
+  expect(log().match(/^.*warm-up failed.*$/m)?.[0]).toBeUndefined();
+  const modules = [...new Set(log().match(/(?<=\/dist\/src\/|\/node_modules\/)[\w@/.-]+\.m?js/g))];
+  expect(modules).toContain('launch/warm-up/scratch-orders.js');
+  expect(modules.filter((path) => /^(launch\/)?(services|web|hono|nodemailer)\//.test(path))).toEqual([]);
+});
