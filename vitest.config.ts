@@ -50,7 +50,7 @@ const SLOW = [
   'test/security/**/*.test.ts',
   'test/web/**/*.test.ts',
   'test/sim/sim.test.ts',
-  'bench/{failover,overload,web}.test.ts',
+  'bench/{day,failover,overload,web}.test.ts',
   'examples/**/*.test.ts',
 ];
 

@@ -3,6 +3,7 @@ import { developmentCommand } from '../test/command-line.js';
 
 const BENCHMARKS: Readonly<Record<string, string>> = {
   cpu: 'CPU a sale of three nodes and their buyers in one process; the one that runs when none is named',
+  day: 'a national sale day: random searches and paid orders through the gateway, an overload and an audit',
   peers: 'railkv beside etcd, Redis, PostgreSQL and MariaDB',
   sustained: 'the rate over time while the data grows to many times the cache',
   overload: 'what a cluster does when more is asked of it than it can',

@@ -29,6 +29,20 @@ describe('railkv beside other systems', () => {
     expect(readFileSync(page, 'utf8')).toContain('<svg');
   }, 300_000);
 
+  it('sells over many trains and answers searches over HTTP', async () => {
+    const rows = '--works trains,search --systems PostgreSQL --lines 3 --trains 2 --days 1'.split(' ');
+    const short = '--seconds 0.2 --turns 2 --warm 0 -o json'.split(' ');
+    const main = join(projectRoot, 'dist/bench/main.js');
+    const { stdout } = await promisify(execFile)(process.execPath, [main, '--peers', ...rows, ...short]);
+    const { works, skipped } = JSON.parse(stdout) as Figures;
+    const systems = skipped.some((line) => line.includes('install postgresql')) ? 1 : 2;
+    expect(works.map(({ ways }) => ways.length)).toEqual([systems, systems]);
+    for (const { answered, failures } of works.flatMap(({ ways }) => ways).flatMap(({ turns }) => turns)) {
+      expect(answered).toBeGreaterThan(0);
+      expect(failures).toEqual({});
+    }
+  }, 300_000);
+
   it('pays and notifies as many orders as it counts, and starts only the selected systems', async () => {
     const rows = ['--works', 'paid-256,paid-sold-out', '--systems', 'PostgreSQL'];
     const short = ['--seconds', '0.2', '--turns', '1', '--warm', '0', '-o', 'json'];

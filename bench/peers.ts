@@ -7,16 +7,18 @@ import { cpus, loadavg } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
 import { count, developmentCommand, positive, whole } from '../test/command-line.js';
 import { builtTree, ownDist } from './cluster/builds.js';
+import { readTimetable, type Timetable, type TimetableFlags, withTimetableOptions } from './day/timetable.js';
 import { page } from './peers/page.js';
 import { railkv } from './peers/railkv.js';
+import { railkvWithGateway } from './peers/railkv-gateway.js';
 import { railkvWithServices } from './peers/railkv-services.js';
 import { run } from './peers/run.js';
 import type { System } from './peers/system.js';
 import { PEERS } from './peers/systems.js';
 import { table } from './peers/table.js';
-import { needsServices, WORKS, type Work } from './peers/works.js';
+import { nationalSale, needsServices, WORKS, type Work } from './peers/works.js';
 
-interface Flags {
+interface Flags extends TimetableFlags {
   readonly against?: string;
   readonly systems?: readonly string[];
   readonly works?: readonly string[];
@@ -45,7 +47,7 @@ const among =
     return names.filter((name) => asked.includes(name.toLowerCase()));
   };
 
-const flags = developmentCommand('bench --peers')
+const flags = withTimetableOptions(developmentCommand('bench --peers'))
   .description('railkv beside other systems, three nodes each, turn by turn.')
   .option('--systems <list>', `only railkv and these: ${NAMES.join(', ')}`, among(NAMES))
   .option('--works <list>', `only these workloads: ${WORK_NAMES.join(', ')}`, among(WORK_NAMES))
@@ -69,28 +71,46 @@ const flags = developmentCommand('bench --peers')
   .parse()
   .opts<Flags>();
 
-const works = WORKS.filter(({ name }) => flags.works?.includes(name) ?? true);
-const linesOf = (some: readonly Work[]): number =>
-  Math.max(...some.map((work) => ('trains' in work ? work.trains : 1)));
+const works = WORKS.filter(({ name }) => flags.works?.includes(name) ?? true).map((work) =>
+  work.name === 'trains' ? nationalSale(flags.lines, flags.trains) : work,
+);
+const linesIn = (work: Work): number =>
+  (work.kind === 'sale' ? work.lines : undefined) ?? ('trains' in work ? work.trains : 1);
+const linesOf = (some: readonly Work[]): number => Math.max(...some.map(linesIn));
 
 /** The clusters of one build that the selected workloads need. */
-function clustersOf(dist: string, suffix: string): System[] {
+function clustersOf(dist: string, suffix: string, linesPerGroup?: number): System[] {
   const paid = works.filter(needsServices);
-  const unpaid = works.filter((work) => !needsServices(work));
+  const unpaid = works.filter((work) => !needsServices(work) && work.kind !== 'search');
   return [
-    ...(unpaid.length > 0 ? [railkv(`railkv${suffix}`, dist, linesOf(unpaid))] : []),
-    ...(paid.length > 0 ? [railkvWithServices(`railkv with services${suffix}`, dist, linesOf(paid))] : []),
+    ...(unpaid.length > 0 ? [railkv(`railkv${suffix}`, dist, linesOf(unpaid), linesPerGroup)] : []),
+    ...(paid.length > 0
+      ? [railkvWithServices(`railkv with services${suffix}`, dist, linesOf(paid), linesPerGroup)]
+      : []),
+    ...(works.some(({ kind }) => kind === 'search')
+      ? [railkvWithGateway(`railkv with gateway${suffix}`, dist, linesPerGroup)]
+      : []),
   ];
 }
 
+let timetable: Promise<Timetable> | undefined;
+const { linesPerGroup } = flags;
 const measureMs = flags.seconds * 1_000;
 const figures = await run({
   systems: [
-    ...clustersOf(ownDist, ''),
+    ...clustersOf(
+      ownDist,
+      linesPerGroup === undefined ? '' : `, ${linesPerGroup} lines a group`,
+      linesPerGroup,
+    ),
     ...(flags.against === undefined ? [] : clustersOf(flags.against, ', other build')),
     ...PEERS.filter(({ name }) => flags.systems?.includes(name) ?? true),
   ],
   works,
+  timetable: () => {
+    timetable ??= readTimetable(flags);
+    return timetable;
+  },
   turns: flags.turns,
   warmTurns: flags.warm,
   withinMs: flags.minutes * 60_000,

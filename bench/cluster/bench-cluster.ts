@@ -54,8 +54,12 @@ export class BenchCluster {
     ackQuorum: number,
     {
       secure = false,
+      linesPerGroup,
       ...options
-    }: Pick<ClusterOptions, 'yaml' | 'executable' | 'environment'> & { readonly secure?: boolean } = {},
+    }: Pick<ClusterOptions, 'yaml' | 'executable' | 'environment'> & {
+      readonly secure?: boolean;
+      readonly linesPerGroup?: number | undefined;
+    } = {},
   ): Promise<BenchCluster> {
     const certificates = secure ? certificatesFor(directory, NODES, () => '127.0.0.1') : undefined;
     const tls = certificates?.client.tls;
@@ -72,7 +76,8 @@ export class BenchCluster {
     processes.startAll();
     await processes.ready();
     const client = await connect({ seeds: processes.seeds, caller: 'bench', ...(tls && { tls }) });
-    const runs = await publishTrain(client, await registerLines(client, lines), 'G1');
+    const runs =
+      lines === 0 ? [] : await publishTrain(client, await registerLines(client, lines, linesPerGroup), 'G1');
     await client.close();
     return new BenchCluster(processes, dist, tls, runs);
   }

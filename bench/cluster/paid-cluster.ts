@@ -20,8 +20,26 @@ export interface PaidCluster {
 }
 
 /** @param dist The build of the nodes, the services and the bank. */
-export async function startPaidCluster(directory: string, dist: string, lines: number): Promise<PaidCluster> {
-  const nodes = await BenchCluster.start(directory, dist, lines, 2, { yaml: UNLIMITED_QUERIES });
+export async function startPaidCluster(
+  directory: string,
+  dist: string,
+  lines: number,
+  linesPerGroup?: number,
+): Promise<PaidCluster> {
+  const nodes = await BenchCluster.start(directory, dist, lines, 2, {
+    yaml: UNLIMITED_QUERIES,
+    linesPerGroup,
+  });
+  return await startServices(directory, dist, nodes);
+}
+
+/** @param feed A GTFS feed whose trains get trial fares. Without it, the trains of trains.ts are priced. */
+export async function startServices(
+  directory: string,
+  dist: string,
+  nodes: BenchCluster,
+  feed?: string,
+): Promise<PaidCluster> {
   const { processes } = nodes;
   const client = await nodes.connect();
   await client.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
@@ -37,13 +55,14 @@ export async function startPaidCluster(directory: string, dist: string, lines: n
   const section = [
     'services:',
     `  clusterId: ${clusterId}`,
-    `  fares: ${writeFares(join(directory, 'fares'))}`,
+    ...(feed === undefined ? [`  fares: ${writeFares(join(directory, 'fares'))}`] : []),
     '  webhookNetworks: [127.0.0.0/8]',
     `  bank: { address: 'http://${bank}', secret: '${secret}' }`,
   ];
   writeFileSync(config, [readFileSync(processes.configPath, 'utf8'), ...section, ''].join('\n'));
   const program = [...profileFlags(), join(dist, 'src/cli/main.js')];
   const bankFlags = ['--directory', join(directory, 'bank'), '--listen', bank, '--secret', secret];
+  const fareFlags = feed === undefined ? [] : ['--trial-fares', feed];
   const services = [
     new Beside(
       'the bank',
@@ -53,7 +72,7 @@ export async function startPaidCluster(directory: string, dist: string, lines: n
     ),
     new Beside(
       'the services',
-      [...program, 'services', '--config', config, '--client', grpc, '--http', http],
+      [...program, 'services', '--config', config, '--client', grpc, '--http', http, ...fareFlags],
       processes.logPath('services'),
       async () =>
         (await fetch(`http://${http}/readyz`)).ok && (await client.cluster.describe()).services.length > 0,

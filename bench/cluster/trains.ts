@@ -64,13 +64,17 @@ const planOf = (run: RunKey, coaches: readonly Coach[], dayStartMs: number): Run
   timezone: 'UTC',
 });
 
-/** Registers `lines` railway lines, each with its own Raft group, and returns their names. */
-export async function registerLines({ tickets }: RailkvClient, lines: number): Promise<string[]> {
+/** Registers `lines` railway lines, by default each with its own Raft group, and returns their names. */
+export async function registerLines(
+  { tickets }: RailkvClient,
+  lines: number,
+  linesPerGroup?: number,
+): Promise<string[]> {
   const names = Array.from({ length: lines }, (_, i) => `bench-${i + 1}`);
   const stations = stops.map(({ station, name }) => ({ code: station, name }));
   await tickets.registerLines(
     names.map((line) => ({ line, name: line, stations })),
-    PATIENT,
+    { ...PATIENT, ...(linesPerGroup !== undefined && { linesPerGroup }) },
   );
   return names;
 }
@@ -122,10 +126,12 @@ export function purchase(
 
 /** Counts the seats sold on these trains, over all legs. This equals the number of orders, because each order covers one leg. */
 export async function soldOn({ tickets }: RailkvClient, runs: readonly RunKey[]): Promise<number> {
-  const details = await Promise.all(runs.map((run) => tickets.run(run, PATIENT_READ)));
-  return details
-    .flatMap(({ inventory }) => inventory.flatMap(({ sold }) => sold))
-    .reduce((sum, seats) => sum + seats, 0);
+  let total = 0;
+  await inParallel(runs, SETUP_CONCURRENCY, async (run) => {
+    const { inventory } = await tickets.run(run, PATIENT_READ);
+    for (const seats of inventory.flatMap(({ sold }) => sold)) total += seats;
+  });
+  return total;
 }
 
 /** Looks up the line's leader, and the group id and epoch that a caller without the SDK must send to it. */

@@ -45,8 +45,14 @@ export function dismissLoadOf(servers: readonly number[]): void {
  * Runs one load and measures it.
  * @param processes The number of generator processes that share the load.
  * @param servers The process ids of the servers.
+ * @param started Called when the generators have finished their preparations.
  */
-export async function drive(load: Loop, processes: number, servers: readonly number[]): Promise<Driven> {
+export async function drive(
+  load: Loop,
+  processes: number,
+  servers: readonly number[],
+  started?: () => void,
+): Promise<Driven> {
   loads += 1;
   const children = Array.from({ length: processes }, (_, i) => childFor(`${servers}: ${load.module} ${i}`));
   await Promise.all(
@@ -59,6 +65,7 @@ export async function drive(load: Loop, processes: number, servers: readonly num
       }),
     ),
   );
+  started?.();
   const serversUs = cpuWithin(servers, load);
   const results = await Promise.all(children.map((child) => child.run()));
   const done = results.reduce((sum, result) => sum + result.done, 0);

@@ -7,7 +7,7 @@ import { Agent, createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { RailkvClient, RunKey } from '../../src/client/index.js';
+import type { RailkvClient, RunKey, Trip } from '../../src/client/index.js';
 import { inParallel } from '../../src/env/in-parallel.js';
 import { offerIdOf } from '../../src/sales/ids.js';
 import { newWebhookSecret } from '../cluster/paid-cluster.js';
@@ -98,13 +98,13 @@ class Buyers {
 }
 
 /** A load process serves one cluster for all of its measurements. */
-const buyers = new Buyers();
+export const buyers = new Buyers();
 /** Idle sockets are closed here before the bank closes them, so that no payment is sent on a closing socket. */
 const agent = new Agent({ keepAlive: true, maxSockets: 32, timeout: 4_000 });
 const CARD_FORM = { accept: 'application/json', 'content-type': 'application/x-www-form-urlencoded' };
 
 /** Uses node:http because `fetch` takes several times the CPU, which would be taken away from the servers on the same machine. */
-function payByCard(url: string): Promise<void> {
+export function payByCard(url: string): Promise<void> {
   return new Promise((resolve, reject) => {
     request(url, { agent, method: 'POST', headers: CARD_FORM }, (response) => {
       response.resume().on('error', reject);
@@ -125,17 +125,26 @@ async function httpCheckout(
   // All legs of all trains have the same fare.
   const [fares] = await orders.fares([purchase(runs, 0, '').offer]);
   const price = fares?.classes[0]?.amount;
-  return async (n, buyer) => {
-    const wanted = purchase(runs, n, buyer);
-    const order = { offer: offerIdOf(wanted.offer), class: wanted.class, passengers: [{ id: buyer }], price };
-    const headers = { 'railkv-buyer': buyer };
-    const { id } = await http.post<{ id: string }>(
-      '/v1/orders',
-      { ...headers, 'idempotency-key': buyer },
-      order,
-    );
-    return await http.post(`/v1/orders/${id}/payment`, headers, {});
-  };
+  return (n, buyer) => checkOutOverHttp(http, purchase(runs, n, buyer), price, buyer);
+}
+
+/** Orders one seat through a gateway. `url` is the payment link. */
+export async function checkOutOverHttp(
+  http: HttpClient,
+  wanted: { readonly offer: Trip; readonly class: string },
+  price: number | undefined,
+  buyer: string,
+): Promise<Record<'url' | 'reference' | 'seat', string>> {
+  type Placed = { id: string; reference: string; tickets: [{ seat: string }] };
+  const order = { offer: offerIdOf(wanted.offer), class: wanted.class, passengers: [{ id: buyer }], price };
+  const headers = { 'railkv-buyer': buyer };
+  const { id, reference, tickets } = await http.post<Placed>(
+    '/v1/orders',
+    { ...headers, 'idempotency-key': buyer },
+    order,
+  );
+  const { url } = await http.post<{ url: string }>(`/v1/orders/${id}/payment`, headers, {});
+  return { url, reference, seat: tickets[0].seat };
 }
 
 export const open: Open<PaidOrderOptions> = async (options, caller) => {

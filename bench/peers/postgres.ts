@@ -7,6 +7,7 @@ import postgres, { type Sql } from 'postgres';
 import { freePorts } from '../../test/cluster/node-processes.js';
 import { LEGS, SEATS } from '../cluster/trains.js';
 import { type PostgresSaleOptions, postgresSale } from './postgres-sale.js';
+import { prepareSearches } from './postgres-search.js';
 import { makeDirectory, ServerProcess, serverUser } from './server-process.js';
 import type { Prepared, RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
@@ -40,7 +41,7 @@ export const postgresql: System = {
     { program: 'pg_basebackup', package: PACKAGE },
     { program: 'postgres', package: PACKAGE },
   ],
-  start: async (directory, { pathOf }) => {
+  start: async (directory, { pathOf, timetable }) => {
     const owner = serverUser('postgres');
     const user = owner?.name ?? userInfo().username;
     const as = owner === undefined ? {} : { uid: owner.uid, gid: owner.gid };
@@ -86,7 +87,20 @@ export const postgresql: System = {
     });
     await sql.unsafe(SCHEMA);
     const [row] = await sql`SHOW server_version`;
-    return new RunningPostgres(String(row?.['server_version']), [primary, ...standbys], sql, port, user);
+    const url = `postgres://${user}@127.0.0.1:${port}/postgres`;
+    let prepared: Prepared | undefined;
+    const search = async (): Promise<Prepared> => {
+      prepared ??= await prepareSearches(sql, url, await timetable(), directory);
+      return prepared;
+    };
+    return new RunningPostgres(
+      String(row?.['server_version']),
+      [primary, ...standbys],
+      sql,
+      port,
+      user,
+      search,
+    );
   },
 };
 
@@ -99,6 +113,7 @@ class RunningPostgres implements RunningSystem {
     private readonly sql: Sql,
     private readonly port: number,
     private readonly user: string,
+    private readonly search: Way['prepare'],
   ) {}
 
   get pids(): number[] {
@@ -110,6 +125,8 @@ class RunningPostgres implements RunningSystem {
       name: `PostgreSQL${name}`,
       prepare: () => this.sale(of),
     });
+    if (work.kind === 'search')
+      return [{ name: 'PostgreSQL, without prices', warmsUp: true, prepare: this.search }];
     const pooled = { rows: LEGS, connections: CONNECTIONS };
     if (work.kind === 'sold-out' || work.kind === 'paid-sold-out')
       return [way('', { ...pooled, trains: 1, work: 'sold-out' })];

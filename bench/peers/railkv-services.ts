@@ -14,10 +14,16 @@ const SETTLE_MS_MAX = 30_000;
 const POLL_MS = 100;
 
 /** @param lines The most lines that a workload sells from. */
-export const railkvWithServices = (name: string, dist: string, lines: number): System => ({
+export const railkvWithServices = (
+  name: string,
+  dist: string,
+  lines: number,
+  linesPerGroup?: number,
+): System => ({
   name,
   needs: [],
-  start: async (directory) => new RunningServices(name, dist, await startPaidCluster(directory, dist, lines)),
+  start: async (directory) =>
+    new RunningServices(name, dist, await startPaidCluster(directory, dist, lines, linesPerGroup)),
 });
 
 /** @returns Whether the condition came to hold in time. */

@@ -5,7 +5,7 @@ import type { RailkvClient, RunKey } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { CALLER_METADATA, TICKETS } from '../../src/proto/services.js';
 import { BenchCluster, UNLIMITED_QUERIES } from '../cluster/bench-cluster.js';
-import { LEGS, publishTrain, purchase, registerLines, soldOn } from '../cluster/trains.js';
+import { LEGS, publishTrain, purchase, soldOn } from '../cluster/trains.js';
 import { answerTo, type RepeatedCall } from '../load/h2load.js';
 import { type SdkOptions, sdkRequests } from '../load/sdk-requests.js';
 import { type PlainSaleOptions, plainSale } from './plain-sale.js';
@@ -17,15 +17,16 @@ const ACK_QUORUM = 2;
 const HEADERS = { [CALLER_METADATA]: 'bench' };
 
 /** @param lines The largest number of railway lines that any workload sells from. */
-export const railkv = (name: string, dist: string, lines: number): System => ({
+export const railkv = (name: string, dist: string, lines: number, linesPerGroup?: number): System => ({
   name,
   needs: [],
   start: async (directory) => {
     const cluster = await BenchCluster.start(directory, dist, lines + 1, ACK_QUORUM, {
       yaml: UNLIMITED_QUERIES,
+      linesPerGroup,
     });
     const client = await cluster.connect();
-    const names = await registerLines(client, lines + 1);
+    const names = cluster.runs.map(({ line }) => line);
     const asked = names.at(-1)!;
     const trains = Array.from({ length: TRAINS_AN_ANSWER - 1 }, (_, i) => `Q${i + 1}`);
     for (const train of trains) await publishTrain(client, [asked], train);
@@ -37,6 +38,7 @@ class RunningRailkv implements RunningSystem {
   readonly version: string;
   readonly warmsUp = true;
   private trains = 0;
+  readonly #nationalRuns: RunKey[] = [];
 
   constructor(
     private readonly name: string,
@@ -56,7 +58,9 @@ class RunningRailkv implements RunningSystem {
     const way = (prepare: () => Promise<Prepared>): Way[] => [{ name: this.name, prepare }];
     switch (work.kind) {
       case 'sale':
-        return way(() => this.sale(work.trains));
+        return way(() =>
+          work.lines === undefined ? this.sale(work.trains) : this.#nationalSale(work.trains, work.lines),
+        );
       case 'plain-sale':
         return way(() => this.plainSale());
       case 'query':
@@ -77,6 +81,7 @@ class RunningRailkv implements RunningSystem {
         if (!existsSync(join(this.dist, 'src/client/feed'))) return [];
         return way(async () => ({ load: { module: railkvKeys, options } }));
       }
+      case 'search':
       case 'paid':
       case 'paid-sold-out':
         return [];
@@ -97,6 +102,19 @@ class RunningRailkv implements RunningSystem {
   private async sale(trains: number): Promise<Prepared> {
     const runs = await this.publish(trains);
     return { ...this.sdk('buy', runs), sold: () => soldOn(this.client, runs) };
+  }
+
+  /** All turns sell the same trains, because new ones for each turn would multiply the size of the timetable. */
+  async #nationalSale(trains: number, lines: number): Promise<Prepared> {
+    const runs = this.#nationalRuns;
+    while (runs.length < trains) runs.push(...(await this.publish(lines)));
+    const before = await soldOn(this.client, runs);
+    // In the order of publication, consecutive buyers would reach the same shared group, and be batched better than real ones.
+    const shuffled = runs
+      .map((run) => ({ run, rank: Math.random() }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ run }) => run);
+    return { ...this.sdk('buy', shuffled), sold: async () => (await soldOn(this.client, runs)) - before };
   }
 
   private async soldOut(): Promise<Prepared> {

@@ -11,10 +11,10 @@ import type { Load } from '../load/load-process.js';
 import { memoryMbOf, quiet } from '../load/process-usage.js';
 import { missing, pathOf } from './programs.js';
 import { ServerProcess } from './server-process.js';
-import type { Prepared, RunningSystem, System, Way } from './system.js';
+import type { Given, Prepared, RunningSystem, System, Way } from './system.js';
 import { WORKS, type Work } from './works.js';
 
-export interface Plan {
+export interface Plan extends Pick<Given, 'timetable'> {
   /** The first is compared with the others. */
   readonly systems: readonly System[];
   readonly works: readonly Work[];
@@ -95,7 +95,7 @@ export async function run(plan: Plan): Promise<Figures> {
  * @returns The parts of the comparison that are skipped, each with the reason.
  */
 async function startAll(
-  { systems, say }: Plan,
+  { systems, say, timetable }: Plan,
   directory: string,
   running: Map<System, RunningSystem>,
 ): Promise<string[]> {
@@ -114,7 +114,7 @@ async function startAll(
     say(`starting ${system.name}`);
     const place = join(directory, `system-${at + 1}`);
     mkdirSync(place);
-    const given = { answerBytes, pathOf: (program: string) => pathOf(program) ?? program };
+    const given = { answerBytes, timetable, pathOf: (program: string) => pathOf(program) ?? program };
     try {
       running.set(system, await system.start(place, given));
     } catch (error) {
@@ -181,7 +181,7 @@ async function warmUp(
 ): Promise<void> {
   const { warmTurns } = plan;
   for (let turn = 0; turn < warmTurns; turn += 1)
-    for (const { work, system, way } of steps.filter((step) => step.system.warmsUp)) {
+    for (const { work, system, way } of steps.filter((step) => step.way.warmsUp ?? step.system.warmsUp)) {
       const prepared = await way.prepare();
       if (!canDo(prepared)) continue;
       const figures = await measure(prepared, system, loopOf(plan, work, 1));
@@ -205,8 +205,9 @@ const loopOf = (
 
 const processesOf = ({ pids, servicePids = [] }: RunningSystem): number[] => [...pids, ...servicePids];
 
-async function measure({ load, sold }: Prepared, system: RunningSystem, loop: Loop): Promise<Turn> {
-  const pids = processesOf(system);
+async function measure(prepared: Prepared, system: RunningSystem, loop: Loop): Promise<Turn> {
+  const { load, sold, servicePids = system.servicePids } = prepared;
+  const pids = [...system.pids, ...(servicePids ?? [])];
   const all =
     'path' in load
       ? await h2load(load, loop, pids)
@@ -215,7 +216,7 @@ async function measure({ load, sold }: Prepared, system: RunningSystem, loop: Lo
   const driven = {
     ...all,
     serverUs: all.serverUs.slice(0, nodes),
-    ...(system.servicePids && { serviceUs: all.serverUs.slice(nodes) }),
+    ...(servicePids && { serviceUs: all.serverUs.slice(nodes) }),
   };
   const orders = await sold?.();
   const failed = Object.values(driven.failures).reduce((sum, times) => sum + times, 0);

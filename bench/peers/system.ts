@@ -2,6 +2,7 @@
  * The interface that a system implements to take part in the comparison. A new system needs a file here and a line in
  * `systems.ts`.
  */
+import type { Timetable } from '../day/timetable.js';
 import type { RepeatedCall } from '../load/h2load.js';
 import type { Work } from './works.js';
 
@@ -22,6 +23,8 @@ export interface Program {
 export interface Given {
   /** The size of railkv's response to a query. The other systems must read the same number of bytes. */
   readonly answerBytes: number;
+  /** Returns the timetable of the searches, which is the same for all systems. */
+  readonly timetable: () => Promise<Timetable>;
   pathOf(program: string): string;
 }
 
@@ -41,12 +44,16 @@ export interface RunningSystem {
 export interface Way {
   /** The system's name, plus a note on how it is used if that is needed. */
   readonly name: string;
+  /** True if this way has a JIT-compiled server although the system has none. */
+  readonly warmsUp?: boolean;
   /** Creates fresh trains. It is called before each measurement. */
   prepare(): Promise<Prepared>;
 }
 
 export interface Prepared {
   readonly load: OwnLoad | RepeatedCall;
+  /** Replaces `RunningSystem.servicePids`, for a process that only this workload needs. */
+  readonly servicePids?: readonly number[];
   /** For sale workloads, returns the current number of orders. No two of them may have the same seat. */
   readonly sold?: () => Promise<number>;
 }

@@ -1,4 +1,5 @@
 /** What every system is asked to do: the workloads, in the order in which they are measured. */
+import { whole } from '../markdown.js';
 
 interface WorkOf<Kind extends string> {
   /** For `--works`, and in JSON. */
@@ -18,9 +19,14 @@ interface WorkOf<Kind extends string> {
  * sale is acknowledged once a quorum has it on disk.
  */
 export interface SaleWork extends WorkOf<'sale'> {
-  /** The number of trains, each on its own railway line. With 1, all buyers compete for the same train. */
+  /** The number of trains. With 1, all buyers compete for the same train. */
   readonly trains: number;
+  /** The number of railway lines. By default each train has its own. */
+  readonly lines?: number;
 }
+
+/** A passenger's search for direct trains on a national timetable, answered as JSON over HTTP. */
+export type SearchWork = WorkOf<'search'>;
 
 /** A sale by an application without an SDK, which makes one plain gRPC call for each purchase. */
 export type PlainSaleWork = WorkOf<'plain-sale'>;
@@ -56,6 +62,7 @@ export const WATCHERS = 1_000;
 export type Work =
   | KeyWork
   | SaleWork
+  | SearchWork
   | PlainSaleWork
   | QueryWork
   | SdkQueryWork
@@ -69,6 +76,16 @@ const PAID = { kind: 'paid', by: 'perSecond', durationFactor: 4 } as const;
 
 /** The number of trains in the response to a query. */
 export const TRAINS_AN_ANSWER = 16;
+
+export const nationalSale = (lines: number, trainsPerLine: number): SaleWork => ({
+  name: 'trains',
+  title: `${whole(lines * trainsPerLine)} trains on ${whole(lines)} lines, 256 buyers at once`,
+  kind: 'sale',
+  trains: lines * trainsPerLine,
+  lines,
+  atOnce: 256,
+  by: 'perSecond',
+});
 
 export const WORKS: readonly Work[] = [
   {
@@ -101,6 +118,14 @@ export const WORKS: readonly Work[] = [
     kind: 'sale',
     trains: 400,
     atOnce: 256,
+    by: 'perSecond',
+  },
+  nationalSale(400, 9),
+  {
+    name: 'search',
+    title: 'random searches over HTTP, 64 at once',
+    kind: 'search',
+    atOnce: 64,
     by: 'perSecond',
   },
   {
@@ -159,6 +184,13 @@ export const WORKS: readonly Work[] = [
     atOnce: 1_000,
   },
   { ...PAID, name: 'paid-lines', title: 'paid and notified, 40 lines, 256 at once', trains: 40, atOnce: 256 },
+  {
+    ...PAID,
+    name: 'paid-lines-400',
+    title: 'paid and notified, 400 lines, 256 at once',
+    trains: 400,
+    atOnce: 256,
+  },
   {
     name: 'paid-sold-out',
     title: 'sold out, through the order service, 256 at once',

@@ -11,6 +11,8 @@ export class HttpClient {
   readonly #host: string;
   readonly #all: Connection[] = [];
   readonly #idle: Connection[] = [];
+  /** The latest error is reused, because an overload repeats it thousands of times a second and a stack trace is costly. */
+  #refusal: Error | undefined;
 
   constructor(private readonly origin: string) {
     this.#host = new URL(origin).host;
@@ -19,6 +21,13 @@ export class HttpClient {
   /** Discards the body. @throws Error with the problem's reason unless the status is 2xx. */
   async get(path: string): Promise<void> {
     await this.#send(`GET ${path} HTTP/1.1\r\nhost: ${this.#host}\r\n\r\n`, false);
+  }
+
+  /** @throws Error with the problem's reason unless the status is 2xx. */
+  async getJson<Result>(path: string): Promise<Result> {
+    return JSON.parse(
+      await this.#send(`GET ${path} HTTP/1.1\r\nhost: ${this.#host}\r\n\r\n`, true),
+    ) as Result;
   }
 
   /** @throws Error with the problem's reason unless the status is 2xx. */
@@ -46,7 +55,11 @@ export class HttpClient {
     const { status, body } = await connection.exchange(request, keepsBody);
     this.#idle.push(connection);
     if (status < 300) return body;
-    throw Object.assign(new Error(body), { reason: /"reason":"(\w+)"/.exec(body)?.[1] ?? `HTTP_${status}` });
+    if (this.#refusal?.message !== body)
+      this.#refusal = Object.assign(new Error(body), {
+        reason: /"reason":"(\w+)"/.exec(body)?.[1] ?? `HTTP_${status}`,
+      });
+    throw this.#refusal;
   }
 
   #open(): Connection {

@@ -1,10 +1,10 @@
 /** The system of the web benchmark: a cluster that sells for money, one gateway in front of it, and the bare server beside it. */
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunKey } from '../../src/client/index.js';
 import { freePorts } from '../../test/cluster/node-processes.js';
 import { Beside } from '../../test/cluster/orders/beside.js';
-import { ownDist, profileFlags } from '../cluster/builds.js';
+import { ownDist } from '../cluster/builds.js';
+import { startGateway } from '../cluster/gateway.js';
 import { startPaidCluster } from '../cluster/paid-cluster.js';
 import { publishTrain } from '../cluster/trains.js';
 import { dismissLoadOf } from '../load/drive.js';
@@ -40,39 +40,31 @@ export async function startWebCluster(directory: string): Promise<WebCluster> {
     return `/v1/offers?from=S${at % 10}&to=S${10 + Math.floor(at / 10)}&date=${runs[0]?.date}`;
   });
 
-  const [shopPort, httpPort, barePort] = await freePorts(3);
-  const [gateway, bare] = [`http://127.0.0.1:${shopPort}`, `http://127.0.0.1:${barePort}`];
-  const config = join(directory, 'web.yaml');
-  const section = 'web: { limits: { requestsPerAddress: 1000000 } }\n';
-  writeFileSync(config, `${readFileSync(processes.configPath, 'utf8')}\n${section}`);
-  const flags = ['--only', 'shop', '--shop', `127.0.0.1:${shopPort}`, '--http', `127.0.0.1:${httpPort}`];
-  const hasPrices = (origin: string) => async (): Promise<boolean> => {
+  const hasPrices = async (origin: string): Promise<boolean> => {
     const { data } = (await (await fetch(origin + searchPaths[0])).json()) as {
       data: { currency?: string }[];
     };
     return data.length === runs.length && data.every(({ currency }) => currency !== undefined);
   };
-  const servers = [
-    new Beside(
-      'the gateway',
-      [...profileFlags(), join(ownDist, 'src/cli/main.js'), 'web', '--config', config, ...flags],
-      processes.logPath('gateway'),
-      hasPrices(gateway),
-    ),
-    new Beside(
-      'the bare server',
-      [join(import.meta.dirname, 'bare-server.js'), String(barePort), gateway + searchPaths[0]],
-      processes.logPath('bare'),
-      hasPrices(bare),
-    ),
-  ];
-  for (const server of servers) {
-    server.start();
-    await server.untilReady();
-  }
+  const {
+    server,
+    origin: gateway,
+    http: gatewayHttp,
+  } = await startGateway(directory, ownDist, processes, hasPrices);
+  const [barePort] = await freePorts(1);
+  const bare = `http://127.0.0.1:${barePort}`;
+  const bareServer = new Beside(
+    'the bare server',
+    [join(import.meta.dirname, 'bare-server.js'), String(barePort), gateway + searchPaths[0]],
+    processes.logPath('bare'),
+    () => hasPrices(bare),
+  );
+  bareServer.start();
+  await bareServer.untilReady();
+  const servers = [server, bareServer];
 
   const pids = [...servers.map(({ pid }) => pid), ...nodes.pids, ...services.map(({ pid }) => pid)];
-  const metrics = [...processes.nodes.map(({ http }) => http), servicesHttp, `127.0.0.1:${httpPort}`];
+  const metrics = [...processes.nodes.map(({ http }) => http), servicesHttp, gatewayHttp];
   return {
     seeds: processes.seeds,
     runs,

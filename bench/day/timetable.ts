@@ -1,0 +1,91 @@
+/** The national timetable of a benchmark: its command-line options, its runs, and random journeys on them. */
+import { resolve } from 'node:path';
+import { type Command, Option } from 'commander';
+import type { RunPlan, Trip } from '../../src/client/index.js';
+import { seededRandom } from '../../src/env/seeded-random.js';
+import { readSource } from '../../src/timetable/publish/source.js';
+import { count } from '../../test/command-line.js';
+import { scratchDirectory } from '../cluster/scratch.js';
+import { whole } from '../markdown.js';
+import { writeFeed } from './generated-feed.js';
+
+export interface TimetableFlags {
+  readonly feed?: string;
+  readonly from?: string;
+  readonly days: number;
+  readonly lines: number;
+  readonly trains: number;
+  readonly linesPerGroup?: number;
+}
+
+export const withTimetableOptions = (command: Command): Command =>
+  command
+    .addOption(
+      new Option('--feed <path>', 'a GTFS feed instead of the generated timetable').conflicts([
+        'lines',
+        'trains',
+      ]),
+    )
+    .option('--from <date>', 'first service date in the feed (default: in four days)')
+    .option('--days <n>', 'dates of the timetable', count, 14)
+    .option('--lines <n>', 'lines of the generated timetable', count, 400)
+    .option('--trains <n>', 'trains a day on each of those lines', count, 9)
+    .option('--lines-per-group <n>', 'lines that share a Raft group (default: a group for each line)', count);
+
+export const DAY_S = 86_400;
+const DAYS_AHEAD = 4;
+/** A load repeats its searches after this many, which is long after any cached response has expired. */
+const SEARCHES = 100_000;
+
+export interface Timetable {
+  readonly title: string;
+  readonly feed: string;
+  /** The options of `railkv timetable import` that select the dates. */
+  readonly dateFlags: readonly string[];
+  readonly runs: readonly RunPlan[];
+  /** Draws two random stops of a random run for each journey, so that busy pairs of stations come up more often. */
+  journeys(length: number): Trip[];
+}
+
+export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
+  const feed = resolve(flags.feed ?? scratchDirectory());
+  if (flags.feed === undefined) writeFeed(feed, flags.lines, flags.trains);
+  const nowMs = Date.now();
+  const as = new Date(nowMs + DAYS_AHEAD * DAY_S * 1_000).toISOString().slice(0, 10);
+  const { from = as, days } = flags;
+  const plan = await readSource({ path: feed, from, days, as, layout: undefined, nowMs });
+  const runs = [...plan.runs()];
+  if (runs.length === 0)
+    throw new Error(`${feed} has no train from ${from} on: give one of its dates with --from`);
+  const random = seededRandom(1);
+  const journey = (): Trip => {
+    for (;;) {
+      const { run, stops } = random.pick(runs)!;
+      const first = random.below(stops.length - 1);
+      const last = first + 1 + random.below(stops.length - 1 - first);
+      const [start, end] = [stops[first]!, stops[last]!];
+      // A search for the run's date would miss a departure after midnight, and might choose another call at the same station.
+      const isUnique =
+        stops.filter(({ station }) => station === start.station || station === end.station).length === 2;
+      const isSold = start.station !== end.station && start.boarding !== 'none' && end.alighting !== 'none';
+      if (isUnique && isSold && start.departureS < DAY_S)
+        return {
+          run,
+          from: { station: start.station, stop: first },
+          to: { station: end.station, stop: last },
+        };
+    }
+  };
+  return {
+    title: `${whole(runs.length)} runs on ${whole(plan.lines.length)} lines and ${days} ${days === 1 ? 'date' : 'dates'}`,
+    feed,
+    dateFlags: ['--from', from, '--days', String(days), '--as', as],
+    runs,
+    journeys: (length) => Array.from({ length }, journey),
+  };
+}
+
+export const searchPathOf = ({ run, from, to }: Trip): string =>
+  `/v1/offers?from=${encodeURIComponent(from.station)}&to=${encodeURIComponent(to.station)}&date=${run.date}`;
+
+export const searchPaths = (timetable: Timetable): string[] => timetable.journeys(SEARCHES).map(searchPathOf);
