@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import {
   isSearch,
   SearchQueue,
+  SKIPPED_SLICES_MAX,
   SLICE_MS,
   SLICE_SEARCHES_MAX,
   WAIT_MS_MAX,
@@ -34,7 +35,7 @@ function queueOf(searches: number, costMs: number) {
     }
     return most;
   };
-  return { started, shed, drain };
+  return { queue, due, started, shed, drain };
 }
 
 it.each([
@@ -50,6 +51,16 @@ it.each([
     expect(started).toEqual([...Array(50).keys()]);
   },
 );
+
+it('accepts waiting connections before it starts a search, but only a limited number', () => {
+  const { queue, due, started } = queueOf(1, 0);
+  for (let accepted = 0; accepted <= SKIPPED_SLICES_MAX; accepted += 1) {
+    expect(started).toEqual([]);
+    queue.connectionAccepted();
+    due.pop()?.();
+  }
+  expect(started).toEqual([0]);
+});
 
 it('sheds a search immediately if the queue is full', () => {
   expect(queueOf(WAITING_MAX + 1, 0).shed).toEqual([WAITING_MAX]);

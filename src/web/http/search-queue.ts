@@ -9,6 +9,8 @@ import type { Clock } from '../../env/env.js';
 export const SLICE_MS = 4;
 /** A search that must ask the cluster uses most of its CPU after its slice, so the number of searches in a slice is limited too. */
 export const SLICE_SEARCHES_MAX = 16;
+/** At most this many slices in a row are skipped for new connections, so that searches never stop entirely. */
+export const SKIPPED_SLICES_MAX = 64;
 export const WAITING_MAX = 1_000;
 export const WAIT_MS_MAX = 1_000;
 
@@ -25,6 +27,8 @@ export class SearchQueue {
   /** The steps of the current slice that have not run yet. */
   #steps = 0;
   #sliceEndMs: number | undefined;
+  #hasAccepted = false;
+  #skippedSlices = 0;
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>) {}
 
@@ -39,6 +43,21 @@ export class SearchQueue {
   }
 
   /**
+   * Skips the next slice, because Node.js accepts only one connection in each iteration of the loop. A flood of new connections would
+   * otherwise wait in the kernel's backlog, where no search is shed and an order cannot overtake.
+   */
+  connectionAccepted(): void {
+    this.#hasAccepted = true;
+  }
+
+  #nextSliceMs(): number {
+    const skips = this.#hasAccepted && this.#skippedSlices < SKIPPED_SLICES_MAX;
+    this.#hasAccepted = false;
+    this.#skippedSlices = skips ? this.#skippedSlices + 1 : 0;
+    return skips ? 0 : SLICE_MS;
+  }
+
+  /**
    * Each search gets a callback of its own, because promises settle between two callbacks. A step thus sees all the time that the
    * previous search has used, although its handler is asynchronous.
    */
@@ -50,7 +69,7 @@ export class SearchQueue {
 
   readonly #step = (): void => {
     const nowMs = this.clock.monotonicMs();
-    this.#sliceEndMs ??= nowMs + SLICE_MS;
+    this.#sliceEndMs ??= nowMs + this.#nextSliceMs();
     while (nowMs - (this.#waiting[0]?.sinceMs ?? nowMs) > WAIT_MS_MAX) this.#waiting.shift()?.decide(false);
     if (nowMs < this.#sliceEndMs) this.#waiting.shift()?.decide(true);
     this.#steps -= 1;

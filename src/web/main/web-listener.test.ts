@@ -275,7 +275,7 @@ describe('a search', () => {
       await until(() => due.length > 0);
       expect(await text('/v1/echo', {}, 'order')).toBe('200 order');
       state.nowMs += waitMs;
-      due.pop()?.();
+      while (due.length > 0) due.pop()?.();
       return await reply;
     };
     const secure = { 'x-content-type-options': 'nosniff' };

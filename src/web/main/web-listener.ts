@@ -78,6 +78,8 @@ export interface ListenerEvents {
   refused(cause: Refusal['cause'] | 'connections'): void;
 }
 
+/** The default backlog of Node.js. */
+const BACKLOG_MIN = 511;
 const HEADER_BYTES_MAX = 16 * 1024;
 /** The time limit for a TLS handshake. The same limit applies to receiving the headers and body of a request. */
 const RECEIVE_MS_MAX = 10_000;
@@ -140,10 +142,12 @@ export class WebListener {
         : createSecureServer({ ...options, ...certificate, handshakeTimeout: RECEIVE_MS_MAX });
     server.maxConnections = settings.limits.connections;
     server.setTimeout(idleMs);
+    // A connection that overflows the backlog is retried only after a second. The kernel may lower this number.
+    const backlog = Math.max(BACKLOG_MIN, settings.limits.connections);
     const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(listenError(address, 'http', error)));
-      server.listen({ host, port }, resolve);
+      server.listen({ host, port, backlog }, resolve);
     });
     const bound = server.address();
     const boundAddress = formatAddress({
@@ -170,6 +174,7 @@ export class WebListener {
     this.#searches = new SearchQueue(clock);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
+    server.on('connection', () => this.#searches.connectionAccepted());
     server.on('drop', () => events.refused('connections'));
     // A failed accept, as when the process has no file descriptor left, loses one connection and must not end the process.
     server.on('error', () => events.refused('connections'));
