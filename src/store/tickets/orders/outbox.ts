@@ -165,6 +165,8 @@ export class GroupOutbox {
    */
   readonly runs = new Map<BucketId, Tally>();
   readonly queues = new Map<BucketId, RunQueue>();
+  /** The runs that have tasks for a service, but no complete queue. It is usually empty, so dispatching visits no run. */
+  readonly unlisted = new Set<BucketId>();
   #orders: OutboxEntry[] = [];
   #over = 0;
   #last = 0;
@@ -181,7 +183,20 @@ export class GroupOutbox {
     if (isSame(tally, this.runs.get(run) ?? NO_TASKS)) return false;
     if (hasTasks(tally)) this.runs.set(run, tally);
     else this.runs.delete(run);
+    this.#updateUnlisted(run);
     return true;
+  }
+
+  /** Records that the run's queue has all its orders with tasks for a service. */
+  markComplete(run: BucketId): void {
+    this.queueOf(run).isComplete = true;
+    this.unlisted.delete(run);
+  }
+
+  #updateUnlisted(run: BucketId): void {
+    if (hasDispatched(this.runs.get(run) ?? NO_TASKS) && this.queues.get(run)?.isComplete !== true)
+      this.unlisted.add(run);
+    else this.unlisted.delete(run);
   }
 
   /** Requeues a changed order, or dequeues it if it has no task for a service. @param owes the bit mask from `pendingTasksOf` */
@@ -230,6 +245,7 @@ export class GroupOutbox {
     for (const owing of queue.orders.values()) this.#end(owing);
     queue.cached.remove();
     this.queues.delete(run);
+    this.#updateUnlisted(run);
   }
 
   #end(owing: OutboxEntry): void {

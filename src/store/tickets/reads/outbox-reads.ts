@@ -53,10 +53,9 @@ export function* runsToList(
   { state }: TicketMachine,
   kind: OwedKind,
 ): Generator<{ run: BucketId; isBegun: boolean }> {
-  for (const [run, tally] of state.outbox.runs) {
-    const queue = state.outbox.queues.get(run);
-    if (countOf(tally, kind) > 0 && queue?.isComplete !== true) yield { run, isBegun: !!queue?.listedTo };
-  }
+  const { unlisted, runs, queues } = state.outbox;
+  for (const run of unlisted)
+    if (countOf(runs.get(run)!, kind) > 0) yield { run, isBegun: !!queues.get(run)?.listedTo };
 }
 
 /** Queues the next orders of a run that have tasks for a service. It does nothing if the run has to be loaded first. */
@@ -71,7 +70,7 @@ export function listOwed({ state }: TicketMachine, bucket: BucketId): void {
       if (!queue.orders.has(key)) state.outbox.changed(bucket, key, pendingTasksOf(outcome.order));
     queue.listedTo = row.key;
   }
-  queue.isComplete = rows.length <= LISTED_ROWS_MAX;
+  if (rows.length <= LISTED_ROWS_MAX) state.outbox.markComplete(bucket);
 }
 
 /**

@@ -51,6 +51,7 @@ describe('a group with many changed runs', () => {
     replica.one(T0, purchase({ run: runOf(1) }));
     expect(countOf(owedTally(machine), 'messages')).toBe(21);
     expect(feed(after).items.runs).toMatchObject([{ run: runOf(1) }]);
+    expect(machine.state.outbox.unlisted.size).toBe(0);
     expect(tally).not.toHaveBeenCalled();
     expect(encoded()).toEqual([]);
   });
