@@ -57,9 +57,7 @@ describe('a boundary', () => {
     expect(describeRange({ start: lineKey('jinghu'), end: runKey('jinghu', 'G5', '2026-12-01') })).toBe(
       'jinghu before G5 on 2026-12-01',
     );
-    expect(describeRange({ start: lineKey('a'), end: prefixEnd(lineKey('b')) })).toBe(
-      'a and the lines behind it',
-    );
+    expect(describeRange({ start: lineKey('a'), end: prefixEnd(lineKey('b')) })).toBe('lines from a to b');
     expect(describeRange({ start: new Uint8Array(0), end })).toBeUndefined();
   });
 

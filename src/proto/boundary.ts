@@ -10,9 +10,9 @@ import {
   encodeKey,
   isPlainSpace,
   plainKey,
-  prefixEnd,
   SPACE_LINES,
 } from './keys.js';
+import { isShared, lineOfKey } from './line-ranges.js';
 import type { KeyRange } from './range-map.js';
 
 export type Boundary = LineBoundary | PlainBoundary;
@@ -36,7 +36,7 @@ export function boundaryOf(key: Uint8Array): Boundary | undefined {
 }
 
 /** Returns undefined if the key is not that of a line, a train or a run. */
-export function lineBoundaryOf(key: Uint8Array): LineBoundary | undefined {
+function lineBoundaryOf(key: Uint8Array): LineBoundary | undefined {
   return key[0] === SPACE_LINES ? lineBoundary(componentsOf(key)) : undefined;
 }
 
@@ -76,6 +76,7 @@ export function boundaryKey(boundary: Boundary): Uint8Array {
 export function describeBoundary(boundary: Boundary): string {
   if ('key' in boundary) return `plain key ${JSON.stringify(boundary.key)}`;
   const { line, train, date } = boundary;
+  if (isAfterLine(boundary)) return `the end of line ${line.trimEnd()}`;
   if (train === undefined) return `line ${line}`;
   return date === undefined ? `train ${train} of ${line}` : `train ${train} of ${line} on ${date}`;
 }
@@ -96,8 +97,8 @@ export function plainBounds({ start, end }: KeyRange): { from: string; to: strin
 }
 
 /**
- * Formats a range for display, such as `jinghu`, `jinghu from G5`, `plain keys` or `plain keys from "h" before "p"`. Returns
- * undefined for a range that begins with neither a line nor plain keys.
+ * Formats a range for display, such as `jinghu`, `jinghu from G5`, `lines from a to f` or `plain keys from "h" before "p"`.
+ * Returns undefined for a range that begins with neither a line nor plain keys.
  */
 export function describeRange(range: KeyRange): string | undefined {
   const bounds = plainBounds(range);
@@ -113,18 +114,28 @@ function describeLines(range: KeyRange): string | undefined {
   const from = lineBoundaryOf(range.start);
   if (from === undefined) return undefined;
   const to = lineBoundaryOf(range.end);
+  if (isShared(range)) return describeShared(from, to, lineOfKey(range.end));
   const within = to?.line === from.line ? to : undefined;
-  const lineEnd = prefixEnd(encodeKey(SPACE_LINES, [from.line]));
-  const beyond = within === undefined && compareKeys(range.end, lineEnd) !== 0;
   const place = ({ train, date }: LineBoundary): string =>
     date === undefined ? `${train}` : `${train} on ${date}`;
   return [
     from.line,
     ...(from.train === undefined ? [] : [`from ${place(from)}`]),
     ...(within === undefined ? [] : [`before ${place(within)}`]),
-    ...(beyond ? ['and the lines behind it'] : []),
   ].join(' ');
 }
+
+/** @param last The line in the range's end. It belongs to the range if that end is not a boundary. */
+function describeShared(from: LineBoundary, to: LineBoundary | undefined, last: string | undefined): string {
+  const path = ({ line, train, date }: LineBoundary): string =>
+    [line, train ?? [], date ?? []].flat().join('/');
+  const start = isAfterLine(from) ? `after ${from.line.trimEnd()}` : `from ${path(from)}`;
+  if (to !== undefined && !isAfterLine(to)) return `lines ${start} before ${path(to)}`;
+  return last === undefined ? `lines ${start}` : `lines ${start} to ${last.trimEnd()}`;
+}
+
+/** Whether the boundary is a `keyAfterLine`. No line's id ends with a space. */
+const isAfterLine = ({ line, train }: LineBoundary): boolean => train === undefined && line.endsWith(' ');
 
 /**
  * Parses `LINE`, `LINE/TRAIN` or `LINE/TRAIN/DATE`, with each part escaped as in an order reference. Returns undefined for any

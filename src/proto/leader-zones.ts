@@ -1,7 +1,7 @@
 /** The zones in which an administrator prefers the leaders of the cluster, or of single lines, to be. */
 import { compareText } from '../env/sorted.js';
 import type { pb } from './index.js';
-import { SPACE_LINES } from './keys.js';
+import { onlyLine } from './line-ranges.js';
 import type { KeyRange } from './range-map.js';
 
 /** A preferred zone for leaders. */
@@ -22,15 +22,14 @@ export const leaderZonesFromWire = (
 export const leaderZonesToWire = (zones: LeaderZones): LeaderZone[] =>
   [...zones].map(([line, zone]) => ({ line, zone })).sort((a, b) => compareText(a.line, b.line));
 
-/** Returns the preference that applies to a group. It follows from the key range, so both halves of a split keep it. */
+/**
+ * Returns the preference that applies to a group. It follows from the key range, so both halves of a split keep it. A group that
+ * several lines share has the cluster's.
+ */
 export function leaderZoneOf(zones: LeaderZones, range: KeyRange | undefined): LeaderZone | undefined {
   if (zones.size === 0) return undefined;
-  const own = range === undefined ? '' : lineOf(range.start);
+  const own = (range && onlyLine(range)) ?? '';
   const line = zones.has(own) ? own : '';
   const zone = zones.get(line);
   return zone === undefined ? undefined : { line, zone };
 }
-
-/** A line's id is printable, so it ends at the first zero byte. The rest of a split key need not be decodable. */
-const lineOf = (key: Uint8Array): string =>
-  key[0] === SPACE_LINES ? Buffer.from(key.subarray(1, key.indexOf(0))).toString() : '';

@@ -1,6 +1,8 @@
 /** Relates railway lines to the key ranges of groups. A group has one line, a part of one, or several lines (a shared group). */
+
+import { RailkvError } from './errors.js';
 import { compareKeys, lineKey, prefixEnd, SPACE_LINES } from './keys.js';
-import { compareEnds, type KeyRange } from './range-map.js';
+import { compareEnds, type KeyRange, overlaps } from './range-map.js';
 
 /** Returns the keys of one line, or of all lines from `first` to `last`. */
 export const lineRange = (first: string, last: string = first): KeyRange => ({
@@ -31,8 +33,18 @@ export function onlyLine({ start, end }: KeyRange): string | undefined {
 export const isShared = (range: KeyRange): boolean =>
   range.start[0] === SPACE_LINES && onlyLine(range) === undefined;
 
-/** Returns the next key at which a range that holds keys of the line must be split, or undefined if it holds only that line. */
-export function isolatingKey(line: string, { start, end }: KeyRange): Uint8Array | undefined {
-  if (compareEnds(keyAfterLine(line), end) < 0) return keyAfterLine(line);
-  return compareKeys(start, lineKey(line)) < 0 ? lineKey(line) : undefined;
-}
+/**
+ * Returns the keys at which a range must be split to separate a line from the others. The upper key comes first, because a group keeps
+ * the lower half of a split, and can therefore carry out both.
+ */
+export const isolatingKeys = (line: string, { start, end }: KeyRange): Uint8Array[] =>
+  overlaps(lineRange(line), { start, end })
+    ? [keyAfterLine(line), lineKey(line)].filter(
+        (key) => compareKeys(start, key) < 0 && compareEnds(key, end) < 0,
+      )
+    : [];
+
+export const lineNotFound = (line: string): RailkvError =>
+  new RailkvError('LINE_NOT_FOUND', `no line ${line} is registered: the railway must register it first`, {
+    metadata: { line },
+  });

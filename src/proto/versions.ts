@@ -59,6 +59,7 @@ export const LIFE_CYCLE_ENTRY_FORMAT = 12;
 export const CORRECTIONS_ENTRY_FORMAT = 13;
 export const REVISIONS_ENTRY_FORMAT = 14;
 export const LINKS_ENTRY_FORMAT = 15;
+export const SHARED_GROUPS_ENTRY_FORMAT = 17;
 /** The newest entry format that this program can apply. */
 export const ENTRY_FORMAT_MAX = 17;
 
@@ -99,6 +100,7 @@ export const STATE_FORMAT = 1;
  * - 9: revisions, and plain keys with an expiry or a tombstone.
  * - 10: linked orders and waitlists.
  * - 11: the holders and queues of locks.
+ * - 12: groups that several lines share.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -111,7 +113,8 @@ export const CORRECTIONS_DIRECTORY_FORMAT = 8;
 export const REVISIONS_DIRECTORY_FORMAT = 9;
 export const LINKS_DIRECTORY_FORMAT = 10;
 export const LOCKS_DIRECTORY_FORMAT = 11;
-export const DIRECTORY_FORMAT = 11;
+export const SHARED_GROUPS_DIRECTORY_FORMAT = 12;
+export const DIRECTORY_FORMAT = 12;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -130,8 +133,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 9: rows may have revisions, expiry times and tombstones. Older versions would take a tombstone for a key with an empty value.
  * - 10: orders may have links or wait for seats, which older versions would lose or take for damage.
  * - 11: plain keys may have the holder and queue of a lock, which older versions would lose.
+ * - 12: several lines may share a group, in which older versions would sell unregistered lines and lose the removal marks.
  */
-export const MANIFEST_FORMAT = 11;
+export const MANIFEST_FORMAT = 12;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 /** The format of a file that `railkv archive` writes. There has been only one. */

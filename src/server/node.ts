@@ -22,6 +22,7 @@ import { NodeKvService } from './api/kv.js';
 import { NodeOperationsService } from './api/operations.js';
 import { NodeOutboxService } from './api/outbox.js';
 import { NodePlacementService } from './api/placement.js';
+import { RegisteredLines } from './api/registered-lines.js';
 import { ResponseCache } from './api/response-cache.js';
 import { NodeTicketsService } from './api/tickets.js';
 import { ForwardedCalls } from './forwarding/forwarded-calls.js';
@@ -65,7 +66,7 @@ export class RailNode implements NodeRef {
   readonly #options: RailNodeOptions;
   #core: NodeCore | undefined;
   readonly #forwarding: Forwarding;
-  readonly #changes = new NodeChangesService(this);
+  readonly #changes: NodeChangesService;
   readonly services: Services;
   readonly commandLatency: Latencies;
 
@@ -75,11 +76,13 @@ export class RailNode implements NodeRef {
     this.commandLatency = traffic.commandMs;
     const answers = new ResponseCache(options.config.limits.answerBytesMax);
     const forwarder = new Forwarder(this);
+    const lines = new RegisteredLines(this, forwarder);
+    this.#changes = new NodeChangesService(this, lines);
     const { audit, answered } = options.forwarded ?? { audit: () => {}, answered: () => {} };
     const methods = new Map<string, RelayedMethod>();
     const calls = new ForwardedCalls(this, methods, rateLimitRefusals(options.env, audit));
     this.services = {
-      tickets: meteredTickets(new NodeTicketsService(this, answers), traffic, options.env.clock),
+      tickets: meteredTickets(new NodeTicketsService(this, answers, lines), traffic, options.env.clock),
       kv: new NodeKvService(this),
       changes: this.#changes,
       placement: new NodePlacementService(this, answers),

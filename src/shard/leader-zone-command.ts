@@ -2,6 +2,7 @@
 import { compareText } from '../env/sorted.js';
 import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
+import { isShared } from '../proto/line-ranges.js';
 import type { PlacementAnswer } from './placement-answer.js';
 import { isText, type PlacementRefusal, refuse } from './placement-check.js';
 import type { PlacementState } from './placement-state.js';
@@ -27,6 +28,15 @@ function check(state: PlacementState, line: string, zone: string): PlacementRefu
     );
   if (line !== '' && state.catalogue.line(line) === undefined)
     return refuse('LINE_NOT_FOUND', `the cluster has no line ${line}`);
+  const shared =
+    line === '' || zone === ''
+      ? undefined
+      : state.view.groupsForLine(line).find(({ range }) => isShared(range));
+  if (shared !== undefined)
+    return refuse(
+      'INVALID_REQUEST',
+      `line ${line} is in the shared group ${shared.group}, which has one leader for all its lines: first give the line its own group with railkv line isolate`,
+    );
   const members = state.view.nodes().filter((node) => node.state !== 'removed');
   const zones = [...new Set(members.flatMap(({ labels }) => labels.get('zone') || []))].sort(compareText);
   if (zone === '' || zones.includes(zone)) return undefined;

@@ -230,6 +230,10 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     );
   }
 
+  hasLine(line: string): boolean {
+    return this.#state.catalogue.line(line) !== undefined;
+  }
+
   listLines(): pb.ListLinesResponse.$Properties {
     const lines = this.#state.catalogue
       .lines()

@@ -31,6 +31,7 @@ import {
   ROW_LINKS,
   ROW_LOCKS,
   ROW_REVISIONS,
+  ROW_SHARED,
   ROW_TERMS,
 } from './tickets/buckets.js';
 
@@ -118,6 +119,7 @@ describe('the identity of a directory', () => {
     ['a revision', ROW_REVISIONS, 9],
     ['a link', ROW_LINKS, 10],
     ['the queue of a lock', ROW_LOCKS, 11],
+    ['a shared group', ROW_SHARED, 12],
   ])(
     'the directory format is raised before an order has %s, which an older binary would lose',
     async (_, row, format) => {

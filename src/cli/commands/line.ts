@@ -1,23 +1,33 @@
-/** `railkv line ...`: lists the rail lines and the groups that store them. */
+/** `railkv line ...`: lists the rail lines and the groups that store them, and gives a line its own group. */
 
 import type { Command } from 'commander';
-import type { Line, Route } from '../../client/index.js';
+import { type Line, RailkvError, type Route } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
-import { describeRange } from '../../proto/boundary.js';
+import { describeKey, describeRange } from '../../proto/boundary.js';
+import { isolatingKeys, isShared } from '../../proto/line-ranges.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
+import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';
 import { clusterOptions } from '../options.js';
 import { hanging, renderTable, right } from '../output/table.js';
 import { describeVotes } from './group/fault-tolerance.js';
-import { leaderOf, nodesOf, partsOf, votersOf } from './group/route-format.js';
+import { leaderOf, linesSharing, nodesOf, partsOf, votersOf } from './group/route-format.js';
+
+const ISOLATE_NOTES = `Lines share groups after an import with --lines-per-group. Isolate a line before a rush on it, or to give it its own
+ack quorum or leader zone. Its group is split at most twice. No data moves, and sales continue.
+Safe to repeat, also after an interruption. It cannot be undone, because groups are never merged.`;
+
+/** How long `isolate` waits for the routing table to show its splits. */
+const ROUTES_WAIT_MS = 10_000;
+const ROUTES_POLL_MS = 100;
 
 export function addLine(parent: Command, cli: Cli): void {
   const line = parent
     .command('line')
-    .description('Show the rail lines. Each is stored in one group, or in several after a split.');
+    .description('Show the rail lines and their groups, or give a line a group of its own.');
   const list = line
     .command('list')
     .description('List every line with its groups, their leaders and their nodes.');
@@ -31,6 +41,13 @@ export function addLine(parent: Command, cli: Cli): void {
   clusterOptions(show)
     .addHelpText('after', examples(['railkv line show jinghu']))
     .action((name: string) => cli.run(show, 'reads', (invocation) => showLine(invocation, name)));
+  const isolate = line
+    .command('isolate')
+    .description('Give a line that shares a group with other lines a group of its own.')
+    .argument('<line>', 'line key or name, such as jinghu (see railkv line list)');
+  clusterOptions(isolate)
+    .addHelpText('after', examples(['railkv line isolate jinghu'], ISOLATE_NOTES))
+    .action((name: string) => cli.run(isolate, 'changes', (invocation) => isolateLine(invocation, name)));
 }
 
 interface LineView extends Line {
@@ -76,9 +93,9 @@ async function listLines(invocation: Invocation): Promise<Result> {
   };
 }
 
-async function showLine(invocation: Invocation, name: string): Promise<Result> {
-  const found = await lines(invocation);
-  const line = found.find((each) => each.line === name || each.name === name);
+/** @throws CommandFailed LINE_NOT_FOUND */
+function lineNamed(found: readonly LineView[], name: string): LineView {
+  const line = found.find((each) => each.line === name) ?? found.find((each) => each.name === name);
   if (line === undefined)
     throw new CommandFailed('LINE_NOT_FOUND', `the cluster has no line ${name}`, {
       next:
@@ -89,11 +106,71 @@ async function showLine(invocation: Invocation, name: string): Promise<Result> {
               .map((each) => each.line)
               .join(', ')}${found.length > 5 ? ', ...' : ''})`,
     });
+  return line;
+}
+
+async function isolateLine(invocation: Invocation, name: string): Promise<Result> {
+  const found = await lines(invocation);
+  const line = lineNamed(found, name);
+  const namesakes = found.filter((each) => each.name === name).map((each) => each.line);
+  if (line.line !== name && namesakes.length > 1)
+    throw new UsageError(
+      `${namesakes.length} lines have the name ${name}`,
+      `give one of their keys: ${namesakes.join(', ')}`,
+    );
+  const { cluster } = await invocation.client();
+  const splits = line.parts.flatMap(({ group, range }) =>
+    isolatingKeys(line.line, range).map((key) => ({ group, key })),
+  );
+  for (const { group, key } of splits) {
+    invocation.note(`splitting group ${group} at ${describeKey(key)}\n`);
+    await cluster.changeGroup(
+      group,
+      { kind: 'split', key },
+      {
+        ...invocation.call,
+        wait: true,
+        onProgress: ({ doing }) => {
+          if (doing !== '') invocation.note(`  ${doing}\n`);
+        },
+      },
+    );
+  }
+  const changed = splits.length > 0;
+  const parts = changed ? await isolatedParts(invocation, line.line) : line.parts;
+  const groups = `group${parts.length === 1 ? '' : 's'} ${parts.map(({ group }) => group).join(', ')}`;
+  return {
+    human: `${changed ? invocation.colours.green('done') : 'nothing to do:'} line ${line.line} is alone in ${groups}\n`,
+    json: { ...lineJson({ ...line, parts }), changed },
+  };
+}
+
+/** Waits until group 0 has recorded the splits, because a setting of the line is refused until then. */
+async function isolatedParts(invocation: Invocation, line: string): Promise<readonly Route[]> {
+  const { cluster } = await invocation.client();
+  for (let waitedMs = 0; waitedMs < ROUTES_WAIT_MS; waitedMs += ROUTES_POLL_MS) {
+    const parts = await cluster.routes({ lines: [line] }, invocation.call);
+    if (!parts.some(({ range }) => isShared(range))) return parts;
+    await invocation.terminal.pause(ROUTES_POLL_MS);
+  }
+  throw new RailkvError(
+    'DEADLINE_EXCEEDED',
+    `the group of line ${line} is split, but group 0 has not recorded that yet: repeat this command`,
+  );
+}
+
+async function showLine(invocation: Invocation, name: string): Promise<Result> {
+  const found = await lines(invocation);
+  const line = lineNamed(found, name);
+  const neighboursIn = (part: Route): string[] =>
+    linesSharing(part, found).filter((each) => each !== line.line);
   const { colours, terminal } = invocation;
   const parts = line.parts.map((part) => {
     const from = line.parts.length > 1 ? ` ${describeRange(part.range) || 'a part'}` : '';
+    const neighbours = neighboursIn(part).join(', ') || 'no other line yet';
     return [
       `group ${colours.bold(String(part.group))}${from}\n`,
+      isShared(part.range) ? `  shared  ${hanging(`with ${neighbours}`, 10, terminal.columns)}\n` : '',
       `  leader  ${leaderOf(part) ?? colours.red('none known')}\n`,
       `  on      ${nodesOf(part)}\n`,
       `  votes   ${hanging(describeVotes({ voters: votersOf(part), ackQuorum: part.ackQuorum }), 10, terminal.columns)}\n`,
@@ -102,7 +179,7 @@ async function showLine(invocation: Invocation, name: string): Promise<Result> {
   return {
     human: `line ${colours.bold(line.line)} (${line.name}), ${plural(line.parts.length, 'group')}\n\n${parts.join('\n')}`,
     next: `explain a group's placement: railkv group why ${line.parts[0]?.group ?? 'GROUP'}; list the trains: railkv timetable list ${shellWord(line.line)}`,
-    json: lineJson(line),
+    json: { ...lineJson(line), sharedWith: line.parts.flatMap(neighboursIn) },
   };
 }
 

@@ -146,7 +146,7 @@ export interface OperationsApi {
    * afterwards. `cluster.describe` lists the preferences.
    * @param preference.zone A value of the nodes' label `zone`, or null to clear the preference.
    * @param preference.line The id of a line, whose preference then overrides the cluster's.
-   * @throws RailkvError INVALID_REQUEST if no node is in the zone; LINE_NOT_FOUND; VERSION_TOO_OLD.
+   * @throws RailkvError INVALID_REQUEST if no node is in the zone or the line is in a shared group; LINE_NOT_FOUND; VERSION_TOO_OLD.
    */
   setLeaderZone(
     preference: { readonly zone: string | null; readonly line?: string },

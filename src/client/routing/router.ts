@@ -5,6 +5,7 @@
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { decodeKey, inRange, SPACE_LINES } from '../../proto/keys.js';
+import { lineNotFound } from '../../proto/line-ranges.js';
 import { PLACEMENT } from '../../proto/services.js';
 import type { ClientContext } from '../context.js';
 import { Backoff } from '../retry/backoff.js';
@@ -242,13 +243,7 @@ function notFound(key: Uint8Array): RailkvError {
   const line = lineOf(key);
   if (line === undefined)
     return new RailkvError('GROUP_NOT_FOUND', 'no Raft group is responsible for this key yet: try again');
-  return new RailkvError(
-    'LINE_NOT_FOUND',
-    `no line ${line} is registered: the railway must register it first`,
-    {
-      metadata: { line },
-    },
-  );
+  return lineNotFound(line);
 }
 
 /**

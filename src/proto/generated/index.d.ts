@@ -7590,6 +7590,9 @@ export namespace railkv {
             /** GetRoutesRequest confirmMissing. */
             confirmMissing: boolean;
 
+            /** GetRoutesRequest checkLines. */
+            checkLines: string[];
+
             /**
              * Creates a new GetRoutesRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -7643,6 +7646,9 @@ export namespace railkv {
                 /** GetRoutesRequest confirmMissing */
                 confirmMissing?: (boolean|null);
 
+                /** GetRoutesRequest checkLines */
+                checkLines?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -7678,6 +7684,9 @@ export namespace railkv {
 
             /** GetRoutesResponse next. */
             next: Uint8Array;
+
+            /** GetRoutesResponse registeredLines. */
+            registeredLines: string[];
 
             /**
              * Creates a new GetRoutesResponse instance using the specified properties.
@@ -7719,6 +7728,9 @@ export namespace railkv {
 
                 /** GetRoutesResponse next */
                 next?: (Uint8Array|null);
+
+                /** GetRoutesResponse registeredLines */
+                registeredLines?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -32093,6 +32105,9 @@ export namespace railkv {
             /** GroupLineRow retiredUntil. */
             retiredUntil: string;
 
+            /** GroupLineRow removed. */
+            removed: number;
+
             /**
              * Creates a new GroupLineRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -32130,6 +32145,9 @@ export namespace railkv {
 
                 /** GroupLineRow retiredUntil */
                 retiredUntil?: (string|null);
+
+                /** GroupLineRow removed */
+                removed?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -8,6 +8,7 @@ import { authoriseRange } from '../../edge/identity/permissions.js';
 import { CHANGES_WAIT_MS_MAX } from '../../proto/changes.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
+import { lineOfKey, lineRange } from '../../proto/line-ranges.js';
 import type { Caller } from '../../proto/principal.js';
 import { LEVEL_OF } from '../../proto/versions.js';
 import { fromLatin1, toLatin1 } from '../../store/latin1.js';
@@ -26,6 +27,7 @@ import type { ChangesService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { type Awaited, ChangeWaits } from './change-waits.js';
 import { readTickets } from './reads.js';
+import type { RegisteredLines } from './registered-lines.js';
 
 type Request = pb.ChangesRequest.$Properties;
 type Response = pb.ChangesResponse.$Properties;
@@ -43,7 +45,10 @@ type Attempt = Awaited &
 export class NodeChangesService implements ChangesService {
   readonly waits: ChangeWaits;
 
-  constructor(private readonly node: NodeRef) {
+  constructor(
+    private readonly node: NodeRef,
+    private readonly lines: RegisteredLines,
+  ) {
     this.waits = new ChangeWaits(node);
   }
 
@@ -53,11 +58,15 @@ export class NodeChangesService implements ChangesService {
   }
 
   runs(_caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
-    return this.#serve('runs', request, deadlineMs);
+    return this.lines.guard(request, followedLine(request), deadlineMs, () =>
+      this.#serve('runs', request, deadlineMs),
+    );
   }
 
   orders(_caller: Caller, request: Request, deadlineMs: number): Promise<Response> {
-    return this.#serve('orders', request, deadlineMs);
+    return this.lines.guard(request, followedLine(request), deadlineMs, () =>
+      this.#serve('orders', request, deadlineMs),
+    );
   }
 
   async #serve(kind: FeedKind, request: Request, deadlineMs: number): Promise<Response> {
@@ -88,6 +97,14 @@ export class NodeChangesService implements ChangesService {
       } else return { ...value.response, asOf };
     }
   }
+}
+
+/** Returns the line that a new feed selects, if its range is exactly that of one line. */
+function followedLine({ range, cursor }: Request): string | undefined {
+  const line = cursor?.length ? undefined : lineOfKey(range?.start ?? NOTHING);
+  return line !== undefined && Buffer.compare(lineRange(line).end, range?.end ?? NOTHING) === 0
+    ? line
+    : undefined;
 }
 
 const invalid = (field: string, message: string): RailkvError =>

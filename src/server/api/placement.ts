@@ -17,6 +17,7 @@ import type { NodeRef } from '../host/node/node-core.js';
 import type { PlacementService } from '../node-api.js';
 import { changePlacement, placementHere, placementLeader } from './placement-leader.js';
 import { readAt } from './reads.js';
+import { registeredAmong } from './registered-lines.js';
 import type { ResponseCache } from './response-cache.js';
 
 export class NodePlacementService implements PlacementService {
@@ -70,6 +71,8 @@ export class NodePlacementService implements PlacementService {
     deadlineMs: number,
   ): Promise<pb.GetRoutesResponse.$Properties> {
     const { core } = this.node;
+    if (request.checkLines?.length)
+      return { registeredLines: await registeredAmong(core, request.checkLines, deadlineMs) };
     const { view, host } = core;
     const leaderOf = (group: number): number => host.get(group)?.leader ?? 0;
     const known = view.routes(request, leaderOf);

@@ -15,6 +15,7 @@ import type { NodeRef } from '../host/node/node-core.js';
 import type { Reply, TicketsService } from '../node-api.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { readResponse } from './reads.js';
+import type { RegisteredLines } from './registered-lines.js';
 import type { ResponseCache } from './response-cache.js';
 import { unservedGroup } from './routed-group.js';
 
@@ -22,6 +23,7 @@ export class NodeTicketsService implements TicketsService {
   constructor(
     private readonly node: NodeRef,
     private readonly answers: ResponseCache,
+    private readonly lines: RegisteredLines,
   ) {}
 
   execute(
@@ -54,6 +56,11 @@ export class NodeTicketsService implements TicketsService {
           commands,
           deadlineMs: deadline,
           reply,
+          takesUnconfirmed: (item, line) => {
+            if (!this.lines.isUnconfirmed(group, line)) return false;
+            void this.#submitIfRegistered(submission, item, line, deadlineMs);
+            return true;
+          },
           unlessStored: (item, refusal) =>
             void this.#refuseUnlessStored(submission, item, refusal, deadlineMs),
         };
@@ -64,6 +71,28 @@ export class NodeTicketsService implements TicketsService {
         env.clock.soon(() => reply(outcomes));
       }
     }
+  }
+
+  async #submitIfRegistered(
+    submission: Submission,
+    item: pb.SequencedCommand.$Properties,
+    line: string,
+    deadlineMs: number,
+  ): Promise<void> {
+    const { log } = this.node.core.env;
+    try {
+      await this.lines.confirm(groupOf(item), line, deadlineMs);
+      this.#submitAgain(submission, item);
+    } catch (error) {
+      submission.reply([{ sequence: item.sequence ?? 0, failure: failureOf(error, log) }]);
+    }
+  }
+
+  #submitAgain(submission: Submission, item: pb.SequencedCommand.$Properties): void {
+    const { registry, gates } = this.node.core;
+    const proposals = registry.tickets(groupOf(item));
+    if (proposals === undefined) throw gates.absent(groupOf(item));
+    proposals.submit({ ...submission, commands: [item] });
   }
 
   /**
@@ -90,9 +119,7 @@ export class NodeTicketsService implements TicketsService {
         missing: () => missingOrder(machine, request),
         read: () => getOrder(machine, unchecked.caller, request),
       }));
-      const proposals = core.registry.tickets(groupOf(item));
-      if (proposals === undefined) throw core.gates.absent(groupOf(item));
-      proposals.submit({ ...unchecked, commands: [item] });
+      this.#submitAgain(unchecked, item);
     } catch (error) {
       const isNew = error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND';
       const failure = failureOf(isNew ? refusal : error, core.env.log);
@@ -102,12 +129,16 @@ export class NodeTicketsService implements TicketsService {
 
   async queryLine(_: Caller, request: pb.QueryLineRequest.$Properties, deadlineMs: number): Promise<Buffer> {
     const question = searchQuestion(request);
-    return this.answers.respond(this.node.core, request, deadlineMs, question, pb.QueryLineResponse);
+    return this.lines.guard(request, request.line, deadlineMs, () =>
+      this.answers.respond(this.node.core, request, deadlineMs, question, pb.QueryLineResponse),
+    );
   }
 
   async getRun(_: Caller, request: pb.GetRunRequest.$Properties, deadlineMs: number): Promise<Buffer> {
     const question = runQuestion(request);
-    return this.answers.respond(this.node.core, request, deadlineMs, question, pb.GetRunResponse);
+    return this.lines.guard(request, request.run?.line, deadlineMs, () =>
+      this.answers.respond(this.node.core, request, deadlineMs, question, pb.GetRunResponse),
+    );
   }
 
   async listRuns(
@@ -115,10 +146,12 @@ export class NodeTicketsService implements TicketsService {
     request: pb.ListRunsRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ListRunsResponse.$Properties> {
-    return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
-      missing: () => missingListRuns(machine, request),
-      read: () => listRuns(machine, request),
-    }));
+    return this.lines.guard(request, request.line, deadlineMs, () =>
+      readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
+        missing: () => missingListRuns(machine, request),
+        read: () => listRuns(machine, request),
+      })),
+    );
   }
 
   async getTimetable(
@@ -126,10 +159,12 @@ export class NodeTicketsService implements TicketsService {
     request: pb.GetTimetableRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.GetTimetableResponse.$Properties> {
-    return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
-      missing: () => missingListRuns(machine, request),
-      read: () => timetablePage(machine.state.line(request.line ?? ''), request),
-    }));
+    return this.lines.guard(request, request.line, deadlineMs, () =>
+      readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
+        missing: () => missingListRuns(machine, request),
+        read: () => timetablePage(machine.state.line(request.line ?? ''), request),
+      })),
+    );
   }
 
   /** A caller sees only its own orders. A seller also sees the orders of the buyer that the request names. */
@@ -139,10 +174,12 @@ export class NodeTicketsService implements TicketsService {
     deadlineMs: number,
   ): Promise<pb.GetOrderResponse.$Properties> {
     const owner = actingFor(caller, request.routed?.buyer).caller;
-    return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
-      missing: () => missingOrder(machine, request),
-      read: () => getOrder(machine, owner, request),
-    }));
+    return this.lines.guard(request, request.order?.run?.line, deadlineMs, () =>
+      readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
+        missing: () => missingOrder(machine, request),
+        read: () => getOrder(machine, owner, request),
+      })),
+    );
   }
 
   async listOrders(
@@ -150,10 +187,12 @@ export class NodeTicketsService implements TicketsService {
     request: pb.ListOrdersRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.ListOrdersResponse.$Properties> {
-    return readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
-      missing: () => missingOrderList(machine, request),
-      read: () => listOrders(machine, request),
-    }));
+    return this.lines.guard(request, request.run?.line, deadlineMs, () =>
+      readResponse(this.node.core, request, deadlineMs, ({ machine }) => ({
+        missing: () => missingOrderList(machine, request),
+        read: () => listOrders(machine, request),
+      })),
+    );
   }
 
   async previewAmend(
@@ -163,13 +202,15 @@ export class NodeTicketsService implements TicketsService {
   ): Promise<pb.PreviewAmendResponse.$Properties> {
     const { core } = this.node;
     const amend = request.amend ?? {};
-    return readResponse(core, request, deadlineMs, ({ machine }) => ({
-      missing: () => missingPreview(machine, amend),
-      read: () => ({
-        ...previewAmend(machine, amend, core.env.clock.wallMs(), core.view.level),
-        notifies: core.gates.recordsOrderChanges,
-      }),
-    }));
+    return this.lines.guard(request, amend.run?.line, deadlineMs, () =>
+      readResponse(core, request, deadlineMs, ({ machine }) => ({
+        missing: () => missingPreview(machine, amend),
+        read: () => ({
+          ...previewAmend(machine, amend, core.env.clock.wallMs(), core.view.level),
+          notifies: core.gates.recordsOrderChanges,
+        }),
+      })),
+    );
   }
 }
 

@@ -11,6 +11,7 @@ import {
   LINKS_DIRECTORY_FORMAT,
   LOCKS_DIRECTORY_FORMAT,
   REVISIONS_DIRECTORY_FORMAT,
+  SHARED_GROUPS_DIRECTORY_FORMAT,
   SHARED_ROWS_DIRECTORY_FORMAT,
   TERMS_DIRECTORY_FORMAT,
 } from '../../proto/versions.js';
@@ -24,12 +25,14 @@ import {
   isLocksRow,
   isOrdersRow,
   isRevisionsRow,
+  isSharedGroupRow,
   isTermsRow,
 } from '../state/physical-key.js';
 import type { OpenIdentity } from './identity.js';
 
 /** Newest format first. Each format includes all older ones. */
 const NEEDS = [
+  { format: SHARED_GROUPS_DIRECTORY_FORMAT, isRow: isSharedGroupRow },
   { format: LOCKS_DIRECTORY_FORMAT, isRow: isLocksRow },
   { format: LINKS_DIRECTORY_FORMAT, isRow: isLinksRow },
   { format: REVISIONS_DIRECTORY_FORMAT, isRow: isRevisionsRow },

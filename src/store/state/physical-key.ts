@@ -222,6 +222,9 @@ export const isLinksRow = (key: Uint8Array): boolean => isGroupRow(key, 0x6e);
 /** Whether the key is that of the row that marks a group as having the queues of locks. */
 export const isLocksRow = (key: Uint8Array): boolean => isGroupRow(key, 0x71);
 
+/** Whether the key is that of the row that marks a group as shared by several lines. */
+export const isSharedGroupRow = (key: Uint8Array): boolean => isGroupRow(key, 0x73);
+
 /** Whether the key is that of the row in which a group counts revisions. */
 export const isRevisionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x76);
 

@@ -95,6 +95,12 @@ export function plainBucketNumber(key: string): number {
 
 export const plainBucket = (key: string): BucketId => plainBucketOf(plainBucketNumber(key));
 
+/** Whether any key of the line lies in the range. A split may cut a line between two trains. */
+export function overlaps(line: string, start: string, end: string): boolean {
+  const [from, to] = lineRouteSpan(line);
+  return to > start && (end === '' || from < end);
+}
+
 // --- rows ---
 
 export const ROW_CLOCK: RowKey = 'c';
@@ -112,6 +118,8 @@ export const ROW_CORRECTIONS: RowKey = 'z';
 export const ROW_LINKS: RowKey = 'n';
 /** The key of an empty marker row. It exists once a key of the group has had the holder or queue of a lock. */
 export const ROW_LOCKS: RowKey = 'q';
+/** The key of an empty marker row. It exists if the group is shared by several lines, or was before a split (`TicketState.wasShared`). */
+export const ROW_SHARED: RowKey = 's';
 export const ROW_REVISIONS: RowKey = 'v';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;

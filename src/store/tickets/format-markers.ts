@@ -4,9 +4,16 @@
  * Writing a marker also raises the format of the data directory (see `format-upgrade.ts`).
  */
 import type { RowKey } from '../state/bucket.js';
-import { ROW_CORRECTIONS, ROW_LIFE_CYCLE, ROW_LINKS, ROW_LOCKS, ROW_TERMS } from './buckets.js';
+import { ROW_CORRECTIONS, ROW_LIFE_CYCLE, ROW_LINKS, ROW_LOCKS, ROW_SHARED, ROW_TERMS } from './buckets.js';
 
-const MARKERS: readonly RowKey[] = [ROW_TERMS, ROW_LIFE_CYCLE, ROW_CORRECTIONS, ROW_LINKS, ROW_LOCKS];
+const MARKERS: readonly RowKey[] = [
+  ROW_TERMS,
+  ROW_LIFE_CYCLE,
+  ROW_CORRECTIONS,
+  ROW_LINKS,
+  ROW_LOCKS,
+  ROW_SHARED,
+];
 
 export class FormatMarkers {
   readonly #rows = new Set<RowKey>();

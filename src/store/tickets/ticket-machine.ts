@@ -19,6 +19,7 @@ import {
   LIFE_CYCLE_ENTRY_FORMAT,
   OUTCOME_ENTRY_FORMAT,
   REVISIONS_ENTRY_FORMAT,
+  SHARED_GROUPS_ENTRY_FORMAT,
   SHARED_ROWS_ENTRY_FORMAT,
   TERMS_ENTRY_FORMAT,
   TIME_ENTRY_FORMAT,
@@ -31,6 +32,7 @@ import {
   plainRouteKey,
   ROW_CORRECTIONS,
   ROW_LIFE_CYCLE,
+  ROW_SHARED,
   requestRow,
   runBucket,
 } from './buckets.js';
@@ -135,6 +137,10 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (entry.format >= CORRECTIONS_ENTRY_FORMAT) state.markers.add(ROW_CORRECTIONS);
     if (entry.format >= REVISIONS_ENTRY_FORMAT && (state.keys.isMigrated || !state.ownsHashBuckets))
       state.revisions.begin();
+    if (entry.format >= SHARED_GROUPS_ENTRY_FORMAT && state.isShared && !state.wasShared) {
+      state.runs.updateLineIndexes(); // Every replica must add the earlier removals to the group's own mark.
+      state.markers.add(ROW_SHARED);
+    }
     if (entry.format >= TIME_ENTRY_FORMAT) state.countForgotten();
     if (ahead) state.setBack(entry.timeMs);
     const at: Applying = {

@@ -7,6 +7,7 @@ import { fail } from '../../env/invariant.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { decodeKey, SPACE_LINES, SPACE_PLAIN } from '../../proto/keys.js';
+import { isShared } from '../../proto/line-ranges.js';
 import type { GroupId } from '../../raft/ids.js';
 import { toLatin1 } from '../latin1.js';
 import type { BucketId, PagedStore, RowKey, Rows } from '../state/bucket.js';
@@ -21,13 +22,14 @@ import {
   groupBucket,
   groupLineRow,
   lineBucket,
-  lineRouteSpan,
+  overlaps,
   ROW_CLOCK,
   ROW_CORRECTIONS,
   ROW_KEYS,
   ROW_LEDGER,
   ROW_LIFE_CYCLE,
   ROW_REVISIONS,
+  ROW_SHARED,
   ROW_TERMS,
 } from './buckets.js';
 import { decodeOrFail } from './damage.js';
@@ -43,6 +45,7 @@ import { Revisions } from './revisions.js';
 import { GroupLines } from './runs/group-lines.js';
 import { LineIndex } from './runs/line-index.js';
 import { OpenRuns } from './runs/open-runs.js';
+import { noteRemovedOrder } from './runs/removal-marks.js';
 import type { Run } from './runs/run.js';
 import type { RunDepth } from './runs/run-loading.js';
 import { splitTrain, trainRowIn } from './runs/train-rows.js';
@@ -66,12 +69,6 @@ export interface SplitRows {
 
 /** Runs with many changed rows are flushed after this many commands. Encoding them then takes a few milliseconds. */
 const FLUSH_COMMANDS = 1_000;
-
-/** Whether any key of the line lies in the range. A split may cut a line between two trains. */
-function overlaps(line: string, start: string, end: string): boolean {
-  const [from, to] = lineRouteSpan(line);
-  return to > start && (end === '' || from < end);
-}
 
 const foreign = (): RailkvError =>
   new RailkvError('EPOCH_STALE', 'the requested key belongs to another group: refresh the route and retry');
@@ -98,6 +95,8 @@ export class TicketState {
   #rangeStart = '';
   #rangeEnd = '';
   range: GroupRange;
+  /** Whether the range can hold several lines. */
+  isShared = false;
 
   #clockKnown = false;
   #clockDirty = false;
@@ -142,6 +141,7 @@ export class TicketState {
 
   setRange(range: GroupRange): void {
     this.range = range;
+    this.isShared = isShared(range);
     this.#rangeStart = toLatin1(range.start);
     this.#rangeEnd = toLatin1(range.end);
   }
@@ -403,6 +403,11 @@ export class TicketState {
     return this.markers.has(ROW_CORRECTIONS);
   }
 
+  /** Whether the group, or the group that it was split from, has applied an entry of `SHARED_GROUPS_ENTRY_FORMAT` while shared. */
+  get wasShared(): boolean {
+    return this.markers.has(ROW_SHARED);
+  }
+
   /**
    * Moves the group's time backwards. Holds that have expired stay expired. Every run with holds is marked as due, so that
    * `doDueWork` visits it and restarts the holds that now lie in the future with their original duration.
@@ -504,7 +509,7 @@ export class TicketState {
   }
 
   #noteRevision({ line, train, date, revision, table }: Run): void {
-    this.revisions.noteRemoved(table?.removedRevision ?? 0);
+    noteRemovedOrder(this, line, table?.removedRevision ?? 0);
     if (revision > 0 && this.line(line).setRevision(train, date, revision)) this.touch(this.line(line));
   }
 

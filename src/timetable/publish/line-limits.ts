@@ -139,3 +139,12 @@ function addAll(sets: Map<string, Set<string>>, key: string, values: Iterable<st
   sets.set(key, set);
   for (const value of values) set.add(value);
 }
+
+/** An import that creates a group for each of more lines than this suggests shared groups. */
+const UNSHARED_LINES_MAX = 100;
+
+/** @param added The number of new lines. @returns undefined if there are few, or if the user has chosen how many share a group */
+export const sharingAdvice = (added: number, { linesPerGroup }: LimitOptions): string | undefined =>
+  added > UNSHARED_LINES_MAX && linesPerGroup === undefined
+    ? `each of the ${added} new lines gets its own Raft group. Sales over so many lines are faster with --lines-per-group 10, which applies only to the import that first registers them`
+    : undefined;

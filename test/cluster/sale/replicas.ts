@@ -1,7 +1,8 @@
 /** All replicas of a group at one index, for audits. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient, Route } from '../../../src/client/index.js';
-import { describeRange } from '../../../src/proto/boundary.js';
+import { lineRange } from '../../../src/proto/line-ranges.js';
+import { overlaps } from '../../../src/proto/range-map.js';
 import { type ReplicaRows, readReplica } from './replica-rows.js';
 
 const TRIES = 60;
@@ -36,7 +37,7 @@ export async function readAtOneIndex(railkv: RailkvClient, route: Route): Promis
 export async function groupsOf(railkv: RailkvClient, lines: readonly string[]): Promise<readonly Route[]> {
   const routes = await railkv.cluster.routes({ lines });
   for (const line of lines)
-    if (!routes.some(({ range }) => describeRange(range)?.split(' ')[0] === line))
+    if (!routes.some(({ range }) => overlaps(range, lineRange(line))))
       throw new Error(`no group holds ${line}`);
   return routes;
 }

@@ -4,6 +4,7 @@
  */
 import {
   type GroupChangeProgress,
+  type Line,
   type RailkvClient,
   RailkvError,
   type Route,
@@ -12,8 +13,10 @@ import {
 import { inParallel } from '../../../env/in-parallel.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { isShared } from '../../../proto/line-ranges.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { confirmWorse } from '../../confirm.js';
 import { groupNumber, unknownGroup } from '../../group-number.js';
@@ -23,6 +26,7 @@ import { startProgress } from '../../output/progress.js';
 import { ackQuorumOf, type ChangeValues, runChange } from './change.js';
 import { setDefaultAckQuorum } from './default-ack-quorum.js';
 import { describeVotes, losses, survivalOf } from './fault-tolerance.js';
+import { linesSharing } from './route-format.js';
 
 export interface AckQuorumValues extends ChangeValues {
   readonly all?: true;
@@ -208,9 +212,14 @@ async function routesOf(
       .filter((each) => each !== '');
   const found = new Map<number, Route>();
   if (line !== undefined) {
+    let known: readonly Line[] | undefined;
     for (const name of names(line)) {
       const held = await client.cluster.routes({ lines: [name] }, call);
       if (held.length === 0) throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${name}`);
+      for (const route of held.filter(({ range }) => isShared(range))) {
+        known ??= await client.tickets.lines(call);
+        refuseNeighbours(name, route.group, linesSharing(route, known), names(line));
+      }
       for (const route of held) found.set(route.group, route);
     }
   } else {
@@ -230,6 +239,25 @@ async function routesOf(
   if (found.size === 0)
     throw new UsageError('no group was selected', 'select groups with --all, --line or --groups');
   return [...found.values()].sort((a, b) => a.group - b.group);
+}
+
+/** @throws CommandFailed unless the line is one of a shared group's lines, and all of those are named */
+function refuseNeighbours(
+  line: string,
+  group: number,
+  sharing: readonly string[],
+  named: readonly string[],
+): void {
+  if (!sharing.includes(line)) throw new CommandFailed('LINE_NOT_FOUND', `there is no line ${line}`);
+  const others = sharing.filter((each) => !named.includes(each));
+  if (others.length > 0)
+    throw new CommandFailed(
+      'INVALID_REQUEST',
+      `line ${line} shares group ${group} and its ack quorum with ${others.join(', ')}: nothing was changed`,
+      {
+        next: `name those lines too, or first give the line its own group: railkv line isolate ${shellWord(line)}`,
+      },
+    );
 }
 
 async function ask(

@@ -78,7 +78,7 @@ function addSetAckQuorum(parent: Command, cli: Cli): void {
     .usage('[options] <group> <count>\n       railkv group set-ack-quorum [options] <count> --all')
     .argument('<number...>', 'a group and its count, from 1 to the number of voters; or the count alone')
     .option('--all', 'every group but the placement driver (group 0), and the default for new groups')
-    .option('--line <line,...>', 'all groups of these lines')
+    .option('--line <line,...>', 'all groups of these lines, which must not share a group with another line')
     .option('--groups <group,...>', 'these groups')
     .option('--only-raise', 'with --all, --line or --groups: skip groups that have a higher ack quorum');
   clusterOptions(changeOptions(command))

@@ -1,7 +1,8 @@
 /** Extracts the leader, voters and nodes from a route (the routing entry of a Raft group) for display. */
 
-import type { Route } from '../../../client/index.js';
-import { compareKeys, lineKey, PLACEMENT_GROUP, prefixEnd } from '../../../proto/keys.js';
+import type { Line, Route } from '../../../client/index.js';
+import { compareKeys, PLACEMENT_GROUP } from '../../../proto/keys.js';
+import { isShared, lineRange } from '../../../proto/line-ranges.js';
 import { overlaps } from '../../../proto/range-map.js';
 
 export const leaderOf = ({ replicas, leaderReplicaId }: Route): string | undefined =>
@@ -18,9 +19,12 @@ export const nodesOf = ({ replicas }: Route): string =>
 
 /** Returns the groups that store a line, in key order. There are several after a split. */
 export function partsOf(line: string, routes: readonly Route[]): Route[] {
-  const start = lineKey(line);
-  const held = { start, end: prefixEnd(start) };
+  const held = lineRange(line);
   return routes
     .filter(({ group, range }) => group !== PLACEMENT_GROUP && overlaps(range, held))
     .sort((a, b) => compareKeys(a.range.start, b.range.start));
 }
+
+/** Returns the ids of the registered lines in a shared group, or none if the group is not shared. */
+export const linesSharing = ({ range }: Route, lines: readonly Line[]): string[] =>
+  isShared(range) ? lines.map(({ line }) => line).filter((line) => overlaps(range, lineRange(line))) : [];

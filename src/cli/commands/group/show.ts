@@ -5,6 +5,7 @@ import { type GroupView, replicaJson, viewCluster } from '../../../health/cluste
 import { contentOf } from '../../../health/group-content.js';
 import { plainBounds } from '../../../proto/boundary.js';
 import { compareKeys, inRange, lineKey, plainKey } from '../../../proto/keys.js';
+import { isShared } from '../../../proto/line-ranges.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { unknownGroup } from '../../group-number.js';
@@ -132,7 +133,9 @@ export async function locateKey(invocation: Invocation, key: string, plain: bool
   const route = [...routes]
     .sort((a, b) => compareKeys(a.range.start, b.range.start))
     .find(({ range }) => inRange(encoded, range.start, range.end));
-  if (route === undefined)
+  const isRegistered = async (): Promise<boolean> =>
+    (await client.tickets.lines(invocation.call)).some(({ line }) => line === lineOf(key));
+  if (route === undefined || (isShared(route.range) && !(await isRegistered())))
     throw new CommandFailed('LINE_NOT_FOUND', `no group holds ${key}`, {
       next: plain ? 'list the groups: railkv group list' : 'list the lines: railkv timetable list',
     });

@@ -1,15 +1,15 @@
 /** `railkv group split`: builds the split key from a line, a train, a date or a plain key, and splits the group there. */
 import type { Command } from 'commander';
-import type { Route, RunSummary } from '../../../client/index.js';
+import type { RunSummary } from '../../../client/index.js';
 import {
   type Boundary,
   boundaryKey,
   boundaryOf,
   describeBoundary,
-  lineBoundaryOf,
   parseBoundary,
 } from '../../../proto/boundary.js';
-import { COMPONENT_BYTES_MAX, compareKeys, isPlainSpace, lineKey, prefixEnd } from '../../../proto/keys.js';
+import { COMPONENT_BYTES_MAX, isPlainSpace } from '../../../proto/keys.js';
+import { onlyLine } from '../../../proto/line-ranges.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { parseDate } from '../../../text/dates.js';
 import { shellWord } from '../../../text/shell-word.js';
@@ -150,14 +150,8 @@ async function lineOf(invocation: Invocation, group: number): Promise<string> {
       `group ${group} holds plain keys and no trains`,
       'give the split point: --plain-key KEY',
     );
-  const line = onlyLine(route);
+  const line = onlyLine(route.range);
   if (line === undefined)
     throw new UsageError(`group ${group} does not hold exactly one line`, 'choose one: --line LINE');
   return line;
-}
-
-function onlyLine({ range }: Route): string | undefined {
-  const line = lineBoundaryOf(range.start)?.line;
-  if (line === undefined || range.end.length === 0) return undefined;
-  return compareKeys(range.end, prefixEnd(lineKey(line))) <= 0 ? line : undefined;
 }

@@ -14,6 +14,7 @@ import { publishedIds } from '../../../timetable/match/match-feed.js';
 import {
   exceededLimits,
   refuseIfExceeded,
+  sharingAdvice,
   suggestTrainLines,
 } from '../../../timetable/publish/line-limits.js';
 import { readSource, type SourceOptions } from '../../../timetable/publish/source.js';
@@ -100,7 +101,8 @@ export async function readOwnFeed(options: OwnFeedOptions): Promise<OwnFeed> {
       );
       const { aside, next = '' } = unpublishedAdvice(tally);
       const report = `${path}: ${renderOutline(current)}${renderTally(tally)}${aside}${next}`;
-      return [...report.trimEnd().split('\n'), ...notes];
+      const advice = sharingAdvice(tally.created, { linesPerGroup: linesPerGroupOf(values) });
+      return [...report.trimEnd().split('\n'), ...notes, ...(advice === undefined ? [] : [advice])];
     },
   };
 }

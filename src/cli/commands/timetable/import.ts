@@ -17,6 +17,7 @@ import {
   type ExceededLimit,
   exceededInCluster,
   exceededLimits,
+  sharingAdvice,
 } from '../../../timetable/publish/line-limits.js';
 import type { PublishValues } from '../../../timetable/publish/publish-plan.js';
 import { saleSchedule } from '../../../timetable/publish/sale-rules.js';
@@ -150,11 +151,17 @@ async function importFeed(path: string, values: ImportValues, invocation: Invoca
   const client = await invocation.client();
   const progress = json ? noProgress : startProgress(terminal, 'runs', plan.runCount);
   const tally = await publishWithProgress(plan, how, { client, terminal, progress });
+  suggestSharing(tally.created, how, invocation);
   const past = isPast(plan, invocation);
   if (consent === undefined || tally.left > 0) return result(feed, tally, past);
   // The counts are printed first, because the new runs stay published if the user declines the changes.
   if (!json) terminal.out(escapeForTerminal(renderCounts(tally)));
   return amendResult(feed, tally, past, await amendRuns(tally, consent, invocation));
+}
+
+function suggestSharing(added: number, how: PublishValues, invocation: Invocation): void {
+  const advice = sharingAdvice(added, how);
+  if (advice !== undefined) invocation.note(`note: ${advice}\n`);
 }
 
 const namesCluster = ({ cluster, config }: ImportValues): boolean => (cluster ?? config) !== undefined;
@@ -266,6 +273,7 @@ async function dryRun(
   const { plan } = feed;
   const inCluster = withCluster ? await checkAgainstCluster(plan, how, invocation) : undefined;
   const limits = inCluster ?? exceededLimits(plan, how);
+  if (inCluster === undefined) suggestSharing(plan.lines.length, how, invocation);
   // Without the cluster's lines, it is unknown how many of the plan's lines are new.
   const isCertain = (limit: string): boolean => limit !== 'NEW_LINES' || inCluster !== undefined;
   const past = isPast(plan, invocation);
@@ -305,6 +313,8 @@ async function checkAgainstCluster(
   try {
     const client = await invocation.client();
     const { timetable } = await matchFeed(client.tickets, plan, how);
+    const known = new Set((await client.tickets.lines()).map(({ line }) => line));
+    suggestSharing(timetable.lines.filter(({ line }) => !known.has(line)).length, how, invocation);
     return await exceededInCluster(client, timetable, how);
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { describeKey } from '../../../proto/boundary.js';
+import { lineRange } from '../../../proto/line-ranges.js';
 import { LoadSample } from './load-sample.js';
 
 function seen(shares: Readonly<Record<string, number>>): LoadSample {
-  const sample = new LoadSample();
+  const sample = new LoadSample(() => lineRange('jinghu'));
   for (let turn = 0; turn < 400; turn += 1)
     for (const [name, share] of Object.entries(shares)) {
       const [train = '', date = ''] = name.split(' ');
@@ -36,7 +37,7 @@ describe('the load of a group', () => {
   });
 
   it('of plain keys counts linearizable reads beside commands', () => {
-    const sample = new LoadSample();
+    const sample = new LoadSample(() => lineRange('jinghu'));
     for (let turn = 0; turn < 400; turn += 1) {
       for (let n = 0; n < 8; n += 1) sample.note('railkv/orders/alice/0');
       for (let n = 0; n < 8; n += 1) sample.noteLinearizableRead('railkv/contact/alice');
@@ -46,7 +47,7 @@ describe('the load of a group', () => {
   });
 
   it('of ascending plain keys is not cut, wherever the sample has wrapped around', () => {
-    const sample = new LoadSample();
+    const sample = new LoadSample(() => lineRange('jinghu'));
     for (let n = 0; n < 6_000; n += 1) {
       sample.note(`log/${String(n).padStart(6, '0')}`);
       if (n % 100 === 0) expect(sample.splitKey()).toBeUndefined();
@@ -54,13 +55,13 @@ describe('the load of a group', () => {
   });
 
   it.each([2, 4, 8, 16])('is seen whole when %i clients take turns', (clients) => {
-    const sample = new LoadSample();
+    const sample = new LoadSample(() => lineRange('jinghu'));
     for (let n = 0; n < 4_000; n += 1) sample.note(n % clients < clients / 2 ? 'left' : 'right');
     expect(said(sample)).toBe('plain key "r"');
   });
 
   it('is not judged by a handful of commands', () => {
-    const sample = new LoadSample();
+    const sample = new LoadSample(() => lineRange('jinghu'));
     for (let n = 0; n < 100; n += 1) sample.note({ line: 'jinghu', train: `G${n}`, date: 'd1' });
     expect(said(sample)).toMatch(/^too few commands/);
   });

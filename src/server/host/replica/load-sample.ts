@@ -1,9 +1,11 @@
 /**
  * Samples which train runs, or which keys of the key-value API ("plain keys"), a group's recent requests were for. From the
- * sample it finds the split key that would divide the load in half. The sample has a fixed size, and recording is cheap enough to
- * be done for every command.
+ * sample it finds the split key that would divide the load in half, or that separates a busy line from its neighbours. The sample
+ * has a fixed size, and recording is cheap enough to be done for every command.
  */
 import { boundaryKey } from '../../../proto/boundary.js';
+import { isolatingKeys } from '../../../proto/line-ranges.js';
+import type { KeyRange } from '../../../proto/range-map.js';
 import { runBucket, trainRouteKey } from '../../../store/tickets/buckets.js';
 import { cutPlainKeys } from './plain-key-cut.js';
 
@@ -46,6 +48,9 @@ export class LoadSample {
   /** Linearizable reads of plain keys that this replica has served as the leader, since the start. */
   keyReads = 0;
 
+  /** @param range returns the group's current range */
+  constructor(private readonly range: () => KeyRange) {}
+
   /** @param subject the run or the plain key of a command */
   note(subject: SampledRun | string): void {
     this.#requests += 1;
@@ -75,7 +80,7 @@ export class LoadSample {
     const samples = [...this.#samples.slice(this.#next), ...this.#samples.slice(0, this.#next)];
     const runs = samples.filter((sample) => typeof sample !== 'string');
     return runs.length > 0
-      ? adviceOnRuns(runs)
+      ? (adviceOnLines(runs, this.range()) ?? adviceOnRuns(runs))
       : adviceOnKeys(samples.filter((sample) => typeof sample === 'string'));
   }
 
@@ -90,6 +95,15 @@ function adviceOnKeys(samples: readonly string[]): SplitAdvice {
   const key = cutPlainKeys(samples, LARGER_HALF_MAX);
   if (key === undefined) return { kind: 'none', why: 'no plain key has half of its load on either side' };
   return { kind: 'cut', key: boundaryKey({ key }) };
+}
+
+/** Isolates a line that has over half of a shared group's load. That helps its neighbours even if all of the load is on one run. */
+function adviceOnLines(samples: readonly SampledRun[], range: KeyRange): SplitAdvice | undefined {
+  const counts = new Map<string, number>();
+  for (const { line } of samples) counts.set(line, (counts.get(line) ?? 0) + 1);
+  const [busy] = [...counts].find(([, count]) => 2 * count > samples.length) ?? [];
+  const [key] = busy === undefined ? [] : isolatingKeys(busy, range);
+  return key && { kind: 'cut', key };
 }
 
 /**

@@ -16,6 +16,7 @@ import { holderOf } from '../keys/lock-queue.js';
 import { describeOrder } from '../orders/order.js';
 import { FIRST_REVISION } from '../revisions.js';
 import type { RunRevision } from '../runs/line-index.js';
+import { hasRemovedAfter } from '../runs/removal-marks.js';
 import type { TicketMachine } from '../ticket-machine.js';
 import type { TicketState } from '../ticket-state.js';
 
@@ -80,7 +81,7 @@ export function readChanges({ state }: TicketMachine, read: FeedRead): { items: 
   const { kind, after, pass } = read;
   state.runs.updateLineIndexes();
   // The feed of runs reports no removals, so it cannot have missed one.
-  if (kind !== 'runs' && after > 0 && after < state.revisions.removed)
+  if (kind !== 'runs' && after > 0 && hasRemovedAfter(state, after, read.start, read.end))
     throw new RailkvError(
       'CURSOR_EXPIRED',
       `${kind === 'keys' ? 'a deleted key' : 'an order'} that changed after this cursor has since been removed: start again without a cursor`,

@@ -15,6 +15,7 @@ import { NOT_AFTER_AHEAD_MS_MAX, PRIMARY_KEPT_MS } from '../limits.js';
 import { countOf } from '../orders/outbox.js';
 import { type Result, refuseRetired, refuseUnrecorded, refuseWith } from '../refusals.js';
 import type { TicketState } from '../ticket-state.js';
+import { noteRemovedOrder } from './removal-marks.js';
 import type { Run } from './run.js';
 
 const CAUSES = {
@@ -78,7 +79,7 @@ function sealBlocker(run: Run, nowMs: number): Cause | undefined {
 
 function retire(state: TicketState, run: Run): Result {
   const revision = state.line(run.line).takeRevision(run.train, run.date);
-  state.revisions.noteRemoved(Math.max(revision, run.revision));
+  noteRemovedOrder(state, run.line, Math.max(revision, run.revision));
   run.retire();
   state.runs.touch(run);
   state.groupLines.add(run.line, run.date);

@@ -2,6 +2,8 @@
 import { html } from 'hono/html';
 import { type GroupView, lagOf } from '../../../health/cluster-view.js';
 import { type Verdict, verdictOf } from '../../../health/operators.js';
+import { lineRange } from '../../../proto/line-ranges.js';
+import { overlaps } from '../../../proto/range-map.js';
 import { plural } from '../../../text/format.js';
 import type { Explanation } from '../lookups.js';
 import type { Content, Html, Page, Screen } from '../page.js';
@@ -17,7 +19,7 @@ export function groupsScreen(page: Page): Screen {
   const nodes = status.view.nodes.map(({ node: { nodeId } }) => [nodeId, nodeId] as const);
   return {
     title: 'Groups',
-    lead: 'Each Raft group holds a line or a part of one. Groups with problems come first.',
+    lead: 'Each Raft group holds a line, a part of one, or several lines. Groups with problems come first.',
     body: [
       html`<form class="filter" action="${page.link('/groups')}" data-keep>
         <label>Group number or line<input type="search" name="q" value="${query['q']}"></label>
@@ -43,8 +45,14 @@ export function groupsScreen(page: Page): Screen {
 
 function filterOf({ q = '', node = '', show }: Page['query']): (row: MapRow) => boolean {
   const text = q.trim().toLowerCase();
+  const line = lineRange(q.trim());
+  // The label of a shared group names only its first and last line.
+  const holdsLine = ({ leader, replicas }: GroupView): boolean => {
+    const range = (leader ?? replicas[0])?.status.range;
+    return range !== undefined && overlaps(range, line);
+  };
   return ({ view, cells, hasProblem, move }) =>
-    (String(view.group) === text || view.holds.toLowerCase().includes(text)) &&
+    (String(view.group) === text || view.holds.toLowerCase().includes(text) || holdsLine(view)) &&
     (node === '' || cells.has(node)) &&
     (show !== 'problems' || hasProblem) &&
     (show !== 'moving' || move !== undefined);
