@@ -2,6 +2,9 @@
  * The last phase of some seeds: an administrator prefers zones for leaders, in whatever cluster the faults have left behind.
  * LeadersInPreferredZone: every leader reaches its zone, returns after a crash or a drain, and then stays.
  */
+
+import { isolatingKeys } from '../../src/proto/line-ranges.js';
+import { changeGroup } from './change-group.js';
 import type { Cluster } from './cluster.js';
 import { hanging } from './convergence.js';
 import { ask } from './operators.js';
@@ -34,6 +37,7 @@ export async function preferZones(
   if (able.length === 0) return;
   const [ofCluster, ofLine] = [random.pick(able), random.pick(able)];
   const line = random.pick(machine.listLines().lines ?? []).line ?? '';
+  await isolate(cluster, line, eventually);
   for (const [scope, { labels }] of [
     ['', ofCluster],
     [line, ofLine],
@@ -61,6 +65,21 @@ export async function preferZones(
   await eventually(RETURN_WITHIN_MS, unsettled);
   await cluster.run(STAY_MS);
   await eventually(0, misplaced);
+}
+
+/** A line needs a group of its own before it can prefer a zone. */
+async function isolate(cluster: Cluster, line: string, eventually: Eventually): Promise<void> {
+  const missingSplits = (): { group: number; key: Uint8Array }[] | undefined =>
+    cluster
+      .leaderOf(0)
+      ?.running.core.view.groupsForLine(line)
+      .flatMap(({ group, range }) => isolatingKeys(line, range).map((key) => ({ group, key })));
+  const splits = missingSplits() ?? [];
+  if (splits.length === 0) return;
+  for (const { group, key } of splits) await changeGroup(cluster, group, { splitGroup: { key } });
+  await eventually(RETURN_WITHIN_MS, () =>
+    missingSplits()?.length === 0 ? undefined : `line ${line} is not isolated`,
+  );
 }
 
 async function interrupt(cluster: Cluster, nodeId: string, random: SeededRandom): Promise<void> {

@@ -27,6 +27,7 @@ interface Flags {
   readonly keys?: boolean;
   readonly links?: boolean;
   readonly typed?: boolean;
+  readonly shared?: boolean;
   readonly twice: number;
   readonly jobs: number;
   readonly shrink?: true;
@@ -83,6 +84,7 @@ const program = developmentCommand('sim')
     yesOrNo,
   )
   .option('--typed <which>', 'typed gRPC calls: "yes", "no"; default: drawn from each seed', yesOrNo)
+  .option('--shared <which>', 'lines that share a group: "yes", "no"; default: drawn from each seed', yesOrNo)
   .option('--twice <n>', 'one seed in n runs twice, and must come to the same; 0: none', whole, 10)
   .option('--jobs <n>', 'worker processes', count, 2)
   .option('--shrink', 'look for the fewest faults that still break the property')
@@ -120,6 +122,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.keys !== undefined && { keys: flags.keys }),
     ...(flags.links !== undefined && { links: flags.links }),
     ...(flags.typed !== undefined && { typed: flags.typed }),
+    ...(flags.shared !== undefined && { shared: flags.shared }),
     ...(flags.duration !== undefined && { durationMs: flags.duration }),
     ...(flags.core && { core: true as const }),
     ...(flags.railway && { railway: true as const, diary: flags.diary === true }),

@@ -105,6 +105,8 @@ export interface Plan {
   readonly links: boolean;
   /** Whether programs without the SDK send typed calls. */
   readonly typed: boolean;
+  /** Whether the lines share a group. They cannot if the nodes start with an older version. */
+  readonly shared: boolean;
 }
 
 export interface PlanOptions {
@@ -122,6 +124,8 @@ export interface PlanOptions {
   readonly links?: boolean;
   /** Whether programs without the SDK send typed calls. By default each seed decides. */
   readonly typed?: boolean;
+  /** Whether the lines share a group. By default each seed decides. */
+  readonly shared?: boolean;
 }
 
 /** The minimum and maximum duration of each kind of fault, in ms. */
@@ -204,6 +208,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     keys: options.keys ?? forKeys.chance(0.5),
     links: options.links ?? new SeededRandom(seed ^ 0x11ed).chance(0.3),
     typed: options.typed ?? new SeededRandom(seed ^ 0x79ed).chance(0.3),
+    shared: !possible.includes('upgrade') && (options.shared ?? new SeededRandom(seed ^ 0x54a2).chance(0.6)),
   };
 }
 

@@ -71,6 +71,16 @@ describe('a simulated cluster', () => {
   );
 
   it(
+    'serves only the registered lines of a shared group under splits and crashes',
+    async () => {
+      const kinds: FaultKind[] = ['splitGroup', 'crashLeader', 'crashPlacement'];
+      const options = { ...ALONE, shared: true, keys: true, kinds, durationMs: 6_000 };
+      expect(complaint(await simulate(first, options), options)).toBeUndefined();
+    },
+    PATIENCE_MS,
+  );
+
+  it(
     'settles linked orders and serves waiters in order under splits, crashes and evictions',
     async () => {
       const kinds: FaultKind[] = ['splitGroup', 'crashLeader', 'coldRows'];

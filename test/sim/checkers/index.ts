@@ -16,6 +16,7 @@ import { HardStateCoversEntries, HardStateNeverRegresses } from './hard-state.js
 import { History, Places } from './history.js';
 import { InventoryAgrees } from './inventory-agrees.js';
 import { KvBooks } from './kv-books.js';
+import { LineRanges, onlyRegisteredLines } from './line-ranges.js';
 import { Lineage, OneReplicaOfAKey } from './lineage.js';
 import { Linearizability } from './linearizability.js';
 import { Lives } from './lives.js';
@@ -63,6 +64,7 @@ export function createCheckers(excuses: (event: SimEvent) => readonly string[]):
   const canon = new Canon([
     lineage,
     places,
+    onlyRegisteredLines(fail),
     new RetiredRuns(fail),
     books,
     new InventoryAgrees(books, () => world, fail),
@@ -85,6 +87,7 @@ export function createCheckers(excuses: (event: SimEvent) => readonly string[]):
     ...consensusCheckers(logs),
     new SleepersAreHeard(),
     new OneReplicaOfAKey(),
+    new LineRanges(),
     new EpochNamesOne(),
     new OneNodeOfAReplica(),
     canon,

@@ -1,9 +1,10 @@
-/** Splits groups concurrently with other faults, at the start of a train or a date, or before a plain key. */
+/** Splits groups concurrently with other faults, around a line, at the start of a train or a date, or before a plain key. */
 import { compareKeys, inRange, lineKey, plainKey, runKey, trainKey } from '../../../src/proto/keys.js';
+import { isolatingKeys } from '../../../src/proto/line-ranges.js';
 import type { GroupMeta } from '../../../src/store/state/group-meta.js';
 import { newestMetas } from '../members.js';
 import { HOT_KEYS_MAX, hotKey, STOCK_KEYS } from '../workload/plain-keys.js';
-import { DATES, LINES, TRAINS } from '../workload/timetable.js';
+import { DATES, LATER_RUN, LINES, TRAINS } from '../workload/timetable.js';
 import { type Begin, type FaultContext, NOTHING_TO_UNDO, pickUp } from './fault.js';
 import { attempt, type Wanted } from './members.js';
 import { arm } from './processes.js';
@@ -30,7 +31,11 @@ function keyWithin({ range }: GroupMeta, { random, workload }: FaultContext): Ui
   const within = (keys: readonly Uint8Array[]): Uint8Array[] =>
     keys.filter((key) => compareKeys(key, range.start) > 0 && inRange(key, range.start, range.end));
   const tags = workload.tags.map(plainKey);
-  const [useful, others] = [within([...BETWEEN_RUNS, ...BETWEEN_KEYS, ...tags]), within(ELSEWHERE)];
+  const betweenLines = [...LINES, LATER_RUN.line].flatMap((line) => isolatingKeys(line, range));
+  const [useful, others] = [
+    within([...BETWEEN_RUNS, ...BETWEEN_KEYS, ...tags, ...betweenLines]),
+    within(ELSEWHERE),
+  ];
   const from = useful.length > 0 && (others.length === 0 || random.chance(0.8)) ? useful : others;
   return from.length === 0 ? undefined : random.pick(from);
 }

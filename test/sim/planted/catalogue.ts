@@ -10,10 +10,19 @@ import { type FilePatch, parsePatch } from './patch.js';
 
 /**
  * The kinds of cluster in which a bug can show: any, those with an ack quorum above or below a majority, those with services,
- * those with linked orders or typed calls, or those with transactions, locks and the change feed.
+ * those with linked orders, typed calls or shared groups, or those with transactions, locks and the change feed.
  * Seeds that draw another kind are skipped.
  */
-const PLACES = ['any', 'largeAckQuorum', 'smallAckQuorum', 'services', 'keys', 'links', 'typed'] as const;
+const PLACES = [
+  'any',
+  'largeAckQuorum',
+  'smallAckQuorum',
+  'services',
+  'keys',
+  'links',
+  'typed',
+  'shared',
+] as const;
 export type Where = (typeof PLACES)[number];
 
 /**

@@ -22,6 +22,7 @@ const options: SimulationOptions = {
   durationMs: DURATION_MS,
   links: where === 'links',
   typed: where === 'typed',
+  shared: where === 'shared',
   ...(faults !== 'all' && { kinds: FAULT_KINDS.filter((kind) => faults.split(',').includes(kind)) }),
 };
 

@@ -12,12 +12,11 @@ import { archiveRuns, departedRuns } from '../../../src/backup/archiver.js';
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
 import { addDays, DAY_MS } from '../../../src/proto/dates.js';
-import { RailkvError } from '../../../src/proto/errors.js';
 import { SEAL_AFTER_MS } from '../../../src/proto/run-limits.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { CLASS, LINES, planOf, SEGMENTS, stationOf } from './timetable.js';
-import { attempt, pause, untilDone } from './until-done.js';
+import { attempt, pause, reasonOf, untilDone } from './until-done.js';
 
 const OPTIONS = { timeoutMs: 5_000 };
 const LINEARIZABLE = { ...OPTIONS, read: 'linearizable' } as const;
@@ -110,9 +109,4 @@ export class Archivist {
     if (read === 'RUN_RETIRED' && !this.#archived.has(reference))
       this.world.fail('RetiredIsArchived', `${reference} is retired, but the archive does not have it`);
   }
-}
-
-function reasonOf(error: unknown): string {
-  if (error instanceof RailkvError) return error.reason;
-  throw error;
 }

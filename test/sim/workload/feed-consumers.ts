@@ -49,10 +49,13 @@ export class FeedConsumers {
   readonly #prefix: string;
   done = false;
 
+  /** @param laterRuns runs that are published before the other clients finish, and whose orders the feed must deliver too */
   constructor(
     private readonly world: World,
     private readonly random: SeededRandom,
+    laterRuns: readonly RunKey[],
   ) {
+    for (const run of laterRuns) this.#runs.set(runScope(run), run);
     this.#prefix = random.pick(['', TAGS_PREFIX]);
   }
 

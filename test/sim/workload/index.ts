@@ -4,4 +4,5 @@ import type { Plan } from '../plan.js';
 import type { Workload } from '../world.js';
 import { Railway } from './railway.js';
 
-export const createWorkload = ({ keys, links, typed }: Plan): Workload => new Railway(keys, links, typed);
+export const createWorkload = ({ keys, links, typed, shared }: Plan): Workload =>
+  new Railway(keys, links, typed, shared);

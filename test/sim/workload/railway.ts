@@ -10,6 +10,7 @@ import { Archivist } from './archivist.js';
 import { CASHIER, Cashier } from './cashier.js';
 import { FeedConsumers } from './feed-consumers.js';
 import { KeyUsers, TAGS } from './key-users.js';
+import { LaterLine } from './later-line.js';
 import { LinkedBookings } from './linked-bookings.js';
 import { startMessengers } from './messengers.js';
 import type { Operation } from './operation.js';
@@ -17,7 +18,7 @@ import { type Habits, Passenger } from './passenger.js';
 import { PAYER, Payers } from './payers.js';
 import { HOT_KEYS_MAX, putStock } from './plain-keys.js';
 import { Recorder } from './recorder.js';
-import { registrations, type Train, trains } from './timetable.js';
+import { LATER_RUN, registrations, type Train, trains } from './timetable.js';
 import { TypedCallers } from './typed-callers.js';
 import { untilDone } from './until-done.js';
 
@@ -33,6 +34,7 @@ export class Railway implements Workload {
   #bookings: LinkedBookings | undefined;
   #keyUsers: KeyUsers | undefined;
   #typed: TypedCallers | undefined;
+  #laterLine: LaterLine | undefined;
   #consumers: FeedConsumers | undefined;
   #messengers: { renew(): void } | undefined;
   #winding = false;
@@ -44,11 +46,13 @@ export class Railway implements Workload {
    * @param usesKeys whether transactions, locks and consumers of the change feed run too
    * @param usesLinks whether `LinkedBookings` runs too
    * @param usesTyped whether `TypedCallers` runs too
+   * @param sharesGroups whether the lines share a group, and `LaterLine` runs too
    */
   constructor(
     private readonly usesKeys: boolean,
     private readonly usesLinks: boolean,
     private readonly usesTyped: boolean,
+    private readonly sharesGroups: boolean,
   ) {}
 
   get tags(): readonly string[] {
@@ -74,6 +78,7 @@ export class Railway implements Workload {
     this.#keyUsers?.wind();
     this.#bookings?.wind();
     this.#typed?.wind();
+    this.#laterLine?.wind();
   }
 
   /** Permanently kills a passenger who has a hold, unless only one passenger is left. */
@@ -95,6 +100,7 @@ export class Railway implements Workload {
       this.#keyUsers,
       this.#bookings,
       this.#typed,
+      this.#laterLine,
     ].every((each) => each?.done ?? true);
     return (
       this.#ready &&
@@ -131,12 +137,18 @@ export class Railway implements Workload {
   ): Promise<void> {
     const client = await world.connect(RAILWAY);
     const stocking = putStock(client, RAILWAY, recorder, random.fork());
-    await untilDone(world, () => client.tickets.registerLines(registrations()));
+    const linesPerGroup = this.sharesGroups ? 2 : 1;
+    await untilDone(world, () => client.tickets.registerLines(registrations(), { linesPerGroup }));
     for (const { plan } of timetable) {
       await untilDone(world, () => client.tickets.publish(plan, { timeoutMs: 5_000 }));
     }
+    if (this.sharesGroups) {
+      this.#laterLine = new LaterLine(world, world.random(), timetable[0]?.plan.dayStartMs ?? 0);
+      this.#laterLine.start();
+      if (this.#winding) this.#laterLine.wind();
+    }
     if (this.usesKeys) {
-      this.#consumers = new FeedConsumers(world, world.random());
+      this.#consumers = new FeedConsumers(world, world.random(), this.sharesGroups ? [LATER_RUN] : []);
       this.#consumers.start(() => this.#isIdle);
     }
     const habits = habitsOf(random);

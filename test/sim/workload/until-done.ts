@@ -49,3 +49,8 @@ export async function untilCertain<T>(
     }
   }
 }
+
+export function reasonOf(error: unknown): string {
+  if (error instanceof RailkvError) return error.reason;
+  throw error;
+}
