@@ -1,7 +1,5 @@
 /** Tests `railkv run` and `railkv sale times`, and what the ticket commands show of changed runs, on a simulated cluster. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { runCli } from '../../src/cli/program.js';
-import { FakeTerminal } from '../../src/cli/testing/fakes.js';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { askStatus } from '../../src/health/status.js';
@@ -18,6 +16,7 @@ import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
+import { runOn, type Setup } from './simulated-cli.js';
 
 const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
 const TRAIN = '--train G1 --date 2026-12-02';
@@ -37,44 +36,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.shutDown());
 
-interface Setup {
-  /** The reply to a prompt. Without it, the input is not a terminal. */
-  readonly answer?: string;
-  readonly alter?: (client: RailkvClient) => void;
-}
-
-/** Runs a command line in virtual time. A `_` stands for a space within an argument. */
-async function railkv(line: string, { answer, alter }: Setup = {}) {
-  const terminal = Object.assign(new FakeTerminal(), {
-    inIsTty: answer !== undefined,
-    answer,
-    now: () => shop.clock.wallMs(),
-    pause: (ms: number) => new Promise<void>((resolve) => shop.clock.after(ms, resolve)),
-  });
-  const client = await connect(cluster, 'orders');
-  alter?.(client);
-  const host = {
-    terminal,
-    connect: async () => client,
-    defaultCaller: () => 'orders',
-    version: '0',
-    main: '',
-  };
-  const args = line.split(' ').map((word) => word.replaceAll('_', ' '));
-  // The command is loaded first, because virtual time does not wait for an import.
-  const code = await new Promise<number>((resolve, reject) => {
-    const running = runCli(args, {
-      ...host,
-      connect: () => {
-        setImmediate(() => void cluster.finish(running).catch(reject));
-        return host.connect();
-      },
-    });
-    running.then((exit) => setImmediate(resolve, exit), reject);
-  });
-  return { code, out: terminal.stdout, err: terminal.stderr };
-}
-
+const railkv = (line: string, setup?: Setup) => runOn(cluster, line, { ...setup, clock: shop.clock });
 const read = () => cluster.finish(shop.railkv.tickets.run(RUN, { read: 'linearizable' }));
 
 async function enableNotifications(): Promise<void> {

@@ -8,6 +8,7 @@ import {
   SCREENS,
   textOf,
 } from '../../../test/web/fake-console.js';
+import { lineRange } from '../../proto/line-ranges.js';
 import { shellWord } from '../../text/shell-word.js';
 
 async function started(prepare: (fake: FakeConsole) => void = () => {}, basePath = ''): Promise<FakeConsole> {
@@ -142,6 +143,17 @@ describe('the map of replicas', () => {
       '900 line-900 step 1 of 2: n2 leaves the group leader leaving next leader',
       '0 placement leader follower follower',
     ]);
+  });
+
+  it('finds a shared group by a line that its label does not name', async () => {
+    const fake = await started((each) => {
+      for (const node of ['n1', 'n2', 'n3'])
+        each.replicas.set(`2 ${node}`, { range: lineRange('huning', 'jinghu') });
+    });
+    expect(mapOn(await fake.page('/groups?q=jingha'))).toEqual([
+      expect.stringContaining('2 lines from huning to jinghu'),
+    ]);
+    expect(mapOn(await fake.page('/groups?q=longhai'))).toEqual([]);
   });
 
   it('is filtered and paged', async () => {

@@ -134,6 +134,30 @@ describe('timetable import', () => {
     }
   });
 
+  it('suggests shared groups for over 100 lines, and registers whole groups in each call', async () => {
+    const options = ['--from', '2026-12-06', '--layout', 'examples/layouts/one-class.yaml'];
+    const calls: [number, number | undefined][] = [];
+    const run = (lines: number, ...more: string[]) =>
+      runWith(['timetable', 'import', writeFeed(routeForEachTrain(lines)), ...options, ...more], {
+        tickets: {
+          ...publishing([]).tickets,
+          registerLines: async ({ length }, given) => {
+            calls.push([length, given?.linesPerGroup]);
+            return { lines: [], created: length };
+          },
+        },
+      });
+    expect((await run(300, '--lines-per-group', '65')).code).toBe(EXIT.usage);
+    expect((await run(300, '--lines-per-group', '10')).stderr).not.toContain('--lines-per-group');
+    expect(calls).toEqual([
+      [250, 10],
+      [50, 10],
+    ]);
+    expect((await run(100)).stderr).not.toContain('--lines-per-group');
+    for (const more of [[], ['--dry-run']])
+      expect((await run(101, ...more)).stderr).toContain('--lines-per-group 10');
+  });
+
   it('is a usage error when the feed is not usable', async () => {
     const ran = await runWith(['timetable', 'import', '/nowhere', '--from', '2016-03-10']);
     expect(ran.code).toBe(EXIT.usage);

@@ -1,5 +1,6 @@
 /** A group of plain keys on one replica, and a consumer of its change feed, for the tests of transactions and the feed. */
 import type { pb } from '../../../proto/index.js';
+import type { KeyRange } from '../../../proto/range-map.js';
 import { toLatin1 } from '../../latin1.js';
 import {
   type FeedKind,
@@ -67,11 +68,13 @@ export class Consumer {
     private readonly kind: FeedKind,
     public progress: Progress = { after: 0, pass: undefined },
     private readonly ticket = '',
+    /** The followed keys. The default is the replica's whole range. */
+    private readonly range?: KeyRange,
   ) {}
 
-  /** Reads one page of the replica's whole range. */
   page(replica: Replica, limit = 1_000): pb.ChangesResponse.$Properties {
-    const { machine, range } = replica;
+    const { machine } = replica;
+    const range = this.range ?? replica.range;
     const start = toLatin1(range.start) || '\0';
     const read: FeedRead = {
       ...this.progress,

@@ -2,7 +2,7 @@
 import { html } from 'hono/html';
 import { type GroupView, lagOf } from '../../../health/cluster-view.js';
 import { type Verdict, verdictOf } from '../../../health/operators.js';
-import { lineRange } from '../../../proto/line-ranges.js';
+import { isShared, lineRange } from '../../../proto/line-ranges.js';
 import { overlaps } from '../../../proto/range-map.js';
 import { plural } from '../../../text/format.js';
 import type { Explanation } from '../lookups.js';
@@ -49,7 +49,7 @@ function filterOf({ q = '', node = '', show }: Page['query']): (row: MapRow) => 
   // The label of a shared group names only its first and last line.
   const holdsLine = ({ leader, replicas }: GroupView): boolean => {
     const range = (leader ?? replicas[0])?.status.range;
-    return range !== undefined && overlaps(range, line);
+    return range !== undefined && isShared(range) && overlaps(range, line);
   };
   return ({ view, cells, hasProblem, move }) =>
     (String(view.group) === text || view.holds.toLowerCase().includes(text) || holdsLine(view)) &&
