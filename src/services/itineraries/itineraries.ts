@@ -11,13 +11,13 @@ import {
 } from '../../proto/itinerary-limits.js';
 import type { Caller } from '../../proto/principal.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
+import { findItineraries, type Leg, type ScanQuery } from '../../sales/timetable/connection-scan.js';
+import { buildDayIndex, bytesOf, type DayIndex } from '../../sales/timetable/day-index.js';
+import { Network, type Timetable } from '../../sales/timetable/network.js';
+import { TimetableCache, type TimetableSource } from '../../sales/timetable/timetable-cache.js';
 import { isCalendarDate } from '../../text/dates.js';
 import type { Fault, HasFaults, ItinerariesService } from '../services.js';
-import { findItineraries, type Leg, type ScanQuery } from './connection-scan.js';
-import { buildDayIndex, bytesOf, type DayIndex } from './day-index.js';
-import { Network, type Timetable } from './network.js';
 import { PacedQueue } from './paced-queue.js';
-import { TimetableCache, type TimetableSource } from './timetable-cache.js';
 
 /** The indexes of the dates that were searched least recently are dropped above this size. */
 const INDEX_BYTES_MAX = 80 * 1_024 * 1_024;

@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { TrainSchedule } from '../../client/index.js';
 import { addDays } from '../../proto/dates.js';
-import { DEFAULT_RULES } from '../../sales/rules/rules.js';
+import { dateIn } from '../../text/time-zones.js';
+import { DEFAULT_RULES } from '../rules/rules.js';
 import {
   connectionFault,
   type TimedLeg,
   type TransferRules,
   type TransferStation,
-} from '../../sales/rules/transfer-rules.js';
-import { dateIn } from '../../text/time-zones.js';
+} from '../rules/transfer-rules.js';
 import { findItineraries, type Leg, type ScanQuery } from './connection-scan.js';
 import { buildDayIndex } from './day-index.js';
 import { Network } from './network.js';

@@ -1,11 +1,6 @@
 /** The trains and stations of all lines, with the changes that the rules allow. Stations are numbered, so that a search uses only arrays. */
 import type { TrainSchedule } from '../../client/index.js';
-import {
-  namesOf,
-  type TransferRules,
-  type TransferStation,
-  transferMs,
-} from '../../sales/rules/transfer-rules.js';
+import { namesOf, type TransferRules, type TransferStation, transferMs } from '../rules/transfer-rules.js';
 
 export interface Timetable {
   readonly schedules: readonly TrainSchedule[];
