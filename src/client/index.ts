@@ -18,6 +18,7 @@ export type * from './call-options.js';
 export { formatAmount } from './currency.js';
 export type * from './feed/feed-types.js';
 export { TRACING_CHANNEL, type TracedCall } from './grpc/tracing.js';
+export type * from './itineraries/availability-types.js';
 export type * from './itineraries/itineraries-api.js';
 export type * from './kv/kv-types.js';
 export type * from './ledger/ledger-api.js';

@@ -58,11 +58,22 @@ export class Fares {
   }
 
   quote(journey: Journey, className: string): Quote {
+    return this.#byTables(journey, className) ?? this.#byFeed(journey);
+  }
+
+  /** Returns the quote of each of the journey's classes. The feed is asked only once, because its fares have no classes. */
+  quoteAll(journey: Journey): Quote[] {
+    const own = journey.classes.map((each) => this.#byTables(journey, each));
+    if (own.every((quote) => quote !== undefined)) return own;
+    const byFeed = this.#byFeed(journey);
+    return own.map((quote) => quote ?? byFeed);
+  }
+
+  #byTables(journey: Journey, className: string): Quote | undefined {
+    if (this.#pairs.size + this.#rates.size === 0) return undefined;
     const wanted = classKey(className);
     return (
-      this.#byPair(journey, wanted) ??
-      this.#byDistance(journey, wanted) ??
-      this.#byFeed(journey) ?? { kind: 'missing', why: '' }
+      (this.#pairs.size > 0 ? this.#byPair(journey, wanted) : undefined) ?? this.#byDistance(journey, wanted)
     );
   }
 
@@ -130,12 +141,12 @@ export class Fares {
     return own.length > 0 ? own : on('');
   }
 
-  #byFeed(journey: Journey): Quote | undefined {
-    const named = (stop: FareStop) => ({ ...stop, feedNames: this.#names(stop) });
+  #byFeed(journey: Journey): Quote {
+    const named = (stop: FareStop) => ({ feedNames: this.#names(stop), ...stop });
     const lineName = this.#lineNames.get(journey.line);
-    const described = { ...journey, lineName, from: named(journey.from), to: named(journey.to) };
+    const described = { lineName, ...journey, from: named(journey.from), to: named(journey.to) };
     const found = this.table.feed?.of(described);
-    if (found === undefined) return undefined;
+    if (found === undefined) return { kind: 'missing', why: '' };
     return 'why' in found ? { kind: 'missing', why: found.why } : { kind: 'fare', amount: found.amount };
   }
 

@@ -164,6 +164,12 @@ export const TICKETS = {
     work: 'query',
     batched: 'shared',
   }),
+  readAvailability: unary(
+    'Tickets/ReadAvailability',
+    pb.ReadAvailabilityRequest,
+    pb.ReadAvailabilityResponse,
+    { roles: SEARCHERS, work: 'query' },
+  ),
   // A caller sees only its own orders, and those of a buyer for whom it may act.
   getOrder: unary('Tickets/GetOrder', pb.GetOrderRequest, pb.GetOrderResponse, {
     roles: [...SALES, 'clerk'],
@@ -382,6 +388,7 @@ export const FORWARDING = {
 
 export const ORDERS = {
   fares: unary('Orders/Fares', pb.FaresRequest, pb.FaresResponse, { roles: SEARCHERS }),
+  fareTables: unary('Orders/FareTables', pb.FareTablesRequest, pb.FareTablesResponse, { roles: SEARCHERS }),
   place: unary('Orders/Place', pb.PlaceRequest, pb.PlacedOrder, { roles: CUSTOMERS, batched: 'personal' }),
   identifyPassengers: unary(
     'Orders/IdentifyPassengers',

@@ -17,7 +17,9 @@ const OFFER = new RegExp(
 
 /** The id contains the stations beside the stop numbers, so that it never means another journey after the run's stops are amended. */
 export function offerIdOf({ run, from, to }: Trip): string {
-  return encode([run.line, run.train, run.date, from.stop, from.station, to.stop, to.station].join('\n'));
+  return encode(
+    `${run.line}\n${run.train}\n${run.date}\n${from.stop}\n${from.station}\n${to.stop}\n${to.station}`,
+  );
 }
 
 /** @throws RailkvError RUN_NOT_FOUND if `offerIdOf` cannot have made this id. */

@@ -6,24 +6,40 @@ import { LAST_INSTANT_MS } from '../proto/dates.js';
 
 /** Returns the date (YYYY-MM-DD) in `timezone` at `ms` milliseconds since the epoch. */
 export function dateIn(timezone: string, ms: number): string {
-  const parts = partsIn(timezone, ms);
-  return `${parts.year}-${parts.month}-${parts.day}`;
+  return isoIn(timezone, ms).slice(0, -15);
 }
 
 /** Returns the time of day, such as `09:00`, in `timezone` at `ms` milliseconds since the epoch. */
 export function timeIn(timezone: string, ms: number): string {
-  const parts = partsIn(timezone, ms);
-  return `${parts.hour}:${parts.minute}`;
+  return isoIn(timezone, ms).slice(-14, -9);
 }
+
+/** Results are cached by zone and second, because formatting takes several microseconds. The limit holds every minute of six weeks. */
+const TIMES_KEPT_MAX = 65_536;
+const recent = new Map<string, Map<number, string>>();
+let timesKept = 0;
 
 /** Formats an instant as ISO 8601 with the zone's offset, such as `2026-12-01T09:00:00+08:00`. */
 export function isoIn(timezone: string, ms: number): string {
+  const second = Math.floor(ms / 1_000);
+  const known = recent.get(timezone)?.get(second);
+  if (known !== undefined) return known;
+  const text = format(timezone, ms);
+  timesKept = (timesKept + 1) % TIMES_KEPT_MAX;
+  if (timesKept === 0) recent.clear();
+  recent.set(timezone, (recent.get(timezone) ?? new Map<number, string>()).set(second, text));
+  return text;
+}
+
+function format(timezone: string, ms: number): string {
   const parts = partsIn(timezone, ms);
   const local = `${parts.year}-${parts.month}-${parts.day}T${parts.hour}:${parts.minute}:${parts.second}`;
-  const offsetMinutes = Math.round((Date.parse(`${local}Z`) - Math.min(ms, LAST_INSTANT_MS)) / 60_000);
+  const offsetMinutes = Math.round(
+    (Date.parse(`${local.padStart(19, '0')}Z`) - Math.min(ms, LAST_INSTANT_MS)) / 60_000,
+  );
   const sign = offsetMinutes < 0 ? '-' : '+';
   const size = Math.abs(offsetMinutes);
-  return `${local}${sign}${two(Math.floor(size / 60))}:${two(size % 60)}`;
+  return [local, sign, two(Math.floor(size / 60)), ':', two(size % 60)].join('');
 }
 
 const two = (value: number): string => String(value).padStart(2, '0');
@@ -67,20 +83,11 @@ function formatterOf(timezone: string): Intl.DateTimeFormat {
   return formatter;
 }
 
-/** Results are cached, because formatting takes several microseconds and all passengers of a train share its times. */
-const PARTS_KEPT_MAX = 4_096;
-const recent = new Map<string, Parts>();
-
 function partsIn(timezone: string, ms: number): Parts {
-  const key = `${ms} ${timezone}`;
-  const known = recent.get(key);
-  if (known !== undefined) return known;
   const parts = { year: '', month: '', day: '', hour: '', minute: '', second: '' };
   const formatter = formatterOf(isTimezone(timezone) ? timezone : 'UTC');
   for (const { type, value } of formatter.formatToParts(Math.min(ms, LAST_INSTANT_MS))) {
     if (type in parts) parts[type as keyof Parts] = value;
   }
-  if (recent.size >= PARTS_KEPT_MAX) recent.clear();
-  recent.set(key, parts);
   return parts;
 }

@@ -1,7 +1,9 @@
 /** The search for journeys with changes. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
-import type { ReadCallOptions } from '../call-options.js';
+
+import type { CallOptions, ReadCallOptions } from '../call-options.js';
 import type { TripFares } from '../orders/orders-api.js';
-import type { Offer, SearchRequest, StopTime, UnansweredLine } from '../types/ticket-types.js';
+import type { Offer, RunKey, SearchRequest, StopTime, UnansweredLine } from '../types/ticket-types.js';
+import type { Availability, AvailabilityQuery, FareTables } from './availability-types.js';
 
 /** Finds journeys with up to two changes. */
 export interface ItinerariesApi {
@@ -22,6 +24,21 @@ export interface ItinerariesApi {
     line: string,
     options?: ReadCallOptions & { readonly known?: readonly TimetablePage[] },
   ): Promise<readonly TimetablePage[]>;
+
+  /**
+   * Returns the free seats and the state of the runs that have changed, for many groups of one node. It is not retried.
+   * @throws RailkvError UNREACHABLE, or NOT_IMPLEMENTED if the node is older than 0.5.
+   */
+  availability(query: AvailabilityQuery, options?: CallOptions): Promise<Availability>;
+
+  /**
+   * Returns the fares of all journeys of at most 32 runs. Pass no runs to read the present version. It needs the order service.
+   * @throws RailkvError SERVICES_AWAY, or NOT_IMPLEMENTED if the service is older than 0.5.
+   */
+  fareTables(
+    runs: readonly { readonly run: RunKey; readonly planVersion?: number }[],
+    options?: CallOptions,
+  ): Promise<FareTables>;
 }
 
 /** The parameters of `itineraries.search`. */
@@ -88,10 +105,14 @@ export interface TimetablePage {
   readonly hash: string;
   /** The trains. A train has several schedules if its stops or times differ between dates. */
   readonly schedules: readonly TrainSchedule[];
+  /** The schedules that only cancelled or suspended runs have, if there are any. They list no dates. */
+  readonly idleSchedules?: readonly TrainSchedule[];
 }
 
 /** The stops of a train, and the dates on which it serves them. */
 export interface TrainSchedule {
+  /** A hash of the stops and the time zone. Absent if the node is older than 0.5. */
+  readonly id?: string;
   /** The id of the line, such as `jinghu`. */
   readonly line: string;
   /** The train number as published. */

@@ -2,11 +2,12 @@
  * Implements `ItinerariesApi`. A service plans itineraries from its index of the timetable, and the nodes are then asked for every leg. An
  * outdated index can therefore omit an itinerary, but cannot cause a wrong one.
  */
+import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { CHANGES_MAX } from '../../proto/itinerary-limits.js';
 import { compareKeys, lineKey, prefixEnd } from '../../proto/keys.js';
 import { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
-import { ITINERARIES, TICKETS } from '../../proto/services.js';
+import { ITINERARIES, ORDERS, TICKETS } from '../../proto/services.js';
 import { checkInteger, checkObject, checkString, invalidArgument } from '../arguments.js';
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
@@ -15,20 +16,20 @@ import type { OrdersApi } from '../orders/orders-api.js';
 import type { ServiceCalls } from '../orders/service-calls.js';
 import type { Deadline } from '../retry/deadline.js';
 import { matchStations, type Search } from '../tickets/search.js';
-import { stopFrom } from '../tickets/ticket-results.js';
+import { runKeyFrom, stopFrom } from '../tickets/ticket-results.js';
+import type { Offer } from '../types/ticket-types.js';
+import { fareTablesFrom, groupAvailabilityFrom } from './availability.js';
+import type { Availability, AvailabilityQuery, FareTables } from './availability-types.js';
 import type {
   ItinerariesApi,
   Itinerary,
-  ItineraryLeg,
   ItinerarySearchRequest,
   ItinerarySearchResult,
   TimetablePage,
   TrainSchedule,
 } from './itineraries-api.js';
-import { type CheckedItinerary, LegCheck } from './leg-check.js';
-
-/** How often one search plans. Each further plan avoids the obstacles that the earlier ones met. */
-const PLANS_MAX = 4;
+import { type CheckedItinerary, LegCheck, type PlannedLeg, priceOf } from './leg-check.js';
+import { LegReads } from './leg-reads.js';
 
 export class Itineraries implements ItinerariesApi {
   constructor(
@@ -65,33 +66,26 @@ export class Itineraries implements ItinerariesApi {
       afterMs,
     };
 
-    const check = new LegCheck(this.reads, deadline, request.read ?? 'stale', passengers);
-    const found: CheckedItinerary[] = [];
-    let nextMs = Infinity;
-    for (let plans = 0; plans < PLANS_MAX; plans += 1) {
-      const plan = await this.services.ask(
-        ITINERARIES.plan,
-        { ...asked, obstacles: check.obstacles },
-        callOf(deadline),
-      );
-      const usable = await check.usable(plan);
-      found.push(...usable);
-      nextMs = Math.min(nextMs, plan.nextMs || Infinity);
-      if (usable.length === plan.itineraries.length) break;
-    }
-    const best = paretoSet(found).filter(
-      (each) => each.departureMs < nextMs && (request.direct !== false || each.changes > 0),
-    );
+    const legs = new LegReads(this.reads, deadline, request.read ?? 'stale');
+    const wanted = { passengers, direct: request.direct !== false, nowMs: deadline.clock.wallMs() };
+    const found = await new LegCheck(legs, wanted).search(async (obstacles) => {
+      const plan = await this.services.ask(ITINERARIES.plan, { ...asked, obstacles }, callOf(deadline));
+      for (const { line, reason, message } of plan.unread)
+        legs.unanswered.set(line, { line, reason, message });
+      return {
+        itineraries: plan.itineraries.map((each) => ({ legs: each.legs.map(legFrom) })),
+        nextMs: plan.nextMs,
+      };
+    });
     return {
-      itineraries: await this.#priced(best, passengers, deadline),
-      ...(nextMs < Infinity && { nextMs }),
-      unanswered: check.unanswered,
-      ageMs: Math.max(0, ...best.flatMap(({ legs }) => legs.map(({ asOf }) => asOf.ageMs))),
+      ...found,
+      itineraries: await this.#priced(found.itineraries, passengers, deadline),
+      unanswered: [...legs.unanswered.values()],
     };
   }
 
   async #priced(
-    itineraries: readonly CheckedItinerary[],
+    itineraries: readonly CheckedItinerary<Offer>[],
     passengers: number,
     deadline: Deadline,
   ): Promise<Itinerary[]> {
@@ -100,13 +94,29 @@ export class Itineraries implements ItinerariesApi {
     const priced = new Map(offers.map((offer, at) => [offer, { ...offer, fares: fares[at]! }]));
     return itineraries.map((itinerary) => {
       const legs = itinerary.legs.map((offer) => priced.get(offer)!);
-      const amount = legs.reduce((sum, leg) => sum + lowestFare(leg, passengers), 0);
-      return {
-        ...itinerary,
-        legs,
-        ...(amount < Infinity && { price: { amount, currency: legs[0]!.fares.currency } }),
-      };
+      return { ...itinerary, legs, ...priceOf(legs, passengers) };
     });
+  }
+
+  async availability(query: AvailabilityQuery, options: CallOptions = {}): Promise<Availability> {
+    checkObject(query, 'the query of itineraries.availability');
+    const { directory, transport, metadata } = this.context;
+    const deadline = this.context.readDeadline(options);
+    deadline.throwIfEnded();
+    const address = directory.addressOf(query.nodeId);
+    if (address === undefined)
+      throw new RailkvError('UNREACHABLE', `node ${query.nodeId} has no known address: ask another replica`);
+    const { groups, placementRevision } = await transport.unary(
+      address,
+      TICKETS.readAvailability,
+      { dates: [...query.dates], cursors: [...query.cursors], limit: query.limit ?? 0 },
+      { ...callOf(deadline), metadata },
+    );
+    return { groups: groups.map(groupAvailabilityFrom), placementRevision };
+  }
+
+  async fareTables(...[runs, options = {}]: Parameters<ItinerariesApi['fareTables']>): Promise<FareTables> {
+    return fareTablesFrom(await this.services.ask(ORDERS.fareTables, { runs: [...runs] }, options));
   }
 
   async timetable(
@@ -125,8 +135,7 @@ export class Itineraries implements ItinerariesApi {
         TICKETS.getTimetable,
         (read) => ({ ...read, line, afterTrain, knownHashes: [...known.keys()] }),
       );
-      const { hash, schedules } = response;
-      pages.push(known.get(hash) ?? { hash, schedules: schedules.map((each) => scheduleFrom(line, each)) });
+      pages.push(known.get(response.hash) ?? pageFrom(line, response));
       afterTrain = response.nextAfterTrain;
       if (afterTrain !== '') continue;
       if (route.range.end.length === 0 || compareKeys(route.range.end, end) >= 0) return pages;
@@ -140,33 +149,25 @@ function within(value: number, name: string, min: number, max: number): number {
   throw invalidArgument(name, `${name} is ${value}: pass ${min} to ${max}`);
 }
 
-const callOf = ({ remainingMs, signal }: Deadline): CallOptions => ({
+const callOf = ({ remainingMs, signal }: Deadline): CallOptions & { readonly timeoutMs: number } => ({
   timeoutMs: Math.max(1, remainingMs),
   ...(signal && { signal }),
 });
 
-/** Merges the results of several plans. Of equally good itineraries, the first is kept. */
-function paretoSet(found: readonly CheckedItinerary[]): CheckedItinerary[] {
-  const kept: CheckedItinerary[] = [];
-  for (const each of found.toSorted(
-    (a, b) => b.departureMs - a.departureMs || a.arrivalMs - b.arrivalMs || a.changes - b.changes,
-  ))
-    if (!kept.some(({ arrivalMs, changes }) => arrivalMs <= each.arrivalMs && changes <= each.changes))
-      kept.push(each);
-  return kept.reverse();
-}
+const legFrom = (leg: pb.PlannedLeg): PlannedLeg => Object.assign(leg, { run: runKeyFrom(leg.run) });
 
-/** Returns Infinity if no class has both a fare and enough seats. */
-function lowestFare({ classes, fares }: ItineraryLeg, passengers: number): number {
-  const available = classes.filter(({ seatsLeft }) => seatsLeft >= passengers).map((each) => each.class);
-  return Math.min(
-    ...fares.classes.filter((each) => available.includes(each.class)).map(({ amount }) => amount),
-  );
-}
+const pageFrom = (
+  line: string,
+  { hash, schedules, idleSchedules }: pb.GetTimetableResponse,
+): TimetablePage => ({
+  hash,
+  schedules: schedules.map((each) => scheduleFrom(line, each)),
+  ...(idleSchedules.length > 0 && { idleSchedules: idleSchedules.map((each) => scheduleFrom(line, each)) }),
+});
 
 const scheduleFrom = (
   line: string,
-  { train, stops, timezone, dates, dayStartsMs }: pb.TrainSchedule,
+  { id, train, stops, timezone, dates, dayStartsMs }: pb.TrainSchedule,
 ): TrainSchedule => ({
   line,
   train,
@@ -174,4 +175,5 @@ const scheduleFrom = (
   timezone,
   dates,
   dayStartsMs,
+  ...(id && { id }),
 });

@@ -2,20 +2,40 @@
  * Checks the planned itineraries of one search against the present seats, times and delays of their legs, and collects the obstacles that
  * the next plan must avoid.
  */
-import { RailkvError } from '../../proto/errors.js';
 import { expectedArrivalMs, expectedDepartureMs } from '../../proto/expected-times.js';
-import type { pb } from '../../proto/index.js';
 import { LONG_WAIT_MS, OBSTACLES_MAX } from '../../proto/itinerary-limits.js';
-import { runKey } from '../../proto/keys.js';
-import { TICKETS } from '../../proto/services.js';
-import type { ReadLevel } from '../call-options.js';
-import { asOfFrom, type Reads } from '../delivery/reads.js';
-import type { Deadline } from '../retry/deadline.js';
-import { offerFrom, runKeyFrom } from '../tickets/ticket-results.js';
-import type { Offer, RunKey, UnansweredLine } from '../types/ticket-types.js';
+import type { TripFares } from '../orders/orders-api.js';
+import type { Offer, RunKey } from '../types/ticket-types.js';
 import type { Itinerary, ItineraryTransfer } from './itineraries-api.js';
 
-export type CheckedItinerary = Omit<Itinerary, 'legs' | 'price'> & { readonly legs: readonly Offer[] };
+/** See `PlannedLeg` in itineraries.proto for the fields. */
+export interface PlannedLeg {
+  readonly run: RunKey;
+  readonly fromStop: number;
+  readonly toStop: number;
+  readonly fromStation: string;
+  readonly toStation: string;
+  readonly date: string;
+  readonly departureMs: number;
+  readonly arrivalMs: number;
+  readonly transferMs: number;
+}
+
+export interface Plan {
+  readonly itineraries: { readonly legs: PlannedLeg[] }[];
+  /** The first departure of the next page, or 0. */
+  readonly nextMs: number;
+}
+
+/** Supplies the present state of planned legs. The SDK reads it from the nodes, and the gateway from its memory. */
+export interface LegSource<Leg extends Offer> {
+  /** Returns the offer of each leg, or undefined for a leg that its train does not serve. */
+  offers(legs: readonly PlannedLeg[]): Promise<readonly (Leg | undefined)[]>;
+  /** Returns the trains of the leg's line between the same stations. */
+  neighbours(leg: PlannedLeg): Promise<readonly Offer[]>;
+}
+
+export type CheckedItinerary<Leg> = Omit<Itinerary, 'legs' | 'price'> & { readonly legs: readonly Leg[] };
 
 interface Obstacle {
   readonly run: RunKey;
@@ -24,50 +44,66 @@ interface Obstacle {
 
 /** The `lateS` of a run that must not be used. */
 const EXCLUDED = 0;
-/** A line gets this long to respond, or half of the remaining time if that is less, so that the search can still plan without it. */
-const READ_MS_MAX = 3_000;
+/** How often one search plans. Each further plan avoids the obstacles that the earlier ones met. */
+const PLANS_MAX = 4;
 
 const nameOf = ({ line, train, date }: RunKey): string => JSON.stringify([line, train, date]);
 
-const journeyOf = ({ run, fromStation, toStation, date }: pb.PlannedLeg): string =>
-  JSON.stringify([run?.line, run?.date, fromStation, toStation, date]);
-
-export class LegCheck {
-  /** The trains that the plans use for each journey. */
-  readonly #trains = new Map<string, Set<string>>();
+export class LegCheck<Leg extends Offer> {
   readonly #obstacles = new Map<string, Obstacle>();
-  readonly #unanswered = new Map<string, UnansweredLine>();
-  /** Itineraries share many legs, and each leg is read once. */
-  readonly #queries = new Map<string, Promise<readonly Offer[]>>();
 
   constructor(
-    private readonly reads: Reads,
-    private readonly deadline: Deadline,
-    private readonly level: ReadLevel,
-    private readonly passengers: number,
+    private readonly source: LegSource<Leg>,
+    private readonly wanted: {
+      readonly passengers: number;
+      readonly direct: boolean;
+      readonly nowMs: number;
+    },
   ) {}
 
-  get obstacles(): Obstacle[] {
-    return [...this.#obstacles.values()].slice(0, OBSTACLES_MAX);
+  /** Plans until all itineraries are usable or PLANS_MAX is reached, and returns the best usable ones. */
+  async search(
+    planAround: (obstacles: Obstacle[]) => Promise<Plan>,
+  ): Promise<{ itineraries: CheckedItinerary<Leg>[]; nextMs?: number; ageMs: number }> {
+    const found: CheckedItinerary<Leg>[] = [];
+    let nextMs = Infinity;
+    for (let plans = 0; plans < PLANS_MAX; plans += 1) {
+      const plan = await planAround([...this.#obstacles.values()].slice(0, OBSTACLES_MAX));
+      const usable = await this.#usable(plan);
+      found.push(...usable);
+      nextMs = Math.min(nextMs, plan.nextMs || Infinity);
+      if (usable.length === plan.itineraries.length) break;
+    }
+    const itineraries = paretoSet(found).filter(
+      (each) => each.departureMs < nextMs && (this.wanted.direct || each.changes > 0),
+    );
+    let ageMs = 0;
+    for (const { legs } of itineraries) for (const { asOf } of legs) ageMs = Math.max(ageMs, asOf.ageMs);
+    return { itineraries, ageMs, ...(nextMs < Infinity && { nextMs }) };
   }
 
-  get unanswered(): UnansweredLine[] {
-    return [...this.#unanswered.values()];
+  async #usable({ itineraries }: Plan): Promise<CheckedItinerary<Leg>[]> {
+    const planned = itineraries.flatMap(({ legs }) => legs);
+    const offers = (await this.source.offers(planned)).map((offer) =>
+      offer !== undefined && this.#isAvailable(offer) ? offer : undefined,
+    );
+    await Promise.all(planned.filter((_, at) => offers[at] === undefined).map((leg) => this.#exclude(leg)));
+    return itineraries
+      .map(({ legs }) => this.#itinerary(legs, offers.splice(0, legs.length)))
+      .filter((each) => each !== undefined);
   }
 
-  async usable({ itineraries, unread }: pb.PlanItinerariesResponse): Promise<CheckedItinerary[]> {
-    for (const { line, reason, message } of unread) this.#unanswered.set(line, { line, reason, message });
-    for (const leg of itineraries.flatMap(({ legs }) => legs))
-      this.#trains.set(
-        journeyOf(leg),
-        (this.#trains.get(journeyOf(leg)) ?? new Set<string>()).add(leg.run?.train ?? ''),
-      );
-    const checked = await Promise.all(itineraries.map(({ legs }) => this.#itinerary(legs)));
-    return checked.filter((each) => each !== undefined);
+  async #exclude(leg: PlannedLeg): Promise<void> {
+    this.#note(leg.run, EXCLUDED);
+    // The trains between two stations tend to sell out together, and finding them one by one would use up the plans.
+    for (const other of await this.source.neighbours(leg))
+      if (!this.#isAvailable(other)) this.#note(other.run, EXCLUDED);
   }
 
-  async #itinerary(planned: readonly pb.PlannedLeg[]): Promise<CheckedItinerary | undefined> {
-    const legs = await Promise.all(planned.map((leg) => this.#offer(leg)));
+  #itinerary(
+    planned: readonly PlannedLeg[],
+    legs: readonly (Leg | undefined)[],
+  ): CheckedItinerary<Leg> | undefined {
     if (!legs.every((leg) => leg !== undefined)) return undefined;
     const transfers: ItineraryTransfer[] = [];
     for (const [at, next] of legs.slice(1).entries()) {
@@ -92,31 +128,10 @@ export class LegCheck {
     };
   }
 
-  async #offer(leg: pb.PlannedLeg): Promise<Offer | undefined> {
-    const run = runKeyFrom(leg.run);
-    const isShared = this.#trains.get(journeyOf(leg))!.size > 1;
-    const find = async (train: string): Promise<Offer | undefined> =>
-      (await this.#query(leg, train)).find(
-        (each) =>
-          each.run.train === run.train &&
-          each.run.date === run.date &&
-          each.from.stop === leg.fromStop &&
-          each.to.stop === leg.toStop,
-      );
-    // One query serves all trains between two stations, unless the line is split and another group has this one.
-    const offer = (isShared ? await find('') : undefined) ?? (await find(run.train));
-    if (offer !== undefined && this.#isAvailable(offer)) return offer;
-    this.#note(run, EXCLUDED);
-    // The trains between two stations tend to sell out together, and finding them one by one would use up the plans.
-    for (const other of await this.#query(leg, ''))
-      if (!this.#isAvailable(other)) this.#note(other.run, EXCLUDED);
-    return undefined;
-  }
-
   /** A train whose sale has not opened yet counts as available, because a passenger can plan with it. */
   #isAvailable({ open, opensMs = 0, suspension, classes }: Offer): boolean {
-    const opensLater = suspension === undefined && opensMs > this.deadline.clock.wallMs();
-    return (open || opensLater) && classes.some(({ seatsLeft }) => seatsLeft >= this.passengers);
+    const opensLater = suspension === undefined && opensMs > this.wanted.nowMs;
+    return (open || opensLater) && classes.some(({ seatsLeft }) => seatsLeft >= this.wanted.passengers);
   }
 
   #note(run: RunKey, lateS: number): void {
@@ -124,38 +139,31 @@ export class LegCheck {
     if (known !== EXCLUDED && (lateS === EXCLUDED || lateS > (known ?? 0)))
       this.#obstacles.set(nameOf(run), { run, lateS });
   }
+}
 
-  /** Asks the group of the leg's run for one train between the leg's stations, or for all of them if `train` is empty. */
-  #query({ run, fromStation, toStation, date }: pb.PlannedLeg, train: string): Promise<readonly Offer[]> {
-    const key = runKeyFrom(run);
-    const query = { line: key.line, fromStation, toStation, date, train };
-    const name = JSON.stringify([query, key.date]);
-    const offers = this.#queries.get(name) ?? this.#read(key, query);
-    this.#queries.set(name, offers);
-    return offers;
-  }
+/** Merges the results of several plans. Of equally good itineraries, the first is kept. */
+function paretoSet<Leg extends Offer>(found: readonly CheckedItinerary<Leg>[]): CheckedItinerary<Leg>[] {
+  const kept: CheckedItinerary<Leg>[] = [];
+  for (const each of found.toSorted(
+    (a, b) => b.departureMs - a.departureMs || a.arrivalMs - b.arrivalMs || a.changes - b.changes,
+  ))
+    if (!kept.some(({ arrivalMs, changes }) => arrivalMs <= each.arrivalMs && changes <= each.changes))
+      kept.push(each);
+  return kept.reverse();
+}
 
-  async #read(
-    { line, train, date }: RunKey,
-    query: pb.QueryLineRequest.$Properties,
-  ): Promise<readonly Offer[]> {
-    if (this.#unanswered.has(line)) return [];
-    const { remainingMs, clock } = this.deadline;
-    const deadline = this.deadline.lessBy(Math.max(remainingMs / 2, remainingMs - READ_MS_MAX));
-    try {
-      const { response } = await this.reads.at(
-        runKey(line, train, date),
-        this.level,
-        deadline,
-        TICKETS.queryLine,
-        (read) => ({ ...query, ...read }),
-      );
-      return response.offers.map((offer) => offerFrom(offer, asOfFrom(response.asOf), clock.wallMs()));
-    } catch (error) {
-      deadline.throwIfEnded();
-      if (!(error instanceof RailkvError)) throw error;
-      this.#unanswered.set(line, { line, reason: error.reason, message: error.message });
-      return [];
-    }
+/** Returns the full fare in the cheapest class of each leg that has enough seats, unless a leg has no such fare. */
+export function priceOf(
+  legs: readonly (Offer & { readonly fares?: TripFares })[],
+  passengers: number,
+): Pick<Itinerary, 'price'> {
+  let amount = 0;
+  for (const { classes, fares } of legs) {
+    let lowest = Infinity;
+    for (const fare of fares?.classes ?? [])
+      if (classes.some((each) => each.class === fare.class && each.seatsLeft >= passengers))
+        lowest = Math.min(lowest, fare.amount);
+    amount += lowest;
   }
+  return amount < Infinity ? { price: { amount, currency: legs[0]?.fares?.currency ?? '' } } : {};
 }

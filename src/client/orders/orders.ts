@@ -1,4 +1,5 @@
 /** Implements `OrdersApi` with calls to the order and payment services. */
+
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
@@ -48,7 +49,7 @@ import type {
   TripFares,
   UnsettledOrder,
 } from './orders-api.js';
-import { changeQuoteFrom, linkFrom, placedFrom } from './placed-results.js';
+import { changeQuoteFrom, linkFrom, placedFrom, tripFaresFrom } from './placed-results.js';
 import { Purchases } from './purchases.js';
 import type { ServiceCalls } from './service-calls.js';
 
@@ -95,17 +96,7 @@ export class Orders implements OrdersApi {
         ...(planVersion && { planVersion }),
       }));
       const { currency, journeys: priced } = await this.services.ask(ORDERS.fares, { journeys }, options);
-      for (const { classes } of priced)
-        found.push({
-          currency,
-          classes: classes.map((each) => ({
-            class: each.class,
-            amount: each.amount,
-            ...(each.reduced?.length && {
-              reduced: each.reduced.map(({ kind, amount }) => ({ kind, amount })),
-            }),
-          })),
-        });
+      for (const each of priced) found.push(tripFaresFrom(currency, each));
     }
     return found;
   }

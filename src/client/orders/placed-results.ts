@@ -1,8 +1,9 @@
 /** Converts the order service's responses about orders and ticket changes to the SDK's types. */
+
 import type { pb } from '../../proto/index.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { Booking, ChangeQuote } from './booking-types.js';
-import type { PaymentLink, PlacedOrder } from './orders-api.js';
+import type { PaymentLink, PlacedOrder, TripFares } from './orders-api.js';
 
 export const placedFrom = ({
   order,
@@ -50,3 +51,12 @@ export function changeQuoteFrom(quote: pb.ChangeQuote): ChangeQuote {
   const waiver = quote.waiver as ChangeQuote['waiver'] | '';
   return { paid, price, fee, toPay, back, currency, ...(waiver && { waiver }) };
 }
+
+export const tripFaresFrom = (currency: string, { classes }: pb.JourneyFares): TripFares => ({
+  currency,
+  classes: classes.map((each) => ({
+    class: each.class,
+    amount: each.amount,
+    ...(each.reduced?.length && { reduced: each.reduced.map(({ kind, amount }) => ({ kind, amount })) }),
+  })),
+});

@@ -137,7 +137,7 @@ export class Search {
   }
 }
 
-interface KnownStation {
+export interface KnownStation {
   readonly station: Station;
   readonly lines: readonly string[];
   readonly wider: boolean;
@@ -194,11 +194,12 @@ function queriesFor(
 }
 
 /** For each train, keeps only the offers whose stations match the requested names most exactly. */
-function closestMatches(
-  offers: readonly Offer[],
+export function closestMatches<Found extends Offer>(
+  offers: readonly Found[],
   from: readonly KnownStation[],
   to: readonly KnownStation[],
-): readonly Offer[] {
+): readonly Found[] {
+  if (from.length === 1 && to.length === 1) return offers;
   const isWider = (known: readonly KnownStation[], code: string): boolean =>
     known.some(({ station, wider }) => wider && station.code === code);
   const distance = (offer: Offer): number =>
@@ -235,7 +236,7 @@ function merge(
 }
 
 /** A total order, so that the result does not depend on which line responded first. */
-function byDeparture(a: Offer, b: Offer): number {
+export function byDeparture(a: Offer, b: Offer): number {
   return (
     a.departureMs - b.departureMs ||
     compareText(a.run.train, b.run.train) ||

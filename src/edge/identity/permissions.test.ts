@@ -76,6 +76,8 @@ describe('the permission tables', () => {
       'getRoutes',
       'getRun',
       'getTimetable',
+      'readAvailability',
+      'fareTables',
       'listLines',
       'listRuns',
       'queryLine',

@@ -22084,6 +22084,9 @@ export namespace railkv {
             /** GetTimetableResponse asOf. */
             asOf?: (railkv.v1.AsOf|null);
 
+            /** GetTimetableResponse idleSchedules. */
+            idleSchedules: railkv.v1.TrainSchedule[];
+
             /**
              * Creates a new GetTimetableResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -22128,6 +22131,9 @@ export namespace railkv {
                 /** GetTimetableResponse asOf */
                 asOf?: (railkv.v1.AsOf.$Properties|null);
 
+                /** GetTimetableResponse idleSchedules */
+                idleSchedules?: (railkv.v1.TrainSchedule.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -22169,6 +22175,9 @@ export namespace railkv {
 
             /** TrainSchedule dayStartsMs. */
             dayStartsMs: number[];
+
+            /** TrainSchedule id. */
+            id: string;
 
             /**
              * Creates a new TrainSchedule instance using the specified properties.
@@ -22217,12 +22226,549 @@ export namespace railkv {
                 /** TrainSchedule dayStartsMs */
                 dayStartsMs?: (number[]|null);
 
+                /** TrainSchedule id */
+                id?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a TrainSchedule. */
             type $Shape = railkv.v1.TrainSchedule.$Properties;
+        }
+
+        /**
+         * Properties of a ReadAvailabilityRequest.
+         * @deprecated Use railkv.v1.ReadAvailabilityRequest.$Properties instead.
+         */
+        interface IReadAvailabilityRequest extends railkv.v1.ReadAvailabilityRequest.$Properties {
+        }
+
+        /** Represents a ReadAvailabilityRequest. */
+        class ReadAvailabilityRequest {
+
+            /**
+             * Constructs a new ReadAvailabilityRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReadAvailabilityRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReadAvailabilityRequest dates. */
+            dates: string[];
+
+            /** ReadAvailabilityRequest cursors. */
+            cursors: railkv.v1.AvailabilityCursor[];
+
+            /** ReadAvailabilityRequest limit. */
+            limit: number;
+
+            /**
+             * Creates a new ReadAvailabilityRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReadAvailabilityRequest instance
+             */
+            static create(properties: railkv.v1.ReadAvailabilityRequest.$Shape): railkv.v1.ReadAvailabilityRequest & railkv.v1.ReadAvailabilityRequest.$Shape;
+            static create(properties?: railkv.v1.ReadAvailabilityRequest.$Properties): railkv.v1.ReadAvailabilityRequest;
+
+            /**
+             * Encodes the specified ReadAvailabilityRequest message. Does not implicitly {@link railkv.v1.ReadAvailabilityRequest.verify|verify} messages.
+             * @param message ReadAvailabilityRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReadAvailabilityRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadAvailabilityRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReadAvailabilityRequest & railkv.v1.ReadAvailabilityRequest.$Shape} ReadAvailabilityRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadAvailabilityRequest & railkv.v1.ReadAvailabilityRequest.$Shape;
+        }
+
+        namespace ReadAvailabilityRequest {
+
+            /** Properties of a ReadAvailabilityRequest. */
+            interface $Properties {
+
+                /** ReadAvailabilityRequest dates */
+                dates?: (string[]|null);
+
+                /** ReadAvailabilityRequest cursors */
+                cursors?: (railkv.v1.AvailabilityCursor.$Properties[]|null);
+
+                /** ReadAvailabilityRequest limit */
+                limit?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReadAvailabilityRequest. */
+            type $Shape = railkv.v1.ReadAvailabilityRequest.$Properties;
+        }
+
+        /**
+         * Properties of an AvailabilityCursor.
+         * @deprecated Use railkv.v1.AvailabilityCursor.$Properties instead.
+         */
+        interface IAvailabilityCursor extends railkv.v1.AvailabilityCursor.$Properties {
+        }
+
+        /** Represents an AvailabilityCursor. */
+        class AvailabilityCursor {
+
+            /**
+             * Constructs a new AvailabilityCursor.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.AvailabilityCursor.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AvailabilityCursor group. */
+            group: number;
+
+            /** AvailabilityCursor revision. */
+            revision: number;
+
+            /** AvailabilityCursor nextRun. */
+            nextRun: string;
+
+            /**
+             * Creates a new AvailabilityCursor instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AvailabilityCursor instance
+             */
+            static create(properties: railkv.v1.AvailabilityCursor.$Shape): railkv.v1.AvailabilityCursor & railkv.v1.AvailabilityCursor.$Shape;
+            static create(properties?: railkv.v1.AvailabilityCursor.$Properties): railkv.v1.AvailabilityCursor;
+
+            /**
+             * Encodes the specified AvailabilityCursor message. Does not implicitly {@link railkv.v1.AvailabilityCursor.verify|verify} messages.
+             * @param message AvailabilityCursor message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.AvailabilityCursor.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AvailabilityCursor message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.AvailabilityCursor & railkv.v1.AvailabilityCursor.$Shape} AvailabilityCursor
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.AvailabilityCursor & railkv.v1.AvailabilityCursor.$Shape;
+        }
+
+        namespace AvailabilityCursor {
+
+            /** Properties of an AvailabilityCursor. */
+            interface $Properties {
+
+                /** AvailabilityCursor group */
+                group?: (number|null);
+
+                /** AvailabilityCursor revision */
+                revision?: (number|null);
+
+                /** AvailabilityCursor nextRun */
+                nextRun?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AvailabilityCursor. */
+            type $Shape = railkv.v1.AvailabilityCursor.$Properties;
+        }
+
+        /**
+         * Properties of a ReadAvailabilityResponse.
+         * @deprecated Use railkv.v1.ReadAvailabilityResponse.$Properties instead.
+         */
+        interface IReadAvailabilityResponse extends railkv.v1.ReadAvailabilityResponse.$Properties {
+        }
+
+        /** Represents a ReadAvailabilityResponse. */
+        class ReadAvailabilityResponse {
+
+            /**
+             * Constructs a new ReadAvailabilityResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReadAvailabilityResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReadAvailabilityResponse groups. */
+            groups: railkv.v1.GroupAvailability[];
+
+            /** ReadAvailabilityResponse placementRevision. */
+            placementRevision: number;
+
+            /**
+             * Creates a new ReadAvailabilityResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReadAvailabilityResponse instance
+             */
+            static create(properties: railkv.v1.ReadAvailabilityResponse.$Shape): railkv.v1.ReadAvailabilityResponse & railkv.v1.ReadAvailabilityResponse.$Shape;
+            static create(properties?: railkv.v1.ReadAvailabilityResponse.$Properties): railkv.v1.ReadAvailabilityResponse;
+
+            /**
+             * Encodes the specified ReadAvailabilityResponse message. Does not implicitly {@link railkv.v1.ReadAvailabilityResponse.verify|verify} messages.
+             * @param message ReadAvailabilityResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReadAvailabilityResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadAvailabilityResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReadAvailabilityResponse & railkv.v1.ReadAvailabilityResponse.$Shape} ReadAvailabilityResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadAvailabilityResponse & railkv.v1.ReadAvailabilityResponse.$Shape;
+        }
+
+        namespace ReadAvailabilityResponse {
+
+            /** Properties of a ReadAvailabilityResponse. */
+            interface $Properties {
+
+                /** ReadAvailabilityResponse groups */
+                groups?: (railkv.v1.GroupAvailability.$Properties[]|null);
+
+                /** ReadAvailabilityResponse placementRevision */
+                placementRevision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReadAvailabilityResponse. */
+            type $Shape = railkv.v1.ReadAvailabilityResponse.$Properties;
+        }
+
+        /**
+         * Properties of a GroupAvailability.
+         * @deprecated Use railkv.v1.GroupAvailability.$Properties instead.
+         */
+        interface IGroupAvailability extends railkv.v1.GroupAvailability.$Properties {
+        }
+
+        /** Represents a GroupAvailability. */
+        class GroupAvailability {
+
+            /**
+             * Constructs a new GroupAvailability.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupAvailability.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupAvailability next. */
+            next?: (railkv.v1.AvailabilityCursor|null);
+
+            /** GroupAvailability revision. */
+            revision: number;
+
+            /** GroupAvailability rangeVersion. */
+            rangeVersion: number;
+
+            /** GroupAvailability recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** GroupAvailability ageMs. */
+            ageMs: number;
+
+            /** GroupAvailability retiredUntil. */
+            retiredUntil: string;
+
+            /** GroupAvailability runs. */
+            runs: railkv.v1.RunAvailability[];
+
+            /**
+             * Creates a new GroupAvailability instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupAvailability instance
+             */
+            static create(properties: railkv.v1.GroupAvailability.$Shape): railkv.v1.GroupAvailability & railkv.v1.GroupAvailability.$Shape;
+            static create(properties?: railkv.v1.GroupAvailability.$Properties): railkv.v1.GroupAvailability;
+
+            /**
+             * Encodes the specified GroupAvailability message. Does not implicitly {@link railkv.v1.GroupAvailability.verify|verify} messages.
+             * @param message GroupAvailability message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupAvailability.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupAvailability message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupAvailability & railkv.v1.GroupAvailability.$Shape} GroupAvailability
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupAvailability & railkv.v1.GroupAvailability.$Shape;
+        }
+
+        namespace GroupAvailability {
+
+            /** Properties of a GroupAvailability. */
+            interface $Properties {
+
+                /** GroupAvailability next */
+                next?: (railkv.v1.AvailabilityCursor.$Properties|null);
+
+                /** GroupAvailability revision */
+                revision?: (number|null);
+
+                /** GroupAvailability rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** GroupAvailability recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** GroupAvailability ageMs */
+                ageMs?: (number|null);
+
+                /** GroupAvailability retiredUntil */
+                retiredUntil?: (string|null);
+
+                /** GroupAvailability runs */
+                runs?: (railkv.v1.RunAvailability.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupAvailability. */
+            type $Shape = railkv.v1.GroupAvailability.$Properties;
+        }
+
+        /**
+         * Properties of a RunAvailability.
+         * @deprecated Use railkv.v1.RunAvailability.$Properties instead.
+         */
+        interface IRunAvailability extends railkv.v1.RunAvailability.$Properties {
+        }
+
+        /** Represents a RunAvailability. */
+        class RunAvailability {
+
+            /**
+             * Constructs a new RunAvailability.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.RunAvailability.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RunAvailability run. */
+            run?: (railkv.v1.RunKey|null);
+
+            /** RunAvailability revision. */
+            revision: number;
+
+            /** RunAvailability schedule. */
+            schedule: string;
+
+            /** RunAvailability dayStartMs. */
+            dayStartMs: number;
+
+            /** RunAvailability planVersion. */
+            planVersion: number;
+
+            /** RunAvailability open. */
+            open: boolean;
+
+            /** RunAvailability cancelled. */
+            cancelled: boolean;
+
+            /** RunAvailability cancelReason. */
+            cancelReason: string;
+
+            /** RunAvailability sale. */
+            sale?: (railkv.v1.SaleTimes|null);
+
+            /** RunAvailability delays. */
+            delays?: (railkv.v1.Delays|null);
+
+            /** RunAvailability suspension. */
+            suspension?: (railkv.v1.Suspension|null);
+
+            /** RunAvailability classes. */
+            classes: railkv.v1.ClassAvailability[];
+
+            /**
+             * Creates a new RunAvailability instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RunAvailability instance
+             */
+            static create(properties: railkv.v1.RunAvailability.$Shape): railkv.v1.RunAvailability & railkv.v1.RunAvailability.$Shape;
+            static create(properties?: railkv.v1.RunAvailability.$Properties): railkv.v1.RunAvailability;
+
+            /**
+             * Encodes the specified RunAvailability message. Does not implicitly {@link railkv.v1.RunAvailability.verify|verify} messages.
+             * @param message RunAvailability message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.RunAvailability.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RunAvailability message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.RunAvailability & railkv.v1.RunAvailability.$Shape} RunAvailability
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.RunAvailability & railkv.v1.RunAvailability.$Shape;
+        }
+
+        namespace RunAvailability {
+
+            /** Properties of a RunAvailability. */
+            interface $Properties {
+
+                /** RunAvailability run */
+                run?: (railkv.v1.RunKey.$Properties|null);
+
+                /** RunAvailability revision */
+                revision?: (number|null);
+
+                /** RunAvailability schedule */
+                schedule?: (string|null);
+
+                /** RunAvailability dayStartMs */
+                dayStartMs?: (number|null);
+
+                /** RunAvailability planVersion */
+                planVersion?: (number|null);
+
+                /** RunAvailability open */
+                open?: (boolean|null);
+
+                /** RunAvailability cancelled */
+                cancelled?: (boolean|null);
+
+                /** RunAvailability cancelReason */
+                cancelReason?: (string|null);
+
+                /** RunAvailability sale */
+                sale?: (railkv.v1.SaleTimes.$Properties|null);
+
+                /** RunAvailability delays */
+                delays?: (railkv.v1.Delays.$Properties|null);
+
+                /** RunAvailability suspension */
+                suspension?: (railkv.v1.Suspension.$Properties|null);
+
+                /** RunAvailability classes */
+                classes?: (railkv.v1.ClassAvailability.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RunAvailability. */
+            type $Shape = railkv.v1.RunAvailability.$Properties;
+        }
+
+        /**
+         * Properties of a ClassAvailability.
+         * @deprecated Use railkv.v1.ClassAvailability.$Properties instead.
+         */
+        interface IClassAvailability extends railkv.v1.ClassAvailability.$Properties {
+        }
+
+        /** Represents a ClassAvailability. */
+        class ClassAvailability {
+
+            /**
+             * Constructs a new ClassAvailability.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ClassAvailability.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ClassAvailability class. */
+            class: string;
+
+            /** ClassAvailability seatsTotal. */
+            seatsTotal: number;
+
+            /** ClassAvailability seatsLeft. */
+            seatsLeft: number[];
+
+            /**
+             * Creates a new ClassAvailability instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ClassAvailability instance
+             */
+            static create(properties: railkv.v1.ClassAvailability.$Shape): railkv.v1.ClassAvailability & railkv.v1.ClassAvailability.$Shape;
+            static create(properties?: railkv.v1.ClassAvailability.$Properties): railkv.v1.ClassAvailability;
+
+            /**
+             * Encodes the specified ClassAvailability message. Does not implicitly {@link railkv.v1.ClassAvailability.verify|verify} messages.
+             * @param message ClassAvailability message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ClassAvailability.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ClassAvailability message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ClassAvailability & railkv.v1.ClassAvailability.$Shape} ClassAvailability
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ClassAvailability & railkv.v1.ClassAvailability.$Shape;
+        }
+
+        namespace ClassAvailability {
+
+            /** Properties of a ClassAvailability. */
+            interface $Properties {
+
+                /** ClassAvailability class */
+                "class"?: (string|null);
+
+                /** ClassAvailability seatsTotal */
+                seatsTotal?: (number|null);
+
+                /** ClassAvailability seatsLeft */
+                seatsLeft?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ClassAvailability. */
+            type $Shape = railkv.v1.ClassAvailability.$Properties;
         }
 
         /**
@@ -27576,6 +28122,462 @@ export namespace railkv {
 
             /** Shape of a FaresResponse. */
             type $Shape = railkv.v1.FaresResponse.$Properties;
+        }
+
+        /**
+         * Properties of a FareTablesRequest.
+         * @deprecated Use railkv.v1.FareTablesRequest.$Properties instead.
+         */
+        interface IFareTablesRequest extends railkv.v1.FareTablesRequest.$Properties {
+        }
+
+        /** Represents a FareTablesRequest. */
+        class FareTablesRequest {
+
+            /**
+             * Constructs a new FareTablesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.FareTablesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FareTablesRequest runs. */
+            runs: railkv.v1.FareTablesRequest.Run[];
+
+            /**
+             * Creates a new FareTablesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FareTablesRequest instance
+             */
+            static create(properties: railkv.v1.FareTablesRequest.$Shape): railkv.v1.FareTablesRequest & railkv.v1.FareTablesRequest.$Shape;
+            static create(properties?: railkv.v1.FareTablesRequest.$Properties): railkv.v1.FareTablesRequest;
+
+            /**
+             * Encodes the specified FareTablesRequest message. Does not implicitly {@link railkv.v1.FareTablesRequest.verify|verify} messages.
+             * @param message FareTablesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.FareTablesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FareTablesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.FareTablesRequest & railkv.v1.FareTablesRequest.$Shape} FareTablesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FareTablesRequest & railkv.v1.FareTablesRequest.$Shape;
+        }
+
+        namespace FareTablesRequest {
+
+            /** Properties of a FareTablesRequest. */
+            interface $Properties {
+
+                /** FareTablesRequest runs */
+                runs?: (railkv.v1.FareTablesRequest.Run.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FareTablesRequest. */
+            type $Shape = railkv.v1.FareTablesRequest.$Properties;
+
+            /**
+             * Properties of a Run.
+             * @deprecated Use railkv.v1.FareTablesRequest.Run.$Properties instead.
+             */
+            interface IRun extends railkv.v1.FareTablesRequest.Run.$Properties {
+            }
+
+            /** Represents a Run. */
+            class Run {
+
+                /**
+                 * Constructs a new Run.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.FareTablesRequest.Run.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Run run. */
+                run?: (railkv.v1.RunKey|null);
+
+                /** Run planVersion. */
+                planVersion: number;
+
+                /**
+                 * Creates a new Run instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Run instance
+                 */
+                static create(properties: railkv.v1.FareTablesRequest.Run.$Shape): railkv.v1.FareTablesRequest.Run & railkv.v1.FareTablesRequest.Run.$Shape;
+                static create(properties?: railkv.v1.FareTablesRequest.Run.$Properties): railkv.v1.FareTablesRequest.Run;
+
+                /**
+                 * Encodes the specified Run message. Does not implicitly {@link railkv.v1.FareTablesRequest.Run.verify|verify} messages.
+                 * @param message Run message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.FareTablesRequest.Run.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Run message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.FareTablesRequest.Run & railkv.v1.FareTablesRequest.Run.$Shape} Run
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FareTablesRequest.Run & railkv.v1.FareTablesRequest.Run.$Shape;
+            }
+
+            namespace Run {
+
+                /** Properties of a Run. */
+                interface $Properties {
+
+                    /** Run run */
+                    run?: (railkv.v1.RunKey.$Properties|null);
+
+                    /** Run planVersion */
+                    planVersion?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Run. */
+                type $Shape = railkv.v1.FareTablesRequest.Run.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a FareTablesResponse.
+         * @deprecated Use railkv.v1.FareTablesResponse.$Properties instead.
+         */
+        interface IFareTablesResponse extends railkv.v1.FareTablesResponse.$Properties {
+        }
+
+        /** Represents a FareTablesResponse. */
+        class FareTablesResponse {
+
+            /**
+             * Constructs a new FareTablesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.FareTablesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FareTablesResponse issuer. */
+            issuer: string;
+
+            /** FareTablesResponse version. */
+            version: number;
+
+            /** FareTablesResponse currency. */
+            currency: string;
+
+            /** FareTablesResponse fares. */
+            fares: railkv.v1.JourneyFares[];
+
+            /** FareTablesResponse tables. */
+            tables: railkv.v1.FareTablesResponse.Table[];
+
+            /** FareTablesResponse transfers. */
+            transfers?: (railkv.v1.TransferRules|null);
+
+            /**
+             * Creates a new FareTablesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FareTablesResponse instance
+             */
+            static create(properties: railkv.v1.FareTablesResponse.$Shape): railkv.v1.FareTablesResponse & railkv.v1.FareTablesResponse.$Shape;
+            static create(properties?: railkv.v1.FareTablesResponse.$Properties): railkv.v1.FareTablesResponse;
+
+            /**
+             * Encodes the specified FareTablesResponse message. Does not implicitly {@link railkv.v1.FareTablesResponse.verify|verify} messages.
+             * @param message FareTablesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.FareTablesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FareTablesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.FareTablesResponse & railkv.v1.FareTablesResponse.$Shape} FareTablesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FareTablesResponse & railkv.v1.FareTablesResponse.$Shape;
+        }
+
+        namespace FareTablesResponse {
+
+            /** Properties of a FareTablesResponse. */
+            interface $Properties {
+
+                /** FareTablesResponse issuer */
+                issuer?: (string|null);
+
+                /** FareTablesResponse version */
+                version?: (number|null);
+
+                /** FareTablesResponse currency */
+                currency?: (string|null);
+
+                /** FareTablesResponse fares */
+                fares?: (railkv.v1.JourneyFares.$Properties[]|null);
+
+                /** FareTablesResponse tables */
+                tables?: (railkv.v1.FareTablesResponse.Table.$Properties[]|null);
+
+                /** FareTablesResponse transfers */
+                transfers?: (railkv.v1.TransferRules.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FareTablesResponse. */
+            type $Shape = railkv.v1.FareTablesResponse.$Properties;
+
+            /**
+             * Properties of a Table.
+             * @deprecated Use railkv.v1.FareTablesResponse.Table.$Properties instead.
+             */
+            interface ITable extends railkv.v1.FareTablesResponse.Table.$Properties {
+            }
+
+            /** Represents a Table. */
+            class Table {
+
+                /**
+                 * Constructs a new Table.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.FareTablesResponse.Table.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Table fares. */
+                fares: number[];
+
+                /**
+                 * Creates a new Table instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Table instance
+                 */
+                static create(properties: railkv.v1.FareTablesResponse.Table.$Shape): railkv.v1.FareTablesResponse.Table & railkv.v1.FareTablesResponse.Table.$Shape;
+                static create(properties?: railkv.v1.FareTablesResponse.Table.$Properties): railkv.v1.FareTablesResponse.Table;
+
+                /**
+                 * Encodes the specified Table message. Does not implicitly {@link railkv.v1.FareTablesResponse.Table.verify|verify} messages.
+                 * @param message Table message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.FareTablesResponse.Table.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Table message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.FareTablesResponse.Table & railkv.v1.FareTablesResponse.Table.$Shape} Table
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.FareTablesResponse.Table & railkv.v1.FareTablesResponse.Table.$Shape;
+            }
+
+            namespace Table {
+
+                /** Properties of a Table. */
+                interface $Properties {
+
+                    /** Table fares */
+                    fares?: (number[]|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of a Table. */
+                type $Shape = railkv.v1.FareTablesResponse.Table.$Properties;
+            }
+        }
+
+        /**
+         * Properties of a TransferRules.
+         * @deprecated Use railkv.v1.TransferRules.$Properties instead.
+         */
+        interface ITransferRules extends railkv.v1.TransferRules.$Properties {
+        }
+
+        /** Represents a TransferRules. */
+        class TransferRules {
+
+            /**
+             * Constructs a new TransferRules.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TransferRules.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransferRules withinStationMs. */
+            withinStationMs: number;
+
+            /** TransferRules withinCityMs. */
+            withinCityMs: number;
+
+            /** TransferRules longestJourneyMs. */
+            longestJourneyMs: number;
+
+            /** TransferRules exceptions. */
+            exceptions: railkv.v1.TransferRules.Exception[];
+
+            /**
+             * Creates a new TransferRules instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TransferRules instance
+             */
+            static create(properties: railkv.v1.TransferRules.$Shape): railkv.v1.TransferRules & railkv.v1.TransferRules.$Shape;
+            static create(properties?: railkv.v1.TransferRules.$Properties): railkv.v1.TransferRules;
+
+            /**
+             * Encodes the specified TransferRules message. Does not implicitly {@link railkv.v1.TransferRules.verify|verify} messages.
+             * @param message TransferRules message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TransferRules.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransferRules message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TransferRules & railkv.v1.TransferRules.$Shape} TransferRules
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TransferRules & railkv.v1.TransferRules.$Shape;
+        }
+
+        namespace TransferRules {
+
+            /** Properties of a TransferRules. */
+            interface $Properties {
+
+                /** TransferRules withinStationMs */
+                withinStationMs?: (number|null);
+
+                /** TransferRules withinCityMs */
+                withinCityMs?: (number|null);
+
+                /** TransferRules longestJourneyMs */
+                longestJourneyMs?: (number|null);
+
+                /** TransferRules exceptions */
+                exceptions?: (railkv.v1.TransferRules.Exception.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransferRules. */
+            type $Shape = railkv.v1.TransferRules.$Properties;
+
+            /**
+             * Properties of an Exception.
+             * @deprecated Use railkv.v1.TransferRules.Exception.$Properties instead.
+             */
+            interface IException extends railkv.v1.TransferRules.Exception.$Properties {
+            }
+
+            /** Represents an Exception. */
+            class Exception {
+
+                /**
+                 * Constructs a new Exception.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: railkv.v1.TransferRules.Exception.$Properties);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+
+                /** Exception from. */
+                from: string;
+
+                /** Exception to. */
+                to: string;
+
+                /** Exception ms. */
+                ms: number;
+
+                /**
+                 * Creates a new Exception instance using the specified properties.
+                 * @param [properties] Properties to set
+                 * @returns Exception instance
+                 */
+                static create(properties: railkv.v1.TransferRules.Exception.$Shape): railkv.v1.TransferRules.Exception & railkv.v1.TransferRules.Exception.$Shape;
+                static create(properties?: railkv.v1.TransferRules.Exception.$Properties): railkv.v1.TransferRules.Exception;
+
+                /**
+                 * Encodes the specified Exception message. Does not implicitly {@link railkv.v1.TransferRules.Exception.verify|verify} messages.
+                 * @param message Exception message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                static encode(message: railkv.v1.TransferRules.Exception.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes an Exception message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns {railkv.v1.TransferRules.Exception & railkv.v1.TransferRules.Exception.$Shape} Exception
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TransferRules.Exception & railkv.v1.TransferRules.Exception.$Shape;
+            }
+
+            namespace Exception {
+
+                /** Properties of an Exception. */
+                interface $Properties {
+
+                    /** Exception from */
+                    from?: (string|null);
+
+                    /** Exception to */
+                    to?: (string|null);
+
+                    /** Exception ms */
+                    ms?: (number|null);
+
+                    /** Unknown fields preserved while decoding when enabled */
+                    $unknowns?: Uint8Array[];
+                }
+
+                /** Shape of an Exception. */
+                type $Shape = railkv.v1.TransferRules.Exception.$Properties;
+            }
         }
 
         /**

@@ -2,8 +2,11 @@
  * The rules for changing trains. The connection search and the order service both decide with these functions, so that every
  * itinerary that is offered can be bought.
  */
+
 import { z } from 'zod';
+import type { FareTables } from '../../client/index.js';
 import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../../proto/expected-times.js';
+import type { pb } from '../../proto/index.js';
 import { formatDuration } from '../../text/quantities.js';
 import { duration, isOff } from './rule-values.js';
 
@@ -67,6 +70,27 @@ export interface TransferRules {
   readonly transfers: ReadonlyMap<string, ReadonlyMap<string, number | null>>;
   /** The longest time from the first departure to the last arrival. */
   readonly longestJourney: number;
+}
+
+export const transferRulesToWire = (rules: TransferRules): pb.TransferRules.$Properties => ({
+  withinStationMs: rules.minTransfer,
+  withinCityMs: rules.cityTransfer ?? 0,
+  longestJourneyMs: rules.longestJourney,
+  exceptions: [...rules.transfers].flatMap(([from, onward]) =>
+    [...onward].map(([to, ms]) => ({ from, to, ms: ms ?? 0 })),
+  ),
+});
+
+export function transferRulesFrom(sent: NonNullable<FareTables['transfers']>): TransferRules {
+  const times = new Map<string, Map<string, number | null>>();
+  for (const { from, to, ms } of sent.exceptions)
+    times.set(from, (times.get(from) ?? new Map<string, number | null>()).set(to, ms || null));
+  return {
+    minTransfer: sent.withinStationMs,
+    cityTransfer: sent.withinCityMs || null,
+    longestJourney: sent.longestJourneyMs,
+    transfers: times,
+  };
 }
 
 /** The SDK's `Station` has this shape. */

@@ -2,6 +2,7 @@
  * Finds the cancelled trains between two stations. A search does not return them, because they serve no stop, but a passenger who
  * looks for such a train should learn that it was cancelled and why.
  */
+
 import {
   type RailkvClient,
   RailkvError,
@@ -10,6 +11,7 @@ import {
   type StationLines,
 } from '../../client/index.js';
 import { inParallel } from '../../env/in-parallel.js';
+import { compareText } from '../../env/sorted.js';
 import { addDays } from '../../proto/dates.js';
 import { matchesTrainLoosely } from '../../proto/train-names.js';
 import { dateIn } from '../../text/time-zones.js';
@@ -40,7 +42,7 @@ const CONCURRENCY = 16;
  * The start dates of the trains to check, as day offsets from the passenger's travel date. A night train starts on the day
  * before.
  */
-const ORIGIN_DAYS = [-1, 0];
+export const ORIGIN_DAYS = [-1, 0];
 
 /**
  * @returns The trains in order of departure. If the cluster does not respond, the result is an empty list and not an error,
@@ -67,32 +69,48 @@ export async function cancelledTrains(
           date: addDays(date, days),
         })) {
           if (!cancelled || (train !== undefined && !matchesTrainLoosely(run.train, train))) continue;
-          const trip = tripOf(await tickets.run(run, options), origins, destinations);
-          if (trip !== undefined && dateIn(trip.timezone, trip.departureMs) === date) found.push(trip);
+          const detail = await tickets.run(run, options);
+          const reason = detail.amendments?.at(-1)?.reason ?? '';
+          found.push(...cancelledTrip({ ...detail, reason }, origins, destinations, date));
         }
     });
   } catch (error) {
     if (error instanceof RailkvError) return [];
     throw error;
   }
-  return found.sort((a, b) => a.departureMs - b.departureMs);
+  return found.sort(byCancelledDeparture);
 }
 
-function tripOf(
-  { run, stops, dayStartMs, timezone, amendments }: RunDetail,
+/** The order does not depend on which line responded first. */
+export const byCancelledDeparture = (a: CancelledTrain, b: CancelledTrain): number =>
+  a.departureMs - b.departureMs ||
+  compareText(a.run.train, b.run.train) ||
+  compareText(a.run.line, b.run.line);
+
+/** Returns the journey that a cancelled run would have served on a local date, if there is one. */
+export function cancelledTrip(
+  {
+    run,
+    stops,
+    dayStartMs,
+    timezone,
+    reason,
+  }: Pick<RunDetail, 'run' | 'stops' | 'dayStartMs' | 'timezone'> & { readonly reason: string },
   origins: readonly StationLines[],
   destinations: readonly StationLines[],
-): CancelledTrain | undefined {
+  date: string,
+): CancelledTrain[] {
   const among = (named: readonly StationLines[]) => (stop: { readonly station: string }) =>
     named.some(({ station }) => station?.code === stop.station);
   const at = stops.findIndex(among(origins));
   const origin = stops[at];
-  if (origin === undefined || stops.findLastIndex(among(destinations)) <= at) return undefined;
-  return {
+  if (origin === undefined || stops.findLastIndex(among(destinations)) <= at) return [];
+  const trip = {
     run,
     from: origin.name,
     departureMs: dayStartMs + 1_000 * origin.departureS,
     timezone: origin.timezone ?? timezone,
-    reason: amendments?.at(-1)?.reason ?? '',
+    reason,
   };
+  return dateIn(trip.timezone, trip.departureMs) === date ? [trip] : [];
 }

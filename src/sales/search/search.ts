@@ -1,6 +1,9 @@
 /** The search of the CLI, the HTTP API and the shop: a day's trains with their prices, sale states, waiting rooms and cancellations. */
 import {
   type ClassOffer,
+  type Itinerary,
+  type ItinerarySearchRequest,
+  type ItinerarySearchResult,
   type Offer,
   type RailkvClient,
   RailkvError,
@@ -44,7 +47,7 @@ export interface PricedOffer extends Offer {
   readonly room?: Room;
 }
 
-/** The result of a search. Equal searches get the same object while it is cached, so it can be the key of a `WeakMap`. */
+/** The result of a search. */
 export interface OfferList {
   readonly offers: readonly PricedOffer[];
   /** The cancelled trains that would have served the journey. */
@@ -56,8 +59,21 @@ export interface OfferList {
   readonly unanswered: readonly string[];
   /** True if some prices are missing because no order service responded. */
   readonly pricesMissing: boolean;
-  /** How out of date the seat counts may have been when they were loaded. */
+  /** How out of date the seat counts may be. */
   readonly ageMs: number;
+}
+
+export type ItineraryQuery = Pick<
+  ItinerarySearchRequest,
+  'from' | 'to' | 'date' | 'changes' | 'direct' | 'passengers' | 'afterMs'
+>;
+
+export interface PricedItinerary extends Omit<Itinerary, 'legs'> {
+  readonly legs: readonly PricedOffer[];
+}
+
+export interface ItineraryList extends Omit<ItinerarySearchResult, 'itineraries'> {
+  readonly itineraries: readonly PricedItinerary[];
 }
 
 /** Returns a cached value, or else the result of `load`. */
@@ -110,6 +126,28 @@ export async function listOffers(
       ? cached(caches?.cancelled, key, () => cancelledTrains(railkv, request, call)).catch(ignoreRefusal)
       : undefined,
   ]);
+  const list = {
+    offers,
+    cancelled,
+    places,
+    unanswered: [...new Set(found.unanswered.map(({ line }) => line))],
+    pricesMissing: offers.some(({ fares }) => fares === undefined),
+    ageMs: found.ageMs,
+  };
+  return isWhole && matched.length > 0 && query.train === undefined
+    ? await explained(sources, query, list, nowMs)
+    : list;
+}
+
+/** Adds `noTrains` to a complete list that has no train left to take. */
+export async function explained(
+  { railkv, call, caches }: SearchSources,
+  query: OfferQuery,
+  list: OfferList,
+  nowMs: number,
+): Promise<OfferList> {
+  const { offers, cancelled, places } = list;
+  if (offers.some(({ sale }) => sale !== 'departed')) return list;
   const explain = (): Promise<NoTrains> =>
     explainNoTrains(
       {
@@ -120,28 +158,15 @@ export async function listOffers(
         datesOf: (line) =>
           cached(caches?.lineDates, line, () => lineDates(railkv, line, { ...call, read: 'stale' })),
         offersOn: async (date) => {
-          const other = await railkv.tickets.search({ ...request, ...call, date });
+          const other = await railkv.tickets.search({ ...query, ...call, wider: true, date });
           if (other.unanswered.length > 0) throw new RailkvError('UNREACHABLE', 'a line did not respond');
           return other.offers;
         },
       },
       nowMs,
     );
-  const isEmpty =
-    isWhole &&
-    matched.length > 0 &&
-    query.train === undefined &&
-    offers.every(({ sale }) => sale === 'departed');
-  const noTrains = isEmpty ? await cached(caches?.noTrains, key, explain).catch(ignoreRefusal) : undefined;
-  return {
-    offers,
-    cancelled,
-    places,
-    ...(noTrains && { noTrains }),
-    unanswered: [...new Set(found.unanswered.map(({ line }) => line))],
-    pricesMissing: offers.some(({ fares }) => fares === undefined),
-    ageMs: found.ageMs,
-  };
+  const noTrains = await cached(caches?.noTrains, JSON.stringify(query), explain).catch(ignoreRefusal);
+  return { ...list, ...(noTrains && { noTrains }) };
 }
 
 export async function priceOffers(
@@ -168,16 +193,25 @@ export function pricedOffer(
     id: offerIdOf(offer),
     sale: saleStateOf(offer, nowMs),
     currency: fares?.currency ?? '',
-    classes: offer.classes.map((each) => {
-      const fare = fares?.classes.find((priced) => priced.class === each.class);
-      return { ...each, ...(fare && { price: fare.amount }), reduced: fare?.reduced ?? [] };
-    }),
+    classes: offer.classes.map((each) => pricedClass(each, fares)),
     ...(fares && { fares }),
     ...(room && { room }),
   };
 }
 
-function saleStateOf({ open, opensMs = 0, departureMs }: Offer, nowMs: number): SaleState {
+const NOT_REDUCED: PricedClass['reduced'] = [];
+
+export function pricedClass(
+  { class: name, seatsLeft, seatsTotal }: ClassOffer,
+  fares: TripFares | undefined,
+): PricedClass {
+  const fare = fares?.classes.find((each) => each.class === name);
+  return fare === undefined
+    ? { class: name, seatsLeft, seatsTotal, reduced: NOT_REDUCED }
+    : { class: name, seatsLeft, seatsTotal, price: fare.amount, reduced: fare.reduced ?? NOT_REDUCED };
+}
+
+export function saleStateOf({ open, opensMs = 0, departureMs }: Offer, nowMs: number): SaleState {
   if (nowMs >= departureMs) return 'departed';
   if (open) return 'open';
   return nowMs < opensMs ? 'not-yet-open' : 'closed';

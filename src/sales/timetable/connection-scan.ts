@@ -5,7 +5,9 @@
  * Round k scans the hops from the latest to the earliest, and computes for each station its *profile*: the best ways from there to the
  * destination with at most k changes. A passenger who alights continues with a profile of round k - 1.
  */
+
 import type { RunKey } from '../../client/index.js';
+import type { PlannedLeg } from '../../client/itineraries/leg-check.js';
 import { addDays, daysAround } from '../../proto/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 import { CLOSED, type DayIndex } from './day-index.js';
@@ -19,18 +21,7 @@ export interface ScanQuery {
   readonly obstacles: readonly { readonly run: RunKey; readonly lateS: number }[];
 }
 
-/** See `PlannedLeg` in itineraries.proto for the fields. */
-export interface Leg {
-  readonly run: RunKey;
-  readonly fromStop: number;
-  readonly toStop: number;
-  readonly fromStation: string;
-  readonly toStation: string;
-  readonly date: string;
-  readonly departureMs: number;
-  readonly arrivalMs: number;
-  readonly transferMs: number;
-}
+export type Leg = PlannedLeg;
 
 /** The best continuation for a passenger on a run. */
 interface Exit {

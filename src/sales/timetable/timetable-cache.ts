@@ -51,12 +51,43 @@ export class TimetableCache {
   /** @throws RailkvError if nothing is cached and the cluster does not respond */
   async current(): Promise<CachedTimetable> {
     if (this.#cached === undefined) return await this.#refreshing().done;
-    const ageMs = this.env.clock.monotonicMs() - this.#cached.readMs;
-    const lines = this.#cached.unread.length > 0 ? 0 : this.#pages.size;
-    const ageMsMax = Math.min(AGE_MS_MAX, Math.max(AGE_MS_MIN, AGE_MS_PER_LINE * lines));
-    if (ageMs > ageMsMax) await this.#refreshing().waited;
-    else if (ageMs > ageMsMax / 2) this.#refreshing();
+    await this.#refreshIfOld(this.#cached);
     return this.#cached;
+  }
+
+  /** Like `current`, but never waits. Returns undefined until the first read has ended. */
+  peek(): Timetable | undefined {
+    if (this.#cached === undefined) this.#refreshing();
+    else void this.#refreshIfOld(this.#cached);
+    return this.#cached?.timetable;
+  }
+
+  /** Returns a cached schedule, which may be one that only cancelled or suspended runs have. */
+  schedule(line: string, train: string, id: string): TrainSchedule | undefined {
+    const isWanted = (each: TrainSchedule): boolean => each.id === id && each.train === train;
+    for (const { schedules, idleSchedules } of this.#pages.get(line) ?? []) {
+      const found = schedules.find(isWanted) ?? idleSchedules?.find(isWanted);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** Reads one line immediately, for `schedule`. The timetable has the result after its next refresh. */
+  async readLine(line: string): Promise<void> {
+    const known = this.#pages.get(line) ?? [];
+    this.#pages.set(line, await this.source.itineraries.timetable(line, { ...READ, known }));
+  }
+
+  /** @returns A promise if the timetable is too old to be used without waiting. */
+  #refreshIfOld({
+    readMs,
+    unread,
+  }: CachedTimetable & { readonly readMs: number }): Promise<void> | undefined {
+    const ageMs = this.env.clock.monotonicMs() - readMs;
+    const lines = unread.length > 0 ? 0 : this.#pages.size;
+    const ageMsMax = Math.min(AGE_MS_MAX, Math.max(AGE_MS_MIN, AGE_MS_PER_LINE * lines));
+    if (ageMs > ageMsMax / 2) this.#refreshing();
+    return ageMs > ageMsMax ? this.#refresh?.waited : undefined;
   }
 
   #refreshing(): { readonly done: Promise<CachedTimetable>; readonly waited: Promise<void> } {
@@ -84,10 +115,7 @@ export class TimetableCache {
     const unread: UnansweredLine[] = [];
     await inParallel(lines, CONCURRENCY, async (line) => {
       try {
-        this.#pages.set(
-          line,
-          await this.source.itineraries.timetable(line, { ...READ, known: this.#pages.get(line) ?? [] }),
-        );
+        await this.readLine(line);
       } catch (error) {
         if (!(error instanceof RailkvError)) throw error;
         if (!this.#pages.has(line)) unread.push({ line, reason: error.reason, message: error.message });

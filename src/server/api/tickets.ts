@@ -13,6 +13,7 @@ import { timetablePage } from '../../store/tickets/reads/timetable-pages.js';
 import type { Submission } from '../host/commands/proposals.js';
 import type { NodeRef } from '../host/node/node-core.js';
 import type { Reply, TicketsService } from '../node-api.js';
+import { readAvailability } from './availability.js';
 import { monotonicDeadline } from './call-deadline.js';
 import { readResponse } from './reads.js';
 import type { RegisteredLines } from './registered-lines.js';
@@ -165,6 +166,14 @@ export class NodeTicketsService implements TicketsService {
         read: () => timetablePage(machine.state.line(request.line ?? ''), request),
       })),
     );
+  }
+
+  readAvailability(
+    _: Caller,
+    request: pb.ReadAvailabilityRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.ReadAvailabilityResponse.$Properties> {
+    return readAvailability(this.node.core, request, deadlineMs);
   }
 
   /** A caller sees only its own orders. A seller also sees the orders of the buyer that the request names. */

@@ -31,6 +31,7 @@ function service() {
     executeBatch: (_caller, _batch, _deadline, reply) => replies.push(reply),
     queryLine: () => Promise.resolve(Buffer.alloc(0)),
     getRun: () => Promise.reject(new Error('not here')),
+    readAvailability: () => Promise.resolve({}),
     getTimetable: () => Promise.resolve({}),
     listRuns: () => Promise.resolve({}),
     getOrder: () => Promise.resolve({}),

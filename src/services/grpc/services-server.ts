@@ -137,6 +137,7 @@ export class ServicesServer {
   #ordersHandlers(orders: OrdersService, servesPayments: boolean): Handlers<typeof ORDERS> {
     return {
       fares: this.#serve(ORDERS.fares, 'query', (...call) => orders.fares(...call)),
+      fareTables: this.#serve(ORDERS.fareTables, 'query', (...call) => orders.fareTables(...call)),
       place: this.#serve(ORDERS.place, 'sale', (caller, request, deadlineMs) => {
         // Without a payment in the response, the caller begins it at a process that can.
         if (request.pay && (!servesPayments || this.parts.refusal?.('provider'))) request.pay = null;

@@ -1,75 +1,32 @@
-/** The Itineraries service, which plans journeys with changes. It builds the index of a date when the date is first searched. */
-import { LRUCache } from 'lru-cache';
-import { invalidArgument } from '../../client/arguments.js';
+/** The Itineraries service, which plans journeys with changes. */
+
 import type { Env } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
-import {
-  CHANGES_MAX,
-  END_STATIONS_MAX,
-  ITINERARIES_MAX,
-  OBSTACLES_MAX,
-} from '../../proto/itinerary-limits.js';
 import type { Caller } from '../../proto/principal.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
-import { findItineraries, type Leg, type ScanQuery } from '../../sales/timetable/connection-scan.js';
-import { buildDayIndex, bytesOf, type DayIndex } from '../../sales/timetable/day-index.js';
-import { Network, type Timetable } from '../../sales/timetable/network.js';
+import { Planner } from '../../sales/timetable/planner.js';
 import { TimetableCache, type TimetableSource } from '../../sales/timetable/timetable-cache.js';
-import { isCalendarDate } from '../../text/dates.js';
 import type { Fault, HasFaults, ItinerariesService } from '../services.js';
 import { PacedQueue } from './paced-queue.js';
 
-/** The indexes of the dates that were searched least recently are dropped above this size. */
-const INDEX_BYTES_MAX = 80 * 1_024 * 1_024;
-const RESULT_BYTES_MAX = 16 * 1_024 * 1_024;
-/** The estimated size of a leg in memory. */
-const LEG_BYTES = 320;
-
 export class Itineraries implements ItinerariesService, HasFaults {
-  readonly #timetables: TimetableCache;
-  readonly #days = new LRUCache<string, DayIndex>({
-    maxSize: INDEX_BYTES_MAX,
-    sizeCalculation: (index) => Math.min(INDEX_BYTES_MAX, bytesOf(index)),
-  });
-  readonly #results = new LRUCache<string, Leg[][]>({
-    maxSize: RESULT_BYTES_MAX,
-    sizeCalculation: (found, key) => 2 * key.length + LEG_BYTES * (1 + found.flat().length),
-  });
-  readonly #queue: PacedQueue;
-  #network: Network | undefined;
+  readonly #planner: Planner;
 
   /** @param rules returns the rules in force, as the same object until they change */
-  constructor(
-    source: TimetableSource,
-    private readonly rules: () => TransferRules,
-    env: Pick<Env, 'clock' | 'log'>,
-  ) {
-    this.#timetables = new TimetableCache(source, env);
-    this.#queue = new PacedQueue(env.clock);
+  constructor(source: TimetableSource, rules: () => TransferRules, env: Pick<Env, 'clock' | 'log'>) {
+    const queue = new PacedQueue(env.clock);
+    this.#planner = new Planner(new TimetableCache(source, env), rules, (compute) => queue.run(compute));
   }
 
   async plan(
     _caller: Caller,
     request: pb.PlanItinerariesRequest.$Properties,
   ): Promise<pb.PlanItinerariesResponse.$Properties> {
-    const date = request.date ?? '';
-    if (!/^[1-9]/.test(date) || !isCalendarDate(date))
-      throw invalidArgument(
-        'date',
-        `'${date.slice(0, 32)}' is not a valid date: write a date such as 2026-12-01`,
-      );
-    const query = queryOf(request);
-    const { timetable, unread } = await this.#timetables.current();
-    const found = (await this.#find(this.#networkOf(timetable), date, query)).filter(
-      ([first]) => first!.departureMs >= (request.afterMs ?? 0),
-    );
-    const nextMs = found[ITINERARIES_MAX]?.[0]?.departureMs;
-    const page = found.filter(([first]) => first!.departureMs < (nextMs ?? Infinity));
-    return { itineraries: page.map((legs) => ({ legs })), nextMs: nextMs ?? 0, unread: [...unread] };
+    return await this.#planner.plan(request);
   }
 
   faults(): readonly Fault[] {
-    const unmatched = this.#network ? this.#networkOf(this.#network.timetable).unmatched : [];
+    const { unmatched } = this.#planner;
     if (unmatched.length === 0) return [];
     const names =
       unmatched.slice(0, 5).join(', ') + (unmatched.length > 5 ? ` and ${unmatched.length - 5} more` : '');
@@ -81,56 +38,4 @@ export class Itineraries implements ItinerariesService, HasFaults {
       },
     ];
   }
-
-  async #find(known: Network, date: string, query: ScanQuery): Promise<Leg[][]> {
-    const key = JSON.stringify([date, query]);
-    const compute = (): Leg[][] => {
-      // The network may have been replaced while this search waited, and the caches belong to the present one.
-      const index = this.#days.get(date) ?? buildDayIndex(this.#network ?? known, date);
-      const found = this.#results.get(key) ?? findItineraries(index, query);
-      this.#days.set(date, index);
-      this.#results.set(key, found);
-      return found;
-    };
-    return this.#results.get(key) ?? (await this.#queue.run(compute));
-  }
-
-  #networkOf(timetable: Timetable): Network {
-    const rules = this.rules();
-    if (this.#network?.timetable !== timetable || this.#network.rules !== rules) {
-      this.#network = new Network(timetable, rules);
-      this.#days.clear();
-      this.#results.clear();
-    }
-    return this.#network;
-  }
-}
-
-/** @throws RailkvError INVALID_REQUEST */
-function queryOf(request: pb.PlanItinerariesRequest.$Properties): ScanQuery {
-  const [from, to, obstacles, changes] = [
-    request.fromStations ?? [],
-    request.toStations ?? [],
-    request.obstacles ?? [],
-    request.changes ?? 0,
-  ];
-  for (const [field, count, min, max] of [
-    ['from_stations', from.length, 1, END_STATIONS_MAX],
-    ['to_stations', to.length, 1, END_STATIONS_MAX],
-    ['obstacles', obstacles.length, 0, OBSTACLES_MAX],
-    ['changes', changes, 0, CHANGES_MAX],
-  ] as const)
-    if (count < min || count > max)
-      throw invalidArgument(field, `the request has ${count} ${field}: send ${min} to ${max}`);
-  // A station at both ends, as from a city to one of its stations, belongs to the smaller end. No itinerary then returns to its start.
-  const origins = from.length > to.length ? from.filter((code) => !to.includes(code)) : from;
-  return {
-    from: origins,
-    to: to.filter((code) => !origins.includes(code)),
-    changes,
-    obstacles: obstacles.map(({ run, lateS }) => ({
-      run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
-      lateS: lateS || Infinity,
-    })),
-  };
 }

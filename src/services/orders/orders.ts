@@ -4,7 +4,6 @@
  */
 
 import type { CallOptions, Order, RailkvClient, SavedPassenger } from '../../client/index.js';
-import { encodeRefundTerms } from '../../client/tickets/refund-terms.js';
 import { orderFrom } from '../../client/tickets/ticket-results.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
 import { describe } from '../../env/describe.js';
@@ -12,12 +11,9 @@ import type { Clock, Logger } from '../../env/env.js';
 import type { BarcodeSigner } from '../../proto/barcode.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
-import { PRICED_JOURNEYS_MAX } from '../../proto/order-limits.js';
 import { payerLink } from '../../proto/order-links.js';
 import type { Caller } from '../../proto/principal.js';
 import { awaitsProvider } from '../../sales/order-view.js';
-import { fareOfKind } from '../../sales/rules/reduced-fares.js';
-import { refundTermsOf } from '../../sales/rules/rules.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { orderName } from '../new-orders.js';
 import { placedOrder } from '../order-message.js';
@@ -38,6 +34,7 @@ import { BoundedWaits } from './bounded-waits.js';
 import { BuyerOrders } from './buyer-orders.js';
 import { Checkout } from './checkout.js';
 import { eraseBuyer } from './erasure.js';
+import { FareQuotes } from './fare-quotes.js';
 import { FareWatch } from './fare-watch.js';
 import { invalid } from './order-intent.js';
 import type { PassengerIds } from './passenger-ids.js';
@@ -45,7 +42,7 @@ import { Placing } from './placing.js';
 import { PlacingSteps } from './placing-steps.js';
 import { Pricing } from './pricing.js';
 import { checkRefundInFull, Refunds, type TicketReturn } from './refunds.js';
-import { RunPlans, stopOf } from './run-plans.js';
+import { RunPlans } from './run-plans.js';
 import { SavedPassengers } from './saved-passengers.js';
 import { SoldOutJourneys } from './sold-out-journeys.js';
 import type { Tariff } from './tariff.js';
@@ -74,9 +71,8 @@ export interface OrdersOptions {
 }
 
 export class Orders implements OrdersService, HasFaults, Worker {
-  readonly #plans: RunPlans;
   readonly #listed: BuyerOrders;
-  readonly #pricing: Pricing;
+  readonly #quotes: FareQuotes;
   readonly #fareWatch: FareWatch;
   readonly #steps: PlacingSteps;
   readonly #placing: Placing;
@@ -90,16 +86,16 @@ export class Orders implements OrdersService, HasFaults, Worker {
   constructor(private readonly options: OrdersOptions) {
     const { railkv, tariff, clock, log } = options;
     const pricing = new Pricing(railkv.tickets, tariff().isSample);
-    this.#pricing = pricing;
     this.#fareWatch = new FareWatch({ tickets: railkv.tickets, pricing, tariff, clock, log });
-    this.#plans = new RunPlans(railkv.tickets, clock);
+    const plans = new RunPlans(railkv.tickets, clock);
+    this.#quotes = new FareQuotes(plans, pricing, clock);
     this.#listed = new BuyerOrders(railkv.kv);
     const soldOut = new SoldOutJourneys(railkv.tickets);
     this.#steps = new PlacingSteps({
       railkv,
       payments: options.payments,
       rooms: options.rooms,
-      plans: this.#plans,
+      plans,
       pricing,
       listed: this.#listed,
       soldOut,
@@ -144,25 +140,15 @@ export class Orders implements OrdersService, HasFaults, Worker {
     { journeys }: pb.FaresRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.FaresResponse.$Properties> {
-    const asked = journeys ?? [];
-    if (asked.length > PRICED_JOURNEYS_MAX)
-      throw new RailkvError(
-        'INVALID_REQUEST',
-        `the request has ${asked.length} journeys: ask for ${PRICED_JOURNEYS_MAX} at most`,
-      );
-    const tariff = this.options.tariff();
-    const call = this.#call(deadlineMs);
-    return {
-      currency: tariff.fares.currency,
-      trial: tariff.fares.isTrial === true,
-      ...(asked.length === 0 && {
-        refundTerms: encodeRefundTerms(refundTermsOf(tariff.rules)),
-        conditions: tariff.rules.fareConditions,
-      }),
-      journeys: await Promise.all(
-        asked.map(async (journey) => ({ classes: await this.#classes(journey, tariff, call) })),
-      ),
-    };
+    return await this.#quotes.journeys(journeys ?? [], this.options.tariff(), this.#call(deadlineMs));
+  }
+
+  async fareTables(
+    _caller: Caller,
+    { runs }: pb.FareTablesRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.FareTablesResponse.$Properties> {
+    return await this.#quotes.tables(runs ?? [], this.options.tariff(), this.#call(deadlineMs));
   }
 
   async place(
@@ -426,41 +412,6 @@ export class Orders implements OrdersService, HasFaults, Worker {
     return await this.options.railkv.tickets.order(reference ?? '', { ...call, read: 'linearizable' });
   }
 
-  /** Returns the fare of each class that has one. The list is empty if the run or a stop does not exist. */
-  async #classes(
-    { run, fromStop, toStop, planVersion }: pb.Journey.$Properties,
-    { fares: table, rules: { reducedFares } }: Tariff,
-    call: CallOptions,
-  ): Promise<pb.ClassFare.$Properties[]> {
-    try {
-      const plan = await this.#plans.of(
-        { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
-        call,
-        ({ version }) => version >= (planVersion ?? 0),
-      );
-      const { classes } = plan;
-      const journey = {
-        ...plan.run,
-        from: stopOf(plan, fromStop ?? 0),
-        to: stopOf(plan, toStop ?? 0),
-        classes,
-      };
-      const fares = await this.#pricing.faresFor(table, plan);
-      return classes.flatMap((each) => {
-        const quote = fares.quote(journey, each);
-        if (quote.kind !== 'fare') return [];
-        const reduced = [...reducedFares.keys()].map((kind) => ({
-          kind,
-          amount: fareOfKind(reducedFares, kind, quote.amount, table.currency),
-        }));
-        return [{ class: each, amount: quote.amount, ...(reduced.length > 0 && { reduced }) }];
-      });
-    } catch (error) {
-      if (!(error instanceof RailkvError) || !WITHOUT_PRICE.has(error.reason)) throw error;
-      return [];
-    }
-  }
-
   /** Returns the options of the commands that change an order. The node adds the seller to its audit record of each command. */
   #change(
     caller: Caller,
@@ -487,8 +438,6 @@ const hasPendingLink = ({ links }: Order): boolean => links?.some(({ pending }) 
 const savedMessage = (saved: readonly SavedPassenger[]): pb.SavedPassengers.$Properties => ({
   passengers: saved.map(({ id, label, kind = '' }) => ({ passengerId: id, label, kind })),
 });
-
-const WITHOUT_PRICE: ReadonlySet<string> = new Set(['RUN_NOT_FOUND', 'LINE_NOT_FOUND', 'STATION_MISMATCH']);
 
 /** @throws RailkvError PERMISSION_DENIED, INVALID_REQUEST */
 const buyerOf = (caller: Caller, { buyer }: { readonly buyer?: string | null }): string =>

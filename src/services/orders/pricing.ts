@@ -21,6 +21,11 @@ export class Pricing {
     private readonly isSample = false,
   ) {}
 
+  /** The result of the latest lookup. It stays the same object until the table or the meaning of a name changes. */
+  get latest(): Fares | undefined {
+    return this.#resolved?.fares;
+  }
+
   /**
    * Returns fares that can price the journeys of a run's plan. If the plan has a station that the fares do not know, the names
    * are looked up again, but only once for that station. One lookup is enough, because a station is registered before its runs

@@ -66,6 +66,9 @@ export const CORS = {
 export const cacheControl = (maxAgeS: number): string =>
   `public, max-age=${maxAgeS}, stale-while-revalidate=5`;
 
+const AGE_FIELD = Buffer.from('"ageMs":');
+const AGE_BYTES_MAX = 32;
+
 /** A response body that is encoded once and sent many times. */
 export class PublicBody {
   readonly #bytes: Buffer;
@@ -73,10 +76,12 @@ export class PublicBody {
   readonly #cacheHeaders: Readonly<Record<string, string>>;
   readonly #headers: Readonly<Record<string, string>>;
 
-  constructor(text: string, maxAgeS: number, contentType = 'application/json') {
-    this.#bytes = Buffer.from(text);
-    // The ETag is weak and ignores `ageMs`, which differs with every load although the content is the same.
-    const content = text.replace(/"ageMs":\d+/, '');
+  constructor(body: string | Buffer, maxAgeS: number, contentType = 'application/json') {
+    this.#bytes = typeof body === 'string' ? Buffer.from(body) : body;
+    // The ETag is weak and ignores `ageMs`, which is the last field, because it differs with every search although the content is the same.
+    const ageAt = this.#bytes.lastIndexOf(AGE_FIELD);
+    const content =
+      ageAt > this.#bytes.length - AGE_BYTES_MAX && ageAt > 0 ? this.#bytes.subarray(0, ageAt) : this.#bytes;
     this.#tag = `"${content.length.toString(36)}-${crc32(content).toString(36)}"`;
     this.#cacheHeaders = { etag: `W/${this.#tag}`, 'cache-control': cacheControl(maxAgeS), ...CORS };
     this.#headers = { 'content-type': contentType, ...this.#cacheHeaders };
@@ -98,7 +103,8 @@ export function publicRead<Query extends z.ZodObject, Result extends z.ZodType, 
     readonly maxAgeS: number;
     /** Returns a cached value. Its JSON is encoded once, and is kept for as long as the value is. */
     load(sales: Sales, request: { readonly id: string; readonly query: z.output<Query> }): Promise<Value>;
-    json(value: Value): z.output<Result>;
+    /** Encoded JSON is not kept, because it belongs to a search, whose result is new each time. */
+    json(value: Value): z.output<Result> | Buffer;
   },
 ): Operation {
   const { load, json, ...description } = read;
@@ -111,11 +117,12 @@ export function publicRead<Query extends z.ZodObject, Result extends z.ZodType, 
       async (context) => {
         try {
           const value = await load(sales, targetOf(read.query, context));
-          let body = bodies.get(value);
-          if (body === undefined) {
-            body = new PublicBody(JSON.stringify(json(value)), read.maxAgeS);
-            bodies.set(value, body);
-          }
+          const known = bodies.get(value);
+          if (known !== undefined) return known.respond(context);
+          const result = json(value);
+          if (Buffer.isBuffer(result)) return new PublicBody(result, read.maxAgeS).respond(context);
+          const body = new PublicBody(JSON.stringify(result), read.maxAgeS);
+          bodies.set(value, body);
           return body.respond(context);
         } catch (error) {
           return problemResponse(gateway, error, CORS);

@@ -1,9 +1,11 @@
 /** The operations of the HTTP API, in the order in which the reference lists them. */
+
 import { selectOffers } from '../../sales/search/selection.js';
 import { calendarEntry } from '../../sales/ticket/calendar-entry.js';
 import { ticketFile } from '../../sales/ticket/ticket-document.js';
-import { OFFERS_MS, STATIONS_MS } from '../sales/catalogue.js';
+import { STATIONS_MS } from '../sales/catalogue.js';
 import { TERMS_MS } from '../sales/sales.js';
+import { OFFERS_MS } from '../search/seat-mirror.js';
 import { BOOKING_OPERATIONS } from './booking-operations.js';
 import { KEY_OPERATIONS } from './key-operations.js';
 import { buyerCall, type Operation, orderFile, publicRead } from './operation.js';
@@ -16,9 +18,7 @@ import {
 } from './refusals.js';
 import {
   contactJson,
-  itineraryListJson,
   offerDetailJson,
-  offerListJson,
   orderJson,
   orderPageJson,
   paymentJson,
@@ -29,6 +29,7 @@ import {
   stationListJson,
 } from './resources.js';
 import * as schemas from './schemas/index.js';
+import { itineraryListBytes, offerListBytes } from './search-encoding.js';
 
 export const OPERATIONS: readonly Operation[] = [
   publicRead({
@@ -56,8 +57,8 @@ export const OPERATIONS: readonly Operation[] = [
     refusals: ['STATION_NOT_FOUND'],
     maxAgeS: OFFERS_MS / 1_000,
     load: async (sales, { query }) =>
-      selectOffers(await sales.search(query), { ...query, withSeats: query.passengers !== undefined }),
-    json: offerListJson,
+      selectOffers(await sales.search(query), { withSeats: query.passengers !== undefined, ...query }),
+    json: offerListBytes,
   }),
   publicRead({
     operationId: 'searchItineraries',
@@ -77,7 +78,7 @@ export const OPERATIONS: readonly Operation[] = [
         ...(passengers && { passengers }),
         ...(after && { afterMs: Date.parse(after) }),
       }),
-    json: itineraryListJson,
+    json: itineraryListBytes,
   }),
   publicRead({
     operationId: 'getOffer',

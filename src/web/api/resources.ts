@@ -1,6 +1,5 @@
 /** Converts the results of `Sales` to the JSON of the API. An undefined field is left out when the JSON is encoded. */
 
-import { LRUCache } from 'lru-cache';
 import type { z } from 'zod';
 import type {
   Booking,
@@ -25,6 +24,7 @@ import type {
   OfferDetail,
   OfferList,
   PassState,
+  PricedItinerary,
   PricedOffer,
 } from '../sales/types.js';
 import type * as schemas from './schemas/index.js';
@@ -43,23 +43,11 @@ export const stationListJson = (stations: readonly Station[]): Json<'stationList
   data: stations.map(({ code, name, also = [], city }) => ({ code, name, otherNames: also, city })),
 });
 
-/** Formatting in a time zone is the most expensive part of encoding a search, and the times of a timetable recur in every reload. */
-const timetableTimes = new LRUCache<string, string>({ max: 20_000 });
-
-function timetableTimeAt(stop: OfferStop, ms: number): string {
-  const key = `${stop.timezone} ${ms}`;
-  const known = timetableTimes.get(key);
-  if (known !== undefined) return known;
-  const text = timeAt(stop, ms);
-  timetableTimes.set(key, text);
-  return text;
-}
-
 function journeyEndJson(stop: OfferStop, timeMs: number, delayS = 0): Json<'journeyEnd'> {
   return {
     station: stop.station,
     name: stop.name,
-    time: timetableTimeAt(stop, timeMs),
+    time: timeAt(stop, timeMs),
     expectedTime: delayS > 0 ? timeAt(stop, expectedMs(timeMs, delayS)) : undefined,
     onRequest: stop.onRequest,
   };
@@ -75,7 +63,7 @@ const journeyJson = ({ run, from, to, departureMs, arrivalMs, delay, suspension 
   suspensionReason: suspension?.reason,
 });
 
-function offerJson(offer: PricedOffer): Json<'offer'> {
+export function offerJson(offer: PricedOffer): Json<'offer'> {
   const { id, from, sale, opensMs, closesMs, currency, classes, room } = offer;
   return {
     id,
@@ -106,20 +94,26 @@ export const offerListJson = (list: OfferList): Json<'offerList'> => ({
   ageMs: list.ageMs,
 });
 
+export const transfersJson = ({
+  legs,
+  transfers,
+}: Pick<PricedItinerary, 'legs' | 'transfers'>): Json<'itineraryList'>['data'][number]['transfers'] =>
+  transfers.map(({ waitMs, neededMs, long }, at) => ({
+    waitSeconds: Math.floor(waitMs / 1_000),
+    neededSeconds: neededMs / 1_000,
+    otherStation: legs[at]!.to.station !== legs[at + 1]!.from.station,
+    long,
+  }));
+
 export const itineraryListJson = (list: ItineraryList): Json<'itineraryList'> => ({
   data: list.itineraries.map(({ legs, transfers, changes, departureMs, arrivalMs, price }) => ({
-    departure: timetableTimeAt(legs[0]!.from, departureMs),
-    arrival: timetableTimeAt(legs.at(-1)!.to, arrivalMs),
+    departure: timeAt(legs[0]!.from, departureMs),
+    arrival: timeAt(legs.at(-1)!.to, arrivalMs),
     changes,
     price: price?.amount,
     currency: price?.currency,
     legs: legs.map(offerJson),
-    transfers: transfers.map(({ waitMs, neededMs, long }, at) => ({
-      waitSeconds: Math.floor(waitMs / 1_000),
-      neededSeconds: neededMs / 1_000,
-      otherStation: legs[at]!.to.station !== legs[at + 1]!.from.station,
-      long,
-    })),
+    transfers: transfersJson({ legs, transfers }),
   })),
   next: list.nextMs === undefined ? undefined : new Date(list.nextMs).toISOString(),
   unanswered: list.unanswered.map(({ line }) => line),

@@ -15,12 +15,20 @@ import {
 import { offerIdOf, tripOfOfferId } from '../../sales/ids.js';
 import type { CancelledTrain } from '../../sales/search/cancelled-trains.js';
 import type { LineDates, NoTrains } from '../../sales/search/no-trains.js';
-import { type Place, placeOf } from '../../sales/search/places.js';
-import { listOffers, pricedOffer, priceOffers, type SearchSources } from '../../sales/search/search.js';
+import type { Place } from '../../sales/search/places.js';
+import {
+  explained,
+  listOffers,
+  pricedOffer,
+  priceOffers,
+  type SearchSources,
+} from '../../sales/search/search.js';
 import { dateIn } from '../../text/time-zones.js';
 import type { Gateway } from '../gateway.js';
+import { type CacheCounters, LoadCache } from '../search/load-cache.js';
+import { MemorySearch } from '../search/memory-search.js';
+import { AGE_MS_MAX, OFFERS_MS } from '../search/seat-mirror.js';
 import { FareCache } from './fare-cache.js';
-import { type CacheCounters, LoadCache } from './load-cache.js';
 import type {
   ItineraryList,
   ItineraryQuery,
@@ -31,16 +39,12 @@ import type {
   StationMatches,
 } from './types.js';
 
-/** How long seat counts, seat maps and waiting rooms are cached. */
-export const OFFERS_MS = 1_000;
 export const STATIONS_MS = 60_000;
 /** Finding cancelled trains and other dates reads the run lists of whole lines, so it is repeated less often than a search. */
 const CANCELLED_MS = 30_000;
 const CANCELLED_TIMEOUT_MS = 1_000;
 const ITINERARIES_TIMEOUT_MS = 4_000;
 const ROOMS_TIMEOUT_MS = 2_000;
-/** Free seats are read again from the group's leader if the replica that responded may be further behind than this. */
-const AGE_MS_MAX = 5_000;
 
 const MIB = 1_024 * 1_024;
 /** Estimated sizes in memory, for the caches' limits. They include the encoded JSON that the API keeps with each cached value. */
@@ -51,14 +55,17 @@ const SEAT_BYTES = 48;
 const STALE = { read: 'stale' } as const;
 const CURRENT = { read: 'linearizable', timeoutMs: 1_000 } as const;
 
+/** A result of the nodes, with the monotonic time at which its read began. */
+type Dated<List> = List & { readonly readMs: number };
+
 export class Catalogue {
   readonly #fares: FareCache;
-  readonly #searches: LoadCache<OfferList>;
-  readonly #itineraries: LoadCache<ItineraryList>;
+  readonly #searches: LoadCache<Dated<OfferList>>;
+  readonly #itineraries: LoadCache<Dated<ItineraryList>>;
   readonly #offers: LoadCache<OfferDetail>;
   readonly #seats: LoadCache<SeatMap>;
   readonly #stations: LoadCache<StationMatches>;
-  readonly #places: LoadCache<Place>;
+  readonly #memory: MemorySearch;
   readonly #sources: SearchSources;
   /** Its only entry is the list of all rooms. */
   readonly #rooms: LoadCache<readonly Room[]>;
@@ -79,7 +86,7 @@ export class Catalogue {
       coaches.reduce((bytes, { free }) => bytes + STOP_BYTES + free.length * SEAT_BYTES, 0),
     );
     this.#stations = cache(STATIONS_MS, 4, ({ stations }) => stations.length * STOP_BYTES);
-    this.#places = cache(OFFERS_MS, 1, ({ stations }) => stations.length * STOP_BYTES);
+    this.#memory = new MemorySearch(gateway, () => this.#orElse(this.#allRooms(), []));
     this.#sources = {
       railkv,
       fares: (offers) => this.#faresOf(offers),
@@ -102,31 +109,49 @@ export class Catalogue {
     });
   }
 
-  locate(text: string): Promise<Place> {
-    return this.#places.get(text, async () =>
-      placeOf(await this.gateway.railkv.tickets.stations([text], { wider: true }), text),
+  async locate(text: string): Promise<Place> {
+    return (await this.#memory.places.get(text)).place;
+  }
+
+  async search({ from, to, date }: OfferQuery): Promise<OfferList> {
+    const query = { from, to, date };
+    const found = await this.#memory.offers(query);
+    if (found !== undefined) return await explained(this.#sources, query, found, this.gateway.clock.wallMs());
+    return await this.#fromNodes(this.#searches, query, () => this.#search(query));
+  }
+
+  async itineraries(query: ItineraryQuery): Promise<ItineraryList> {
+    return (
+      (await this.#memory.itineraries(query)) ??
+      (await this.#fromNodes(this.#itineraries, query, () => this.#connections(query)))
     );
   }
 
-  search(query: OfferQuery): Promise<OfferList> {
-    // The lengths keep the key unambiguous, whatever characters the names contain.
-    const key = `${query.from.length} ${query.to.length} ${query.from}${query.to}${query.date}`;
-    return this.#searches.get(key, () => this.#search(query));
+  /** Equal searches share one read for a second, which counts towards the result's age. */
+  async #fromNodes<List extends { readonly ageMs: number }>(
+    cache: LoadCache<Dated<List>>,
+    query: object,
+    read: () => Promise<List>,
+  ): Promise<List> {
+    const { clock } = this.gateway;
+    const list = await cache.get(JSON.stringify(query), async () => ({
+      readMs: clock.monotonicMs(),
+      ...(await read()),
+    }));
+    return { ...list, ageMs: list.ageMs + Math.ceil(clock.monotonicMs() - list.readMs) };
   }
 
-  itineraries(query: ItineraryQuery): Promise<ItineraryList> {
-    return this.#itineraries.get(JSON.stringify(query), async () => {
-      const { railkv, clock } = this.gateway;
-      const [found, rooms] = await Promise.all([
-        railkv.itineraries.search({ ...query, wider: true, timeoutMs: ITINERARIES_TIMEOUT_MS }),
-        this.#orElse(this.#allRooms(), []),
-      ]);
-      const itineraries = found.itineraries.map((each) => ({
-        ...each,
-        legs: each.legs.map((leg) => pricedOffer(leg, leg.fares, rooms, clock.wallMs())),
-      }));
-      return { ...found, itineraries };
-    });
+  async #connections(query: ItineraryQuery): Promise<ItineraryList> {
+    const { railkv, clock } = this.gateway;
+    const [found, rooms] = await Promise.all([
+      railkv.itineraries.search({ ...query, wider: true, timeoutMs: ITINERARIES_TIMEOUT_MS }),
+      this.#orElse(this.#allRooms(), []),
+    ]);
+    const itineraries = found.itineraries.map((each) => ({
+      ...each,
+      legs: each.legs.map((leg) => pricedOffer(leg, leg.fares, rooms, clock.wallMs())),
+    }));
+    return { ...found, itineraries };
   }
 
   offer(id: string): Promise<OfferDetail> {
@@ -158,11 +183,16 @@ export class Catalogue {
       this.#rooms,
     ].map(({ counters }) => counters);
     const total = (name: keyof CacheCounters): number => all.reduce((sum, each) => sum + each[name], 0);
-    return { hits: total('hits'), loads: total('loads'), bytes: total('bytes') };
+    return {
+      hits: total('hits') + this.#memory.hits,
+      loads: total('loads'),
+      bytes: total('bytes') + this.#memory.bytes,
+    };
   }
 
-  /** Drops the cached prices of one offer. Other offers keep theirs, because any buyer can cause this call by sending a wrong price. */
+  /** Drops the cached prices of one offer and its run. Other runs keep theirs, because any buyer can cause this call by sending a wrong price. */
   forgetPrices(offerId: string): void {
+    this.#memory.forgetFares(tripOfOfferId(offerId).run);
     this.#fares.delete(offerId);
     this.#offers.delete(offerId);
   }

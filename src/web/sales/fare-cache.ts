@@ -1,18 +1,14 @@
-/**
- * Caches the fares of journeys, which change far less often than seat counts. A stale fare cannot be charged, because the order service
- * rejects an order whose price differs with PRICE_CHANGED.
- */
+/** Caches the fares of single journeys, for the checkout and for the searches that read from the nodes. */
+
 import { LRUCache } from 'lru-cache';
 import type { OrdersApi, Trip, TripFares } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { offerIdOf } from '../../sales/ids.js';
+import { FARES_CALL, FARES_MS } from '../search/fare-tables.js';
 
-const FARES_MS = 60_000;
 /** How long it is cached that a journey has no fare. The time is short because new trains get their fares soon after an import. */
 const NO_FARES_MS = 5_000;
 const JOURNEYS_MAX = 20_000;
-/** The longest time that a search waits for its prices. */
-const TIMEOUT_MS = 2_000;
 
 interface Entry {
   readonly fares: TripFares;
@@ -37,7 +33,7 @@ export class FareCache {
 
   /** Reads the fares from the order service, in the order of `trips`, and caches them. */
   async load(trips: readonly Trip[]): Promise<readonly TripFares[]> {
-    const loaded = await this.orders.fares(trips, { timeoutMs: TIMEOUT_MS });
+    const loaded = await this.orders.fares(trips, FARES_CALL);
     const nowMs = this.clock.monotonicMs();
     for (const [at, fares] of loaded.entries()) {
       const trip = trips[at]!;

@@ -36,8 +36,8 @@ import type { Place } from '../../sales/search/places.js';
 import type { Language } from '../../sales/texts/language.js';
 import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import type { Buyer, Gateway } from '../gateway.js';
+import { type CacheCounters, LoadCache } from '../search/load-cache.js';
 import { Catalogue } from './catalogue.js';
-import { type CacheCounters, LoadCache } from './load-cache.js';
 import type {
   BookingRequest,
   BuyerOrder,

@@ -1,21 +1,15 @@
 /** The requests and results of `Sales`. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch. */
-import type {
-  Itinerary,
-  ItinerarySearchRequest,
-  ItinerarySearchResult,
-  JoinedRoom,
-  PassStanding,
-  Station,
-  StopDelay,
-  StopUse,
-} from '../../client/index.js';
+import type { JoinedRoom, PassStanding, Station, StopDelay, StopUse } from '../../client/index.js';
 import type { OrderView } from '../../sales/order-view.js';
 import type { PricedOffer } from '../../sales/search/search.js';
 
 export type {
+  ItineraryList,
+  ItineraryQuery,
   OfferList,
   OfferQuery,
   PricedClass,
+  PricedItinerary,
   PricedOffer,
   SaleState,
 } from '../../sales/search/search.js';
@@ -25,19 +19,6 @@ export interface StationMatches {
   readonly exact: boolean;
   /** The matches and suggestions, best first. */
   readonly stations: readonly Station[];
-}
-
-export type ItineraryQuery = Pick<
-  ItinerarySearchRequest,
-  'from' | 'to' | 'date' | 'changes' | 'direct' | 'passengers' | 'afterMs'
->;
-
-export interface PricedItinerary extends Omit<Itinerary, 'legs'> {
-  readonly legs: readonly PricedOffer[];
-}
-
-export interface ItineraryList extends Omit<ItinerarySearchResult, 'itineraries'> {
-  readonly itineraries: readonly PricedItinerary[];
 }
 
 export interface JourneyStop {

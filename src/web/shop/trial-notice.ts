@@ -1,6 +1,6 @@
 /** Finds out whether the order service charges trial fares, so that the pages with prices can say so. */
 import type { Gateway } from '../gateway.js';
-import { LoadCache } from '../sales/load-cache.js';
+import { LoadCache } from '../search/load-cache.js';
 import { optional } from './view.js';
 
 const CACHED_MS = 10_000;

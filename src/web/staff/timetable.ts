@@ -5,7 +5,7 @@ import type { Language } from '../../sales/texts/language.js';
 import { dateIn } from '../../text/time-zones.js';
 import { type FoundRuns, findRuns, type RunQuery } from '../console/run-search.js';
 import type { Gateway } from '../gateway.js';
-import { LoadCache } from '../sales/load-cache.js';
+import { LoadCache } from '../search/load-cache.js';
 import { optional } from '../shop/view.js';
 
 const CACHE = { ttlMs: 10_000, bytesMax: 16 * 2 ** 20 };

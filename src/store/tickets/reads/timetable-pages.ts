@@ -4,7 +4,7 @@
  */
 import { pb } from '../../../proto/index.js';
 import { contentHash } from '../../../proto/plan-hash.js';
-import type { LineIndex, Train } from '../runs/line-index.js';
+import type { LineIndex, Pattern, Train } from '../runs/line-index.js';
 
 /** A page ends with the train that brings it to this many stops and dates, which take about 100 kB. */
 const PAGE_ITEMS = 4_000;
@@ -16,6 +16,15 @@ interface PageHeader {
 
 /** The headers of the pages by their cursor, for each version of a line's timetable. They spare an unchanged poll the encoding. */
 const headers = new WeakMap<LineIndex['timetable'], Map<string, PageHeader>>();
+
+const scheduleIds = new WeakMap<Pattern, string>();
+
+/** The id depends only on the stops and the time zone, so all replicas agree on it. */
+export function scheduleIdOf(pattern: Pattern): string {
+  const id = scheduleIds.get(pattern) ?? contentHash(Buffer.from(pattern.identity));
+  scheduleIds.set(pattern, id);
+  return id;
+}
 
 export function timetablePage(
   index: LineIndex,
@@ -42,17 +51,26 @@ export function timetablePage(
   // Only a train's name is kept as a cursor, because a caller could otherwise fill the memory with invented ones.
   if (afterTrain === '' || index.trains.has(afterTrain))
     headers.set(index.timetable, kept.set(afterTrain, { hash, nextAfterTrain }));
-  return { hash, nextAfterTrain, schedules: known.includes(hash) ? [] : schedules };
+  if (known.includes(hash)) return { hash, nextAfterTrain };
+  return {
+    hash,
+    nextAfterTrain,
+    schedules: schedules.filter(({ dates }) => dates?.length),
+    idleSchedules: schedules.filter(({ dates }) => !dates?.length),
+  };
 }
 
 function schedulesOf({ name, patterns, dates }: Train): pb.TrainSchedule.$Properties[] {
   const running = [...dates.values()]
     .filter(({ cancelled, suspended }) => !cancelled && !suspended)
     .sort((a, b) => (a.date < b.date ? -1 : 1));
-  return patterns.flatMap(({ stops, timezone }, number) => {
-    const runs = running.filter(({ pattern }) => pattern === number);
-    if (runs.length === 0) return [];
+  const used = new Set(Array.from(dates.values(), ({ pattern }) => pattern));
+  return patterns.flatMap((pattern, number) => {
+    if (!used.has(number)) return [];
+    const { stops, timezone } = pattern;
+    const runs = running.filter((run) => run.pattern === number);
     return {
+      id: scheduleIdOf(pattern),
       train: name,
       stops: [...stops],
       timezone,

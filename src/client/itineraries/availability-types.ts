@@ -1,0 +1,102 @@
+/**
+ * The data from which a process can answer searches in its own memory, as the gateway does. A *table* has one value for each journey of a
+ * run: that of the stops `from` and `to` is at `to * (to - 1) / 2 + from`. A run with more than 64 stops has no tables.
+ */
+import type { TripFares } from '../orders/orders-api.js';
+import type { RunDelays } from '../types/delay-types.js';
+import type { Offer, RunKey } from '../types/ticket-types.js';
+
+/** A position in the changes of one group. It is valid at every replica, until the group splits or is recovered. */
+export interface AvailabilityCursor {
+  /** The id of the group. */
+  readonly group: number;
+  /** The changes up to this revision have been read. 0 reads all runs. */
+  readonly revision: number;
+  /** Opaque. It is empty unless a response ended before the group's last change. */
+  readonly nextRun: string;
+}
+
+/** The parameters of `itineraries.availability`. */
+export interface AvailabilityQuery {
+  /** The node whose replicas are read. */
+  readonly nodeId: string;
+  /** At most 128 dates of origin. */
+  readonly dates: readonly string[];
+  /** One cursor for each of at most 1,024 groups. */
+  readonly cursors: readonly AvailabilityCursor[];
+  /** The most runs to return. The default and the maximum are 1,024. */
+  readonly limit?: number;
+}
+
+/** The result of `itineraries.availability`. */
+export interface Availability {
+  /** The groups that the node could read. */
+  readonly groups: readonly GroupAvailability[];
+  /** The revision of group 0 that the node knows. It rises when routes, lines or stations change. */
+  readonly placementRevision: number;
+}
+
+/** The changed runs of one group. */
+export interface GroupAvailability {
+  /** The cursor for the next read. */
+  readonly next: AvailabilityCursor;
+  /** The replica's latest revision. Ignore a result whose revision is below an earlier one, because its replica lags. */
+  readonly revision: number;
+  /** It rises when the group splits. */
+  readonly rangeVersion: number;
+  /** It rises when the group is recovered. */
+  readonly recoveryEpoch: number;
+  /** How out of date the replica may be, in milliseconds. */
+  readonly ageMs: number;
+  /** Runs up to this date may have been archived, which is not reported as a change. Empty if none was. */
+  readonly retiredUntil: string;
+  /** The runs, in the order of their last changes. */
+  readonly runs: readonly RunAvailability[];
+}
+
+/** The parts of a run that change during a sale. */
+export interface RunAvailability {
+  /** The run. */
+  readonly run: RunKey;
+  /** The revision of the run's last change. */
+  readonly revision: number;
+  /** The `id` of the run's schedule in `itineraries.timetable`. */
+  readonly schedule: string;
+  /** The time from which the stop times are counted, in milliseconds since the epoch. */
+  readonly dayStartMs: number;
+  /** The version of the run's plan, or 0 if the run has never been amended. */
+  readonly planVersion: number;
+  /** False if the sale is closed or the run is suspended. It ignores the sale times. */
+  readonly open: boolean;
+  /** The reason of the cancellation, if the run is cancelled. */
+  readonly cancelled: string | undefined;
+  /** The sale times: no opening, one for the run or one for each stop, and the seconds by which the closing precedes a departure. */
+  readonly sale: { readonly opensMs: readonly number[]; readonly closesBeforeS: number } | undefined;
+  /** The latest report of delays. */
+  readonly delays: RunDelays | undefined;
+  /** Defined while the run is suspended. */
+  readonly suspension: Offer['suspension'];
+  /** The classes, each with the table of its free seats. The table is empty if all seats are free. */
+  readonly classes: readonly {
+    readonly class: string;
+    readonly seatsTotal: number;
+    readonly seatsLeft: readonly number[];
+  }[];
+}
+
+/** The result of `itineraries.fareTables`. */
+export interface FareTables {
+  /** Identifies the service process that responded. */
+  readonly issuer: string;
+  /** It rises when the fares or rules of that process change. */
+  readonly version: number;
+  /** The table of each run, in the order of the request. It is empty if the run does not exist in the requested plan version. */
+  readonly tables: readonly (readonly TripFares[])[];
+  /** The rules for changing trains, if the request had no runs. Times are in milliseconds, and 0 forbids the change. */
+  readonly transfers?: {
+    readonly withinStationMs: number;
+    readonly withinCityMs: number;
+    readonly longestJourneyMs: number;
+    readonly exceptions: readonly { readonly from: string; readonly to: string; readonly ms: number }[];
+  };
+}

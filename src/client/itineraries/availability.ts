@@ -1,0 +1,57 @@
+/** Converts availability and fare tables from the protobuf messages to the SDK's plain types. */
+import type { pb } from '../../proto/index.js';
+import { tripFaresFrom } from '../orders/placed-results.js';
+import { suspensionFrom } from '../tickets/amendment-results.js';
+import { runDelaysFrom } from '../tickets/delay-results.js';
+import { runKeyFrom } from '../tickets/ticket-results.js';
+import type { FareTables, GroupAvailability, RunAvailability } from './availability-types.js';
+
+export const groupAvailabilityFrom = (page: pb.GroupAvailability): GroupAvailability => ({
+  next: {
+    group: page.next?.group ?? 0,
+    revision: page.next?.revision ?? 0,
+    nextRun: page.next?.nextRun ?? '',
+  },
+  revision: page.revision,
+  rangeVersion: page.rangeVersion,
+  recoveryEpoch: page.recoveryEpoch,
+  ageMs: page.ageMs,
+  retiredUntil: page.retiredUntil,
+  runs: page.runs.map(runAvailabilityFrom),
+});
+
+const runAvailabilityFrom = (run: pb.RunAvailability): RunAvailability => ({
+  run: runKeyFrom(run.run),
+  revision: run.revision,
+  schedule: run.schedule,
+  dayStartMs: run.dayStartMs,
+  planVersion: run.planVersion,
+  open: run.open,
+  cancelled: run.cancelled ? run.cancelReason : undefined,
+  sale: run.sale ? { opensMs: run.sale.opensMs, closesBeforeS: run.sale.closesBeforeS } : undefined,
+  delays: run.delays ? runDelaysFrom(run.delays) : undefined,
+  suspension: suspensionFrom(run).suspension,
+  classes: run.classes.map((each) => ({
+    class: each.class,
+    seatsTotal: each.seatsTotal,
+    seatsLeft: each.seatsLeft,
+  })),
+});
+
+export function fareTablesFrom(response: pb.FareTablesResponse): FareTables {
+  const { issuer, version, currency, transfers } = response;
+  const fares = response.fares.map((each) => tripFaresFrom(currency, each));
+  return {
+    issuer,
+    version,
+    tables: response.tables.map((table) => table.fares.map((at) => fares[at]!)),
+    ...(transfers && {
+      transfers: {
+        withinStationMs: transfers.withinStationMs,
+        withinCityMs: transfers.withinCityMs,
+        longestJourneyMs: transfers.longestJourneyMs,
+        exceptions: transfers.exceptions.map(({ from, to, ms }) => ({ from, to, ms })),
+      },
+    }),
+  };
+}

@@ -1,0 +1,93 @@
+/** Reads the legs of one search's itineraries from the nodes. */
+import { RailkvError } from '../../proto/errors.js';
+import type { pb } from '../../proto/index.js';
+import { runKey } from '../../proto/keys.js';
+import { TICKETS } from '../../proto/services.js';
+import type { ReadLevel } from '../call-options.js';
+import { asOfFrom, type Reads } from '../delivery/reads.js';
+import type { Deadline } from '../retry/deadline.js';
+import { offerFrom } from '../tickets/ticket-results.js';
+import type { Offer, RunKey, UnansweredLine } from '../types/ticket-types.js';
+import type { LegSource, PlannedLeg } from './leg-check.js';
+
+/** A line gets this long to respond, or half of the remaining time if that is less, so that the search can still plan without it. */
+const READ_MS_MAX = 3_000;
+
+const journeyOf = ({ run, fromStation, toStation, date }: PlannedLeg): string =>
+  JSON.stringify([run.line, run.date, fromStation, toStation, date]);
+
+export class LegReads implements LegSource<Offer> {
+  /** The lines that are not asked again, by id. */
+  readonly unanswered = new Map<string, UnansweredLine>();
+  /** The trains that the plans use for each journey. */
+  readonly #trains = new Map<string, Set<string>>();
+  /** Itineraries share many legs, and each leg is read once. */
+  readonly #queries = new Map<string, Promise<readonly Offer[]>>();
+
+  constructor(
+    private readonly reads: Reads,
+    private readonly deadline: Deadline,
+    private readonly level: ReadLevel,
+  ) {}
+
+  offers(legs: readonly PlannedLeg[]): Promise<(Offer | undefined)[]> {
+    for (const leg of legs)
+      this.#trains.set(
+        journeyOf(leg),
+        (this.#trains.get(journeyOf(leg)) ?? new Set<string>()).add(leg.run.train),
+      );
+    return Promise.all(legs.map((leg) => this.#offer(leg)));
+  }
+
+  neighbours(leg: PlannedLeg): Promise<readonly Offer[]> {
+    return this.#query(leg, '');
+  }
+
+  async #offer(leg: PlannedLeg): Promise<Offer | undefined> {
+    const { run } = leg;
+    const isShared = this.#trains.get(journeyOf(leg))!.size > 1;
+    const find = async (train: string): Promise<Offer | undefined> =>
+      (await this.#query(leg, train)).find(
+        (each) =>
+          each.run.train === run.train &&
+          each.run.date === run.date &&
+          each.from.stop === leg.fromStop &&
+          each.to.stop === leg.toStop,
+      );
+    // One query serves all trains between two stations, unless the line is split and another group has this one.
+    return (isShared ? await find('') : undefined) ?? (await find(run.train));
+  }
+
+  /** Asks the group of the leg's run for one train between the leg's stations, or for all of them if `train` is empty. */
+  #query({ run, fromStation, toStation, date }: PlannedLeg, train: string): Promise<readonly Offer[]> {
+    const query = { line: run.line, fromStation, toStation, date, train };
+    const name = JSON.stringify([query, run.date]);
+    const offers = this.#queries.get(name) ?? this.#read(run, query);
+    this.#queries.set(name, offers);
+    return offers;
+  }
+
+  async #read(
+    { line, train, date }: RunKey,
+    query: pb.QueryLineRequest.$Properties,
+  ): Promise<readonly Offer[]> {
+    if (this.unanswered.has(line)) return [];
+    const { remainingMs, clock } = this.deadline;
+    const deadline = this.deadline.lessBy(Math.max(remainingMs / 2, remainingMs - READ_MS_MAX));
+    try {
+      const { response } = await this.reads.at(
+        runKey(line, train, date),
+        this.level,
+        deadline,
+        TICKETS.queryLine,
+        (read) => ({ ...query, ...read }),
+      );
+      return response.offers.map((offer) => offerFrom(offer, asOfFrom(response.asOf), clock.wallMs()));
+    } catch (error) {
+      deadline.throwIfEnded();
+      if (!(error instanceof RailkvError)) throw error;
+      this.unanswered.set(line, { line, reason: error.reason, message: error.message });
+      return [];
+    }
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Reads the free seats and the state of the runs that changed after a cursor, for a caller that answers searches from its own memory.
+ *
+ * Runs are returned in the order of their revisions. A run that changes between two pages moves to the end, so no change is missed.
+ */
+import { compareText } from '../../../env/sorted.js';
+import type { pb } from '../../../proto/index.js';
+import { pairTable, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
+import { patternOf, type RunRevision } from '../runs/line-index.js';
+import type { Run } from '../runs/run.js';
+import type { TicketState } from '../ticket-state.js';
+import { scheduleIdOf } from './timetable-pages.js';
+
+/** Returns the runs of the dates that follow the cursor. The indexes of the group's lines must be loaded. */
+export function runsAfter(
+  state: TicketState,
+  cursor: pb.AvailabilityCursor.$Properties,
+  dates: ReadonlySet<string>,
+): RunRevision[] {
+  const [after, nextRun] = [cursor.revision ?? 0, cursor.nextRun ?? ''];
+  state.runs.updateLineIndexes();
+  return state.groupLines.names
+    .flatMap((line) => state.line(line).runsChangedAfter(nextRun === '' ? after : after - 1))
+    .filter(({ date, revision, bucket }) => dates.has(date) && (revision > after || bucket >= nextRun))
+    .sort((a, b) => a.revision - b.revision || compareText(a.bucket, b.bucket));
+}
+
+/** The run must be open. */
+export function availabilityOf(
+  state: TicketState,
+  { bucket, line, train: name, date, revision }: RunRevision,
+): pb.RunAvailability.$Properties {
+  const run = state.runs.get(bucket);
+  const train = state.line(line).trains.get(name)!;
+  const listed = train.dates.get(date)!;
+  const { cancelled, amendments } = run.presentPlan;
+  return {
+    run: { line, train: name, date },
+    revision,
+    schedule: scheduleIdOf(patternOf(train, listed)),
+    dayStartMs: listed.dayStartMs,
+    planVersion: listed.planVersion ?? 0,
+    open: !run.closed && run.suspension === undefined,
+    cancelled,
+    cancelReason: cancelled ? (amendments.at(-1)?.reason ?? '') : '',
+    sale: run.sale ?? null,
+    delays: run.delays ?? null,
+    suspension: run.suspension ?? null,
+    classes: classesOf(run),
+  };
+}
+
+function classesOf(run: Run): pb.ClassAvailability.$Properties[] {
+  const stops = run.presentPlan.stops.length;
+  if (stops > TABLE_STOPS_MAX) return [];
+  return [...run.classes]
+    .filter(([, { published }]) => published > 0)
+    .map(([name, inventory]) => ({
+      class: name,
+      seatsTotal: inventory.published,
+      seatsLeft: inventory.taken.words.every((word) => word === 0)
+        ? []
+        : pairTable(stops, (from, to) => run.seatsLeft(name, inventory, from, to)),
+    }));
+}
