@@ -45,6 +45,8 @@ export interface SimGateway {
   /** An operator's client, for publishing, amending and delaying trains. */
   readonly railway: RailkvClient;
   readonly barcodes: BarcodeVerifier;
+  /** Lets less than two minutes pass, also while calls are pending. */
+  sleep(ms: number): Promise<void>;
   /** Pays at the bank, given the id or the link of a payment. The order is sold when it is next read. */
   payAtBank(payment: string, card?: string): Promise<void>;
 }
@@ -91,6 +93,7 @@ export async function simGateway(
     barcodes: new BarcodeVerifier(
       createPublicKey(BARCODE_KEY).export({ type: 'spki', format: 'pem' }).toString(),
     ),
+    sleep: (ms) => driver.sleep(ms),
     payAtBank: async (payment, card) => {
       await driver.drive(services.bank.pay(payment.split('/').at(-1) ?? '', card));
     },

@@ -76,12 +76,11 @@ describe('the permission tables', () => {
       'getRoutes',
       'getRun',
       'getTimetable',
-      'readAvailability',
-      'fareTables',
       'listLines',
       'listRuns',
       'queryLine',
       'queryStream',
+      'readAvailability',
       'runs',
       'search',
     ]);

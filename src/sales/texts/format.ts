@@ -1,4 +1,5 @@
 /** Formats money, dates, durations, seat classes and kinds of passenger for one language. */
+import { LRUCache } from 'lru-cache';
 import { currencyDigits } from '../../client/currency.js';
 import { documentEnding } from '../../client/index.js';
 import { dateIn, timeIn } from '../../text/time-zones.js';
@@ -11,15 +12,31 @@ const DATE_STYLES = {
   weekday: { weekday: 'short' },
 } as const satisfies Record<string, Intl.DateTimeFormatOptions>;
 
+const TEXTS_MAX = 8_192;
+
 export class Format {
   // Creating an `Intl` formatter costs more than rendering a page, so each one is kept.
   readonly #currencies = new Map<string, Intl.NumberFormat>();
   readonly #dates = new Map<string, Intl.DateTimeFormat>();
+  /** A list of trains has dozens of prices and dates, which recur on other pages. */
+  readonly #texts = new LRUCache<string, string>({ max: TEXTS_MAX });
 
   constructor(private readonly language: Language) {}
 
   /** @param amount In the currency's smallest unit. */
   money(amount: number, currency: string): string {
+    return this.#kept(`${amount} ${currency}`, () => this.#money(amount, currency));
+  }
+
+  #kept(key: string, format: () => string): string {
+    const known = this.#texts.get(key);
+    if (known !== undefined) return known;
+    const text = format();
+    this.#texts.set(key, text);
+    return text;
+  }
+
+  #money(amount: number, currency: string): string {
     const digits = currencyDigits(currency);
     if (digits === undefined) return `${amount} ${currency}`.trim();
     const format =
@@ -42,7 +59,7 @@ export class Format {
       this.#dates.get(style) ??
       new Intl.DateTimeFormat(LOCALES[this.language].tag, { ...DATE_STYLES[style], timeZone: 'UTC' });
     this.#dates.set(style, format);
-    return format.format(Date.parse(date));
+    return this.#kept(style + date, () => format.format(Date.parse(date)));
   }
 
   /** Returns a day and a time, such as `2 Dec 09:00`. */

@@ -11,6 +11,7 @@ import type { PlannedLeg } from '../../client/itineraries/leg-check.js';
 import { addDays, daysAround } from '../../proto/dates.js';
 import { dateIn } from '../../text/time-zones.js';
 import { CLOSED, type DayIndex } from './day-index.js';
+import { afterOneRide, hopsBetween } from './hop-selection.js';
 
 export interface ScanQuery {
   /** Station codes. */
@@ -44,14 +45,17 @@ interface Boarding {
 /** Both the departures and the arrivals of a profile fall strictly. */
 type Profile = Boarding[];
 
+/** Later than any time of an index. It is an integer, because Infinity would slow the arithmetic of the scan. */
+const NEVER_S = 2 ** 29;
+
 /** Returns the legs of each itinerary that departs on the index's date, sorted by departure and then by changes. */
 export function findItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
   const scan = new Scan(index, query);
   const found: Leg[][] = [];
-  let onward: readonly Profile[] | undefined;
+  let onward: readonly Profile[] = index.network.transfers.map(() => []);
   let withFewerChanges: Profile = [];
   for (let changes = 0; changes <= query.changes; changes += 1) {
-    const { origin, stations } = scan.round(onward, changes === query.changes);
+    const { origin, stations } = scan.round(onward, withFewerChanges, query.changes - changes);
     for (const boarding of origin) {
       const { departureS, exit } = boarding;
       if (1_000 * (exit.arrivalS - departureS) > index.network.rules.longestJourney) continue;
@@ -71,13 +75,12 @@ class Scan {
   readonly #isDestination: Uint8Array;
   /** By run. */
   readonly #lateS: Float64Array;
-  readonly #servesOrigin: Uint8Array;
 
   constructor(
     private readonly index: DayIndex,
     query: ScanQuery,
   ) {
-    const { network, runs, from, run } = index;
+    const { network } = index;
     const flags = (codes: readonly string[]): Uint8Array => {
       const set = new Uint8Array(network.numbers.size);
       for (const number of codes.map((code) => network.numbers.get(code)))
@@ -87,36 +90,73 @@ class Scan {
     this.#isOrigin = flags(query.from);
     this.#isDestination = flags(query.to);
     this.#lateS = latenessOf(index, query);
-    this.#servesOrigin = new Uint8Array(runs.length);
-    for (let hop = 0; hop < run.length; hop += 1)
-      if (from[hop] !== CLOSED && this.#isOrigin[from[hop]!] === 1) this.#servesOrigin[run[hop]!] = 1;
   }
 
   /**
    * @param onward The profiles of the previous round, by station.
-   * @param isLast The last round skips the runs that do not serve the origin, because no round reads the other stations' profiles.
+   * @param known The origin's profile of the previous round. A passenger on a hop has left the origin before that hop, and on the index's
+   *   date. A change after the hop is therefore useless if it arrives later than the next known itinerary.
+   * @param ridesBefore The most rides before a boarding of this round. No later round reads the profile of a station beyond their reach.
    * @returns The profile of each station, and the joint profile of the origin's stations.
    */
-  round(onward: readonly Profile[] | undefined, isLast: boolean): { origin: Profile; stations: Profile[] } {
-    const { network, runs, departureS, arrivalS, from, to, run } = this.index;
+  round(
+    onward: readonly Profile[],
+    known: Profile,
+    ridesBefore: number,
+  ): { origin: Profile; stations: Profile[] } {
+    const { network, runs, departureS, arrivalS, from, to, run, dayEndS } = this.index;
     const origin: Profile = [];
     const stations = network.transfers.map((): Profile => []);
     const exits = new Array<Exit | undefined>(runs.length).fill(undefined);
-    const leadsOn = network.transfers.map((transfers) => transfers.some((each) => onward?.[each.to]?.length));
-    for (let hop = 0; hop < run.length; hop += 1) {
+    const boards = this.#reachable(ridesBefore);
+    const { alights, leastS } = this.#leadingOn(onward);
+    let boundS = firstFrom(known, dayEndS)?.exit.arrivalS ?? NEVER_S;
+    let next = 0;
+    const hops = hopsBetween(this.index, boards, alights, boundS);
+    for (let at = 0; at < hops.length; at += 1) {
+      const hop = hops[at]!;
       const train = run[hop]!;
-      if ((isLast && this.#servesOrigin[train] === 0) || this.#lateS[train] === Infinity) continue;
+      if (this.#lateS[train] === Infinity) continue;
+      for (; next < known.length && known[next]!.departureS >= departureS[hop]!; next += 1)
+        boundS = Math.min(boundS, known[next]!.exit.arrivalS);
       const end = to[hop]!;
       if (end !== CLOSED && this.#isDestination[end] === 1)
         exits[train] = { hop, arrivalS: arrivalS[hop]!, moves: 0, transferS: 0, next: undefined };
-      else if (end !== CLOSED && leadsOn[end]) exits[train] = this.#bestExit(hop, exits[train], onward!);
+      else if (
+        end !== CLOSED &&
+        arrivalS[hop]! + leastS[end]! <= Math.min(boundS, exits[train]?.arrivalS ?? NEVER_S)
+      )
+        exits[train] = this.#bestExit(hop, exits[train], onward);
       const exit = exits[train];
       const start = from[hop]!;
-      if (exit === undefined || start === CLOSED) continue;
+      if (exit === undefined || exit.arrivalS > boundS || start === CLOSED || boards[start] === 0) continue;
       extend(stations[start]!, hop, departureS[hop]!, exit);
       if (this.#isOrigin[start] === 1) extend(origin, hop, departureS[hop]!, exit);
     }
     return { origin, stations };
+  }
+
+  /** Two rides reach nearly every station, so those stations are not computed. */
+  #reachable(rides: number): Uint8Array {
+    if (rides === 0) return this.#isOrigin;
+    return rides === 1 ? afterOneRide(this.index, this.#isOrigin) : this.#isOrigin.slice().fill(1);
+  }
+
+  /** Returns the stations at which alighting is useful, and for each the least time to the destination after a change there. */
+  #leadingOn(onward: readonly Profile[]): { alights: Uint8Array; leastS: Int32Array } {
+    const { transfers } = this.index.network;
+    const alights = this.#isDestination.slice();
+    const fastestS = new Int32Array(alights.length).fill(NEVER_S);
+    const leastS = fastestS.slice();
+    for (let station = 0; station < alights.length; station += 1)
+      for (const { departureS, exit } of onward[station]!)
+        fastestS[station] = Math.min(fastestS[station]!, exit.arrivalS - departureS);
+    for (let station = 0; station < alights.length; station += 1) {
+      for (const { to, neededS } of transfers[station]!)
+        leastS[station] = Math.min(leastS[station]!, neededS + fastestS[to]!);
+      if (leastS[station]! < NEVER_S) alights[station] = 1;
+    }
+    return { alights, leastS };
   }
 
   /** Compares staying on the run with changing after this hop. A tie goes to the change, so that no passenger rides out and back. */
@@ -177,6 +217,8 @@ function firstFrom(profile: Profile, timeS: number): Boarding | undefined {
   return found;
 }
 
+const shifted = (date: string, days: number): string => (days === 0 ? date : addDays(date, days));
+
 function legsOf(index: DayIndex, { hop, exit }: Boarding, transferS: number): Leg[] {
   const { schedule, date, dayStartMs } = index.runs[index.run[hop]!]!;
   const [fromStop, toStop] = [index.stop[hop]!, index.stop[exit.hop]! + 1];
@@ -191,7 +233,7 @@ function legsOf(index: DayIndex, { hop, exit }: Boarding, transferS: number): Le
     fromStation: from.station,
     toStation: to.station,
     date:
-      days.length === 1 ? addDays(date, days[0]!) : dateIn(from.timezone ?? schedule.timezone, departureMs),
+      days.length === 1 ? shifted(date, days[0]!) : dateIn(from.timezone ?? schedule.timezone, departureMs),
     departureMs,
     arrivalMs: dayStartMs + 1_000 * to.arrivalS,
     transferMs: 1_000 * transferS,

@@ -23,6 +23,8 @@ export interface DayIndex {
   /** The times count from an arbitrary instant before the date. */
   readonly departureS: Int32Array;
   readonly arrivalS: Int32Array;
+  /** The time by which the date has ended in every time zone of the timetable. */
+  readonly dayEndS: number;
   /** Station numbers, or CLOSED. */
   readonly from: Int32Array;
   readonly to: Int32Array;
@@ -30,10 +32,14 @@ export interface DayIndex {
   readonly run: Int32Array;
   /** The index of the hop's first stop in its run. */
   readonly stop: Int32Array;
+  /** The hops again, run by run in order of travel. Those of run r begin at `starts[r]`, and `hops` has their positions above. */
+  readonly byRun: Readonly<Record<'starts' | 'from' | 'to' | 'hops', Int32Array>>;
+  /** The runs that call at each station. */
+  readonly calling: readonly Int32Array[];
 }
 
 /** The estimated size in memory. */
-export const bytesOf = ({ runs, run }: DayIndex): number => 2_048 + 80 * runs.length + 6 * run.byteLength;
+export const bytesOf = ({ runs, run }: DayIndex): number => 2_048 + 80 * runs.length + 10 * run.byteLength;
 
 export function buildDayIndex(network: Network, date: string): DayIndex {
   const { schedules } = network.timetable;
@@ -48,6 +54,8 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
     run: [],
     stop: [],
   };
+  const starts = [0];
+  const calling = network.transfers.map((): number[] => []);
   for (const schedule of schedules) {
     const { stops, dates, dayStartsMs } = schedule;
     const numbers = stops.map(({ station }) => network.numbers.get(station)!);
@@ -67,21 +75,33 @@ export function buildDayIndex(network: Network, date: string): DayIndex {
         hops.run.push(runs.length);
         hops.stop.push(stop);
       }
+      for (const station of numbers) calling[station]!.push(runs.length);
+      starts.push(hops.run.length);
       runs.push({ schedule, date: dates[day]!, dayStartMs });
     }
   }
   const order = scanOrder(hops.departureS);
   const column = (values: readonly number[]): Int32Array => order.map((hop) => values[hop]!);
+  const positions = new Int32Array(order.length);
+  for (let at = 0; at < order.length; at += 1) positions[order[at]!] = at;
   return {
     network,
     date,
     runs,
+    dayEndS: (dayEndMs - startMs) / 1_000,
     departureS: column(hops.departureS),
     arrivalS: column(hops.arrivalS),
     from: column(hops.from),
     to: column(hops.to),
     run: column(hops.run),
     stop: column(hops.stop),
+    byRun: {
+      starts: new Int32Array(starts),
+      from: new Int32Array(hops.from),
+      to: new Int32Array(hops.to),
+      hops: positions,
+    },
+    calling: calling.map((each) => new Int32Array(each)),
   };
 }
 

@@ -19,7 +19,7 @@ import { Network, type Timetable } from './network.js';
 import type { TimetableCache } from './timetable-cache.js';
 
 /** The indexes of the dates that were searched least recently are dropped above this size. */
-const INDEX_BYTES_MAX = 80 * 1_024 * 1_024;
+const INDEX_BYTES_MAX = 128 * 1_024 * 1_024;
 const RESULT_BYTES_MAX = 16 * 1_024 * 1_024;
 /** The estimated size of a leg in memory. */
 const LEG_BYTES = 320;

@@ -135,8 +135,8 @@ describe('public reads', () => {
       const statuses = (await Promise.all(responses)).map(({ status }) => status);
       expect(new Set(statuses)).toEqual(new Set([path === SEARCH ? 200 : 404]));
       expect(sales.cacheCounters().loads).toBeLessThanOrEqual(2);
-      // A load looks up the stations once for the search, and once for the cancelled trains.
-      expect(queries.mock.calls.length).toBeLessThanOrEqual(4);
+      // A load looks up the stations twice. The memory looks up each of the two names, and the stations of its timetable.
+      expect(queries.mock.calls.length).toBeLessThanOrEqual(5);
       expect(queries).toHaveBeenCalled();
     },
   );

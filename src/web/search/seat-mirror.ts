@@ -29,6 +29,8 @@ const ROUTES_MS = 1_000;
 const LOAD_RUNS = 128;
 const LOAD_GROUPS = 16;
 const BYTES_MAX = 256 * 1_024 * 1_024;
+/** Loading stops at this share of the limit. The rest is for new runs, so that dates in use are rarely dropped. */
+const LOAD_SHARE = 0.9;
 /** A date is dropped after this long without a search, or after the shorter time if a limit is reached. */
 const UNUSED_MS = 3_600_000;
 const UNUSED_WHEN_FULL_MS = 60_000;
@@ -102,7 +104,7 @@ export class SeatMirror {
   }
 
   get #isFull(): boolean {
-    return this.bytes >= this.bytesMax || this.#dates.size >= AVAILABILITY_MAX.dates;
+    return this.bytes >= LOAD_SHARE * this.bytesMax || this.#dates.size >= AVAILABILITY_MAX.dates;
   }
 
   #beginRound(nowMs: number): void {
@@ -115,7 +117,8 @@ export class SeatMirror {
   #dropUnused(nowMs: number): void {
     for (const followed of [...this.#dates.values()].sort((a, b) => a.usedMs - b.usedMs)) {
       this.#weigh();
-      if (nowMs - followed.usedMs < (this.#isFull ? UNUSED_WHEN_FULL_MS : UNUSED_MS)) return;
+      const isUsed = nowMs - followed.usedMs < (this.#isFull ? UNUSED_WHEN_FULL_MS : UNUSED_MS);
+      if (isUsed && this.bytes <= this.bytesMax) return;
       this.#dates.delete(followed.date);
       for (const group of this.#groups.values()) group.drop(followed);
     }
@@ -200,7 +203,7 @@ export class SeatMirror {
     this.#isLoading = true;
     try {
       for (const date of this.#dates.values())
-        while (this.bytes < this.bytesMax) {
+        while (this.bytes < LOAD_SHARE * this.bytesMax) {
           const waiting = [...this.#groups.values()].filter(
             (group) => group.loading.has(date) && !group.isFailing,
           );
