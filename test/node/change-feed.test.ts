@@ -5,11 +5,11 @@ import { pb } from '../../src/proto/index.js';
 import { PLAIN_GROUP } from '../../src/shard/descriptor.js';
 import { Cluster, type SimNode } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
+import { readFeed } from '../sim/read-feed.js';
 import { apply, planned } from '../sim/recover.js';
 import { lineEntry, notAfter, publish, purchase, RUN } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 import { AnsweredSales, lose } from './answered-sales.js';
-import { readFeed } from './read-feed.js';
 
 let cluster: Cluster;
 

@@ -22,10 +22,10 @@ import type { GroupMeta } from '../../src/store/state/group-meta.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';
 import { Cluster } from '../sim/cluster.js';
+import { readFeed } from '../sim/read-feed.js';
 import { lineEntry, purchase, RUN } from '../sim/sample-commands.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
-import { readFeed } from './read-feed.js';
 
 let cluster: Cluster;
 let restored: Cluster | undefined;

@@ -4,7 +4,7 @@
  * - CursorsOutliveNeighbours: the cursor of the new line, which removes no order, stays valid while `Archivist` retires other runs.
  */
 import type { RailkvClient } from '../../../src/client/api.js';
-import { readFeed } from '../../node/read-feed.js';
+import { readFeed } from '../read-feed.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { CLASS, LATER_RUN, MISTYPED_LINE, planOf, SEGMENTS, stationOf } from './timetable.js';
