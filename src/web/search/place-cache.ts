@@ -30,7 +30,7 @@ export class PlaceCache {
   readonly #lookups: LoadCache<NamedPlace>;
   readonly #found = new LRUCache<string, NamedPlace>({ maxSize: BYTES_MAX, sizeCalculation: bytesOf });
 
-  /** @param changedMs Returns the monotonic time of the last known change of group 0. */
+  /** @param changedMs Returns the latest monotonic time at which group 0 may have changed. */
   constructor(
     private readonly gateway: Pick<Gateway, 'railkv' | 'clock'>,
     private readonly changedMs: () => number,

@@ -38,12 +38,13 @@ const UNUSED_WHEN_FULL_MS = 60_000;
 export class SeatMirror {
   /** The estimated size in memory. */
   bytes = 0;
-  /** When a node last reported a new revision of group 0, in monotonic milliseconds. */
-  placementChangedMs = -Infinity;
   readonly #dates = new Map<string, FollowedDate>();
   #groups = new Map<number, FollowedGroup>();
   readonly #groupsOfLine = new Map<string, readonly FollowedGroup[]>();
   #placementRevision = 0;
+  #placementChangedMs = -Infinity;
+  /** True once a node has responded since the last pause of the polls. */
+  #hasResponse = false;
   #polledMs = -Infinity;
   /** When the routes were last read. It is Infinity during a read. */
   #routedMs = -Infinity;
@@ -55,6 +56,15 @@ export class SeatMirror {
     private readonly timetables: TimetableCache,
     private readonly bytesMax = BYTES_MAX,
   ) {}
+
+  /**
+   * The latest monotonic time at which group 0 may have changed. That is the present from a pause of the polls until their next response,
+   * because only a response reports a change.
+   */
+  get placementChangedMs(): number {
+    const nowMs = this.gateway.clock.monotonicMs();
+    return this.#isWatching(nowMs) ? this.#placementChangedMs : nowMs;
+  }
 
   /** Starts or continues to follow dates of origin. Returns undefined if a limit prevents that. */
   follow(dates: readonly string[]): FollowedDate[] | undefined {
@@ -107,7 +117,12 @@ export class SeatMirror {
     return this.bytes >= LOAD_SHARE * this.bytesMax || this.#dates.size >= AVAILABILITY_MAX.dates;
   }
 
+  #isWatching(nowMs: number): boolean {
+    return this.#hasResponse && nowMs - this.#polledMs < OFFERS_MS;
+  }
+
   #beginRound(nowMs: number): void {
+    this.#hasResponse = this.#isWatching(nowMs);
     this.#polledMs = nowMs;
     this.#dropUnused(nowMs);
     if (this.#needsRoutes && nowMs - this.#routedMs >= ROUTES_MS) void this.#logged(this.#readRoutes());
@@ -236,9 +251,10 @@ export class SeatMirror {
     const revisions = groups.map(({ revision }) => revision);
     const query = { nodeId, dates: dates.map(({ date }) => date), cursors: groups.map(cursorOf), limit };
     const response = await this.#logged(railkv.itineraries.availability(query, READ));
+    this.#hasResponse ||= response !== undefined;
     if (response !== undefined && response.placementRevision > this.#placementRevision) {
       this.#placementRevision = response.placementRevision;
-      this.placementChangedMs = clock.monotonicMs();
+      this.#placementChangedMs = clock.monotonicMs();
     }
     const pages = new Map(response?.groups.map((page) => [page.next.group, page]));
     const store = async (group: FollowedGroup, at: number): Promise<void> => {
