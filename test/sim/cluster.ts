@@ -50,6 +50,8 @@ export class Cluster {
   readonly log: Logger;
   readonly emit: (event: SimEvent) => void;
   readonly storeLimits: Partial<StoreLimits>;
+  /** The sum of the forward jumps that all nodes' clocks have made together. */
+  skippedMs = 0;
 
   constructor(options: ClusterOptions) {
     this.random = new SeededRandom(options.seed);

@@ -179,6 +179,7 @@ export interface NodeView {
 }
 
 export interface World {
+  readonly cluster: { readonly skippedMs: number };
   readonly seed: number;
   /** The virtual time since the start of the simulation. */
   readonly nowMs: number;

@@ -23,9 +23,11 @@ export const clocksJump: Begin = (context) => {
   const jumpMs = random.pick(JUMPS_MS) * (random.chance(0.7) ? 1 : -1);
   const nodes = [...cluster.nodes];
   for (const { clock } of nodes) clock.offsetMs += jumpMs;
+  cluster.skippedMs += Math.max(0, jumpMs);
   context.tell(`all by ${jumpMs} ms`);
   return () => {
     for (const { clock } of nodes) clock.offsetMs -= jumpMs;
+    cluster.skippedMs += Math.max(0, -jumpMs);
   };
 };
 

@@ -13,6 +13,8 @@ import { CLASS, DATES, LINES, planOf, stationOf } from './timetable.js';
 import { pause, untilCertain, untilDone } from './until-done.js';
 
 const CALLER = 'typed';
+/** The manual promises that a result is stored for this long, by the nodes' clocks. */
+const RESULT_KEPT_MS = 14 * 60_000;
 const ADDITIONS_PER_KEY = 5;
 /** No other workload uses this run, because the search for a linearization needs every call on a run in its history. */
 const RUN = { line: LINES[0]!, train: 'T1', date: DATES[0] };
@@ -68,9 +70,10 @@ export class TypedCallers {
     if (!(await this.#call(KEYS.put, { key, text: '0', requestId: this.#newId() }))) return;
     for (let count = 1; count <= ADDITIONS_PER_KEY && !this.#winding; count += 1) {
       const request = { success: [{ key, add: { by: 1 } }], requestId: this.#newId() };
+      const { skippedMs } = world.cluster;
       for (let left = random.between(1, 2); left > 0; left -= 1) {
         const [sum] = (await this.#call(KEYS.txn, request))?.results ?? [];
-        if (sum === undefined) return;
+        if (sum === undefined || world.cluster.skippedMs - skippedMs >= RESULT_KEPT_MS) return;
         if (textOf(sum) !== String(count))
           world.fail('TypedCallsRunOnce', `${key} holds ${textOf(sum)} after ${count} additions`);
       }
