@@ -9,6 +9,7 @@ import {
   type SearchRequest,
   type SearchResult,
   type SeatMap,
+  type Station,
   type Trip,
   type TripFares,
 } from '../../client/index.js';
@@ -107,6 +108,12 @@ export class Catalogue {
       const exact = stations.some(({ code, name, also = [] }) => [code, name, ...also].includes(text));
       return { exact, stations };
     });
+  }
+
+  async station(code: string): Promise<Station | undefined> {
+    return (
+      this.#memory.station(code) ?? (await this.stations(code)).stations.find((each) => each.code === code)
+    );
   }
 
   async locate(text: string): Promise<Place> {

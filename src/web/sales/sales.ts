@@ -4,6 +4,7 @@
  */
 
 import { LRUCache } from 'lru-cache';
+import type { Station } from '../../client/index.js';
 import {
   type BookingOptions,
   type ChangeQuote,
@@ -89,6 +90,10 @@ export class Sales {
   /** Returns the stations with this code or name, or else suggestions. The result is cached for 60 s. */
   stations(text: string): Promise<StationMatches> {
     return this.#catalogue.stations(text);
+  }
+
+  station(code: string): Promise<Station | undefined> {
+    return this.#catalogue.station(code);
   }
 
   /** Returns the stations that a search for the text would use. */

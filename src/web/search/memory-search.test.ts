@@ -126,7 +126,7 @@ describe('a gateway', () => {
     world = await SearchWorld.start(1);
     const publish = (train: string, stations: string) =>
       world.publish({ line: 'east', train, date: QUERY.date }, [...stations], 36_000);
-    await Promise.all(Array.from({ length: 150 }, (_, at) => publish(`X${at}`, 'AC')));
+    await Promise.all(Array.from({ length: 270 }, (_, at) => publish(`X${at}`, 'AC')));
     await world.warm(QUERY);
     const { fromMemory, fromNodes } = await world.bothResults(QUERY);
     expect(fromMemory.direct).toEqual(fromNodes.direct);

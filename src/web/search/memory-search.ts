@@ -3,7 +3,7 @@
  * result that the nodes would give. The caller then reads from the nodes, which also reports unreachable lines and invalid requests.
  */
 import { LRUCache } from 'lru-cache';
-import type { Room, RunKey } from '../../client/index.js';
+import type { Room, RunKey, Station } from '../../client/index.js';
 import { LegCheck, type LegSource, type PlannedLeg, priceOf } from '../../client/itineraries/leg-check.js';
 import { byDeparture, closestMatches } from '../../client/tickets/search.js';
 import { fail } from '../../env/invariant.js';
@@ -35,11 +35,12 @@ import { liveOffer } from './live-offer.js';
 import { type NamedPlace, PlaceCache } from './place-cache.js';
 import { SeatMirror } from './seat-mirror.js';
 
-/** The dates of origin that a timetable has, and their possible distances in days from a date of travel. */
+/** A timetable's dates of origin, their possible distances in days from a date of travel, and its stations by code. */
 interface Calendar {
   readonly timetable: Timetable;
   readonly dates: ReadonlySet<string>;
   readonly offsets: readonly number[];
+  readonly stations: ReadonlyMap<string, Station>;
 }
 
 /** Ends a search for connections that memory cannot answer. */
@@ -145,6 +146,11 @@ export class MemorySearch {
     }
   }
 
+  /** Returns a station of the timetable that the latest search used. */
+  station(code: string): Station | undefined {
+    return this.#calendar?.stations.get(code);
+  }
+
   forgetFares(run: RunKey): void {
     const live = this.#find(run);
     if (live !== undefined) live.fares = undefined;
@@ -242,7 +248,12 @@ function calendarOf(timetable: Timetable): Calendar {
     for (const date of schedule.dates) dates.add(date);
     for (const stop of schedule.stops) for (const days of daysAround(stop)) offsets.add(-days);
   }
-  return { timetable, dates, offsets: [...offsets] };
+  return {
+    timetable,
+    dates,
+    offsets: [...offsets],
+    stations: new Map(timetable.stations.map((each) => [each.code, each])),
+  };
 }
 
 function cancelledRide(

@@ -26,8 +26,8 @@ const READ = { timeoutMs: 1_500 } as const;
 const LAGGING_MS = 2_000;
 const ROUTES_MS = 1_000;
 /** The size of one page of a load. It is small, because the node opens these runs in the thread that sells. */
-const LOAD_RUNS = 128;
-const LOAD_GROUPS = 16;
+const LOAD_RUNS = 256;
+const LOAD_GROUPS = 32;
 const BYTES_MAX = 256 * 1_024 * 1_024;
 /** Loading stops at this share of the limit. The rest is for new runs, so that dates in use are rarely dropped. */
 const LOAD_SHARE = 0.9;
@@ -172,8 +172,7 @@ export class SeatMirror {
   /** Each node is polled separately, so that one that does not respond delays only its own groups. */
   #pollAll(): void {
     const idle = [...this.#groups.values()].filter(({ poll }) => poll === undefined);
-    for (const nodeId of new Set(idle.map((group) => group.nodeId))) {
-      const ofNode = idle.filter((group) => group.nodeId === nodeId);
+    for (const [nodeId, ofNode] of byNode(idle)) {
       while (ofNode.length > 0) {
         const groups = ofNode.splice(0, AVAILABILITY_MAX.groups);
         const poll = this.#logged(this.#poll(nodeId, groups)).then(() => {
@@ -213,7 +212,7 @@ export class SeatMirror {
     if (unfinished.length > 0) await this.#poll(nodeId, unfinished);
   }
 
-  /** Loads the new dates, one page at a time. The next poll resumes the groups that fail. */
+  /** Loads the new dates, one page from each node at a time. The next poll resumes the groups that fail. */
   async #load(): Promise<void> {
     this.#isLoading = true;
     try {
@@ -222,20 +221,26 @@ export class SeatMirror {
           const waiting = [...this.#groups.values()].filter(
             (group) => group.loading.has(date) && !group.isFailing,
           );
-          const nodeId = waiting[0]?.nodeId;
-          if (nodeId === undefined) break;
-          const groups = waiting.filter((group) => group.nodeId === nodeId).slice(0, LOAD_GROUPS);
-          const advance = (group: FollowedGroup, { next }: GroupAvailability): void => {
-            if (!group.loading.delete(date)) return;
-            if (next.nextRun === '') group.loaded.add(date);
-            else group.loading.set(date, next);
-          };
-          await this.#read(nodeId, groups, [date], ({ loading }) => loading.get(date)!, advance, LOAD_RUNS);
+          if (waiting.length === 0) break;
+          await Promise.all(
+            [...byNode(waiting)].map(([nodeId, groups]) =>
+              this.#loadPage(nodeId, groups.slice(0, LOAD_GROUPS), date),
+            ),
+          );
           this.#weigh();
         }
     } finally {
       this.#isLoading = false;
     }
+  }
+
+  #loadPage(nodeId: string, groups: readonly FollowedGroup[], date: FollowedDate): Promise<void> {
+    const advance = (group: FollowedGroup, { next }: GroupAvailability): void => {
+      if (!group.loading.delete(date)) return;
+      if (next.nextRun === '') group.loaded.add(date);
+      else group.loading.set(date, next);
+    };
+    return this.#read(nodeId, groups, [date], ({ loading }) => loading.get(date)!, advance, LOAD_RUNS);
   }
 
   /** Reads and stores one page of each group, and then calls `stored`. A group whose page is not usable turns to its next replica. */
@@ -283,6 +288,12 @@ export class SeatMirror {
       return undefined;
     });
   }
+}
+
+function byNode(groups: readonly FollowedGroup[]): Map<string, FollowedGroup[]> {
+  const found = new Map(groups.map(({ nodeId }): [string, FollowedGroup[]] => [nodeId, []]));
+  for (const group of groups) found.get(group.nodeId)?.push(group);
+  return found;
 }
 
 function covering(groups: readonly FollowedGroup[], line: string): FollowedGroup[] {

@@ -121,8 +121,8 @@ export class View {
    */
   async translate(stops: readonly NamedStop[]): Promise<void> {
     const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
-    const found = await Promise.all(codes.map((code) => optional(this.shop.sales.stations(code))));
-    const stations = found.flatMap((each) => each?.stations ?? []);
+    const found = await Promise.all(codes.map((code) => optional(this.shop.sales.station(code))));
+    const stations = found.filter((each) => each !== undefined);
     this.#stations = new Map(stations.map((station) => [station.code, station]));
   }
 
