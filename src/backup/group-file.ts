@@ -15,44 +15,60 @@ import type { GroupMeta } from '../store/state/group-meta.js';
 import { StoreError } from '../store/store-error.js';
 import { corruptSnapshot, fileOf, type SavedGroup } from './manifest.js';
 
-type Chunk = pb.SnapshotChunk.$Properties;
+export type Chunk = pb.SnapshotChunk.$Properties;
 
-/**
- * Writes a group's file and verifies the chunks as they arrive. The file is synced before this returns.
- * @param seen Called with each verified chunk.
- * @throws StoreError DAMAGED if the sender's rows fail verification
- */
-export async function writeGroup(
-  directory: string,
+/** Stores a group's chunks, and calls `seen` with each verified one. A second call for a group replaces the first. */
+export type GroupWriter = (
   group: number,
   chunks: AsyncIterable<Chunk>,
   seen: (chunk: Chunk) => void,
+) => Promise<SavedGroup>;
+
+/**
+ * Passes the bytes of a group's file to `put`, and verifies the chunks as they arrive.
+ * @param seen Called with each verified chunk.
+ * @throws StoreError DAMAGED if the sender's rows fail verification
+ */
+export async function encodeGroupFile(
+  group: number,
+  chunks: AsyncIterable<Chunk>,
+  put: (bytes: Uint8Array) => Promise<void>,
+  seen: (chunk: Chunk) => void,
 ): Promise<SavedGroup> {
   const hash = createHash('sha256');
-  const file = await open(join(directory, fileOf(group)), 'w');
   let bytes = 0;
-  const put = async (part: Uint8Array): Promise<void> => {
+  const append = (part: Uint8Array): Promise<void> => {
     hash.update(part);
     bytes += part.length;
-    await file.appendFile(part); // unlike `write`, it fails if a full disk takes only some of the bytes
+    return put(part);
   };
-  try {
-    await put(SNAPSHOT_FILE_MARK);
-    const checked = checkedChunks(group, chunks);
-    for (;;) {
-      const next = await checked.next();
-      if (next.done === true) {
-        await file.sync();
-        const { meta, rows } = next.value;
-        return { ...savedOf(meta, rows), file: fileOf(group), bytes, sha256: hash.digest('hex') };
-      }
-      await put(encodeFrame(next.value));
-      seen(next.value);
+  await append(SNAPSHOT_FILE_MARK);
+  const checked = checkedChunks(group, chunks);
+  for (;;) {
+    const next = await checked.next();
+    if (next.done === true) {
+      const { meta, rows } = next.value;
+      return { ...savedOf(meta, rows), file: fileOf(group), bytes, sha256: hash.digest('hex') };
     }
-  } finally {
-    await file.close();
+    await append(encodeFrame(next.value));
+    seen(next.value);
   }
 }
+
+/** Writes group files into a folder, and syncs each one. */
+export const groupFilesIn =
+  (directory: string): GroupWriter =>
+  async (group, chunks, seen) => {
+    const file = await open(join(directory, fileOf(group)), 'w');
+    try {
+      // Unlike `write`, `appendFile` fails if a full disk takes only some of the bytes.
+      const saved = await encodeGroupFile(group, chunks, (bytes) => file.appendFile(bytes), seen);
+      await file.sync();
+      return saved;
+    } finally {
+      await file.close();
+    }
+  };
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 

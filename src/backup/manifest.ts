@@ -34,6 +34,10 @@ export interface Manifest {
   readonly replicas: number;
   readonly ackQuorum: number;
   readonly groups: readonly SavedGroup[];
+  /** True if the groups' indexes are a consistent cut: the snapshot contains the cause of everything that it contains. */
+  readonly exact?: boolean;
+  /** The buyers who were erased after this point, and whom a restored cluster must erase again. */
+  readonly pendingErasures?: readonly string[];
 }
 
 interface ManifestFile {

@@ -412,11 +412,12 @@ export interface ClusterApi {
   /**
    * Streams one replica as raw protobuf chunks. A cluster snapshot is made of these chunks.
    * @param options.confirmed Makes the export linearizable: it includes every write that was acknowledged before the call.
+   * @param options.minIndex The least applied index of the export. Unlike `confirmed`, it does not wake an idle group.
    */
   exportReplica(
     node: string,
     group: number,
-    options?: CallOptions & { readonly confirmed?: boolean },
+    options?: CallOptions & { readonly confirmed?: boolean; readonly minIndex?: number },
   ): AsyncIterable<pb.SnapshotChunk>;
 
   /**
