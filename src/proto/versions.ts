@@ -77,8 +77,9 @@ export const ENTRY_FORMAT_MAX = 17;
  * - 9: preferred zones for leaders.
  * - 10: the wanted state of groups, requests of administrators, and changes of the default replication.
  * - 11: several new lines can share a group.
+ * - 12: whether a continuous backup is expected.
  */
-export const PLACEMENT_FORMAT = 11;
+export const PLACEMENT_FORMAT = 12;
 
 // --- stored data ---
 
@@ -182,6 +183,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 15, placement: 10 },
   { entry: 16, placement: 10 },
   { entry: 17, placement: 11 },
+  { entry: 17, placement: 12 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -213,6 +215,7 @@ export const LEVEL_OF = {
   lockQueues: 23,
   swapExpiry: 23,
   sharedGroups: 24,
+  backup: 25,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

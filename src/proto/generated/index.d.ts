@@ -15136,6 +15136,872 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a LogPins.
+         * @deprecated Use railkv.v1.LogPins.$Properties instead.
+         */
+        interface ILogPins extends railkv.v1.LogPins.$Properties {
+        }
+
+        /** Represents a LogPins. */
+        class LogPins {
+
+            /**
+             * Constructs a new LogPins.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LogPins.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LogPins snapshot. */
+            snapshot: string;
+
+            /** LogPins groups. */
+            groups: number[];
+
+            /** LogPins indexes. */
+            indexes: number[];
+
+            /** LogPins release. */
+            release: boolean;
+
+            /**
+             * Creates a new LogPins instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LogPins instance
+             */
+            static create(properties: railkv.v1.LogPins.$Shape): railkv.v1.LogPins & railkv.v1.LogPins.$Shape;
+            static create(properties?: railkv.v1.LogPins.$Properties): railkv.v1.LogPins;
+
+            /**
+             * Encodes the specified LogPins message. Does not implicitly {@link railkv.v1.LogPins.verify|verify} messages.
+             * @param message LogPins message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LogPins.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LogPins message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LogPins & railkv.v1.LogPins.$Shape} LogPins
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LogPins & railkv.v1.LogPins.$Shape;
+        }
+
+        namespace LogPins {
+
+            /** Properties of a LogPins. */
+            interface $Properties {
+
+                /** LogPins snapshot */
+                snapshot?: (string|null);
+
+                /** LogPins groups */
+                groups?: (number[]|null);
+
+                /** LogPins indexes */
+                indexes?: (number[]|null);
+
+                /** LogPins release */
+                release?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LogPins. */
+            type $Shape = railkv.v1.LogPins.$Properties;
+        }
+
+        /**
+         * Properties of a BackupReport.
+         * @deprecated Use railkv.v1.BackupReport.$Properties instead.
+         */
+        interface IBackupReport extends railkv.v1.BackupReport.$Properties {
+        }
+
+        /** Represents a BackupReport. */
+        class BackupReport {
+
+            /**
+             * Constructs a new BackupReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BackupReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupReport restorable. */
+            restorable: boolean;
+
+            /** BackupReport lagMs. */
+            lagMs: number;
+
+            /** BackupReport cause. */
+            cause: string;
+
+            /** BackupReport retentionOverdue. */
+            retentionOverdue: boolean;
+
+            /**
+             * Creates a new BackupReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupReport instance
+             */
+            static create(properties: railkv.v1.BackupReport.$Shape): railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape;
+            static create(properties?: railkv.v1.BackupReport.$Properties): railkv.v1.BackupReport;
+
+            /**
+             * Encodes the specified BackupReport message. Does not implicitly {@link railkv.v1.BackupReport.verify|verify} messages.
+             * @param message BackupReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BackupReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape} BackupReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape;
+        }
+
+        namespace BackupReport {
+
+            /** Properties of a BackupReport. */
+            interface $Properties {
+
+                /** BackupReport restorable */
+                restorable?: (boolean|null);
+
+                /** BackupReport lagMs */
+                lagMs?: (number|null);
+
+                /** BackupReport cause */
+                cause?: (string|null);
+
+                /** BackupReport retentionOverdue */
+                retentionOverdue?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupReport. */
+            type $Shape = railkv.v1.BackupReport.$Properties;
+        }
+
+        /**
+         * Properties of a MarkRequest.
+         * @deprecated Use railkv.v1.MarkRequest.$Properties instead.
+         */
+        interface IMarkRequest extends railkv.v1.MarkRequest.$Properties {
+        }
+
+        /** Represents a MarkRequest. */
+        class MarkRequest {
+
+            /**
+             * Constructs a new MarkRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.MarkRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MarkRequest pins. */
+            pins?: (railkv.v1.LogPins|null);
+
+            /** MarkRequest report. */
+            report?: (railkv.v1.BackupReport|null);
+
+            /** MarkRequest replicas. */
+            replicas: boolean;
+
+            /** MarkRequest table. */
+            table: boolean;
+
+            /** MarkRequest pause. */
+            pause: boolean;
+
+            /** MarkRequest resume. */
+            resume: boolean;
+
+            /**
+             * Creates a new MarkRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MarkRequest instance
+             */
+            static create(properties: railkv.v1.MarkRequest.$Shape): railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape;
+            static create(properties?: railkv.v1.MarkRequest.$Properties): railkv.v1.MarkRequest;
+
+            /**
+             * Encodes the specified MarkRequest message. Does not implicitly {@link railkv.v1.MarkRequest.verify|verify} messages.
+             * @param message MarkRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.MarkRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MarkRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape} MarkRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape;
+        }
+
+        namespace MarkRequest {
+
+            /** Properties of a MarkRequest. */
+            interface $Properties {
+
+                /** MarkRequest pins */
+                pins?: (railkv.v1.LogPins.$Properties|null);
+
+                /** MarkRequest report */
+                report?: (railkv.v1.BackupReport.$Properties|null);
+
+                /** MarkRequest replicas */
+                replicas?: (boolean|null);
+
+                /** MarkRequest table */
+                table?: (boolean|null);
+
+                /** MarkRequest pause */
+                pause?: (boolean|null);
+
+                /** MarkRequest resume */
+                resume?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MarkRequest. */
+            type $Shape = railkv.v1.MarkRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ReplicaMark.
+         * @deprecated Use railkv.v1.ReplicaMark.$Properties instead.
+         */
+        interface IReplicaMark extends railkv.v1.ReplicaMark.$Properties {
+        }
+
+        /** Represents a ReplicaMark. */
+        class ReplicaMark {
+
+            /**
+             * Constructs a new ReplicaMark.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReplicaMark.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplicaMark group. */
+            group: number;
+
+            /** ReplicaMark replicaId. */
+            replicaId: number;
+
+            /** ReplicaMark term. */
+            term: number;
+
+            /** ReplicaMark lastIndex. */
+            lastIndex: number;
+
+            /** ReplicaMark commit. */
+            commit: number;
+
+            /** ReplicaMark applied. */
+            applied: number;
+
+            /** ReplicaMark rangeVersion. */
+            rangeVersion: number;
+
+            /** ReplicaMark recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** ReplicaMark leads. */
+            leads?: (railkv.v1.Configuration|null);
+
+            /**
+             * Creates a new ReplicaMark instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReplicaMark instance
+             */
+            static create(properties: railkv.v1.ReplicaMark.$Shape): railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape;
+            static create(properties?: railkv.v1.ReplicaMark.$Properties): railkv.v1.ReplicaMark;
+
+            /**
+             * Encodes the specified ReplicaMark message. Does not implicitly {@link railkv.v1.ReplicaMark.verify|verify} messages.
+             * @param message ReplicaMark message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReplicaMark.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplicaMark message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape} ReplicaMark
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape;
+        }
+
+        namespace ReplicaMark {
+
+            /** Properties of a ReplicaMark. */
+            interface $Properties {
+
+                /** ReplicaMark group */
+                group?: (number|null);
+
+                /** ReplicaMark replicaId */
+                replicaId?: (number|null);
+
+                /** ReplicaMark term */
+                term?: (number|null);
+
+                /** ReplicaMark lastIndex */
+                lastIndex?: (number|null);
+
+                /** ReplicaMark commit */
+                commit?: (number|null);
+
+                /** ReplicaMark applied */
+                applied?: (number|null);
+
+                /** ReplicaMark rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** ReplicaMark recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** ReplicaMark leads */
+                leads?: (railkv.v1.Configuration.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplicaMark. */
+            type $Shape = railkv.v1.ReplicaMark.$Properties;
+        }
+
+        /**
+         * Properties of a TableRow.
+         * @deprecated Use railkv.v1.TableRow.$Properties instead.
+         */
+        interface ITableRow extends railkv.v1.TableRow.$Properties {
+        }
+
+        /** Represents a TableRow. */
+        class TableRow {
+
+            /**
+             * Constructs a new TableRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TableRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TableRow group. */
+            group: number;
+
+            /** TableRow rangeVersion. */
+            rangeVersion: number;
+
+            /** TableRow plainKeys. */
+            plainKeys: boolean;
+
+            /**
+             * Creates a new TableRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TableRow instance
+             */
+            static create(properties: railkv.v1.TableRow.$Shape): railkv.v1.TableRow & railkv.v1.TableRow.$Shape;
+            static create(properties?: railkv.v1.TableRow.$Properties): railkv.v1.TableRow;
+
+            /**
+             * Encodes the specified TableRow message. Does not implicitly {@link railkv.v1.TableRow.verify|verify} messages.
+             * @param message TableRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TableRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TableRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TableRow & railkv.v1.TableRow.$Shape} TableRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TableRow & railkv.v1.TableRow.$Shape;
+        }
+
+        namespace TableRow {
+
+            /** Properties of a TableRow. */
+            interface $Properties {
+
+                /** TableRow group */
+                group?: (number|null);
+
+                /** TableRow rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** TableRow plainKeys */
+                plainKeys?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TableRow. */
+            type $Shape = railkv.v1.TableRow.$Properties;
+        }
+
+        /**
+         * Properties of a MarkResponse.
+         * @deprecated Use railkv.v1.MarkResponse.$Properties instead.
+         */
+        interface IMarkResponse extends railkv.v1.MarkResponse.$Properties {
+        }
+
+        /** Represents a MarkResponse. */
+        class MarkResponse {
+
+            /**
+             * Constructs a new MarkResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.MarkResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MarkResponse replicas. */
+            replicas: railkv.v1.ReplicaMark[];
+
+            /** MarkResponse table. */
+            table: railkv.v1.TableRow[];
+
+            /** MarkResponse nodes. */
+            nodes: string[];
+
+            /**
+             * Creates a new MarkResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MarkResponse instance
+             */
+            static create(properties: railkv.v1.MarkResponse.$Shape): railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape;
+            static create(properties?: railkv.v1.MarkResponse.$Properties): railkv.v1.MarkResponse;
+
+            /**
+             * Encodes the specified MarkResponse message. Does not implicitly {@link railkv.v1.MarkResponse.verify|verify} messages.
+             * @param message MarkResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.MarkResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MarkResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape} MarkResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape;
+        }
+
+        namespace MarkResponse {
+
+            /** Properties of a MarkResponse. */
+            interface $Properties {
+
+                /** MarkResponse replicas */
+                replicas?: (railkv.v1.ReplicaMark.$Properties[]|null);
+
+                /** MarkResponse table */
+                table?: (railkv.v1.TableRow.$Properties[]|null);
+
+                /** MarkResponse nodes */
+                nodes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MarkResponse. */
+            type $Shape = railkv.v1.MarkResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LogRange.
+         * @deprecated Use railkv.v1.LogRange.$Properties instead.
+         */
+        interface ILogRange extends railkv.v1.LogRange.$Properties {
+        }
+
+        /** Represents a LogRange. */
+        class LogRange {
+
+            /**
+             * Constructs a new LogRange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LogRange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LogRange group. */
+            group: number;
+
+            /** LogRange after. */
+            after: number;
+
+            /** LogRange until. */
+            until: number;
+
+            /**
+             * Creates a new LogRange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LogRange instance
+             */
+            static create(properties: railkv.v1.LogRange.$Shape): railkv.v1.LogRange & railkv.v1.LogRange.$Shape;
+            static create(properties?: railkv.v1.LogRange.$Properties): railkv.v1.LogRange;
+
+            /**
+             * Encodes the specified LogRange message. Does not implicitly {@link railkv.v1.LogRange.verify|verify} messages.
+             * @param message LogRange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LogRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LogRange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LogRange & railkv.v1.LogRange.$Shape} LogRange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LogRange & railkv.v1.LogRange.$Shape;
+        }
+
+        namespace LogRange {
+
+            /** Properties of a LogRange. */
+            interface $Properties {
+
+                /** LogRange group */
+                group?: (number|null);
+
+                /** LogRange after */
+                after?: (number|null);
+
+                /** LogRange until */
+                until?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LogRange. */
+            type $Shape = railkv.v1.LogRange.$Properties;
+        }
+
+        /**
+         * Properties of a ReadLogRequest.
+         * @deprecated Use railkv.v1.ReadLogRequest.$Properties instead.
+         */
+        interface IReadLogRequest extends railkv.v1.ReadLogRequest.$Properties {
+        }
+
+        /** Represents a ReadLogRequest. */
+        class ReadLogRequest {
+
+            /**
+             * Constructs a new ReadLogRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReadLogRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReadLogRequest ranges. */
+            ranges: railkv.v1.LogRange[];
+
+            /**
+             * Creates a new ReadLogRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReadLogRequest instance
+             */
+            static create(properties: railkv.v1.ReadLogRequest.$Shape): railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape;
+            static create(properties?: railkv.v1.ReadLogRequest.$Properties): railkv.v1.ReadLogRequest;
+
+            /**
+             * Encodes the specified ReadLogRequest message. Does not implicitly {@link railkv.v1.ReadLogRequest.verify|verify} messages.
+             * @param message ReadLogRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReadLogRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadLogRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape} ReadLogRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape;
+        }
+
+        namespace ReadLogRequest {
+
+            /** Properties of a ReadLogRequest. */
+            interface $Properties {
+
+                /** ReadLogRequest ranges */
+                ranges?: (railkv.v1.LogRange.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReadLogRequest. */
+            type $Shape = railkv.v1.ReadLogRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GroupLog.
+         * @deprecated Use railkv.v1.GroupLog.$Properties instead.
+         */
+        interface IGroupLog extends railkv.v1.GroupLog.$Properties {
+        }
+
+        /** Represents a GroupLog. */
+        class GroupLog {
+
+            /**
+             * Constructs a new GroupLog.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupLog.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupLog group. */
+            group: number;
+
+            /** GroupLog firstIndex. */
+            firstIndex: number;
+
+            /** GroupLog entries. */
+            entries: railkv.v1.Entry[];
+
+            /** GroupLog previousTerm. */
+            previousTerm: number;
+
+            /** GroupLog previousChecksum. */
+            previousChecksum: number;
+
+            /** GroupLog checksum. */
+            checksum: number;
+
+            /** GroupLog recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** GroupLog checkpointIndex. */
+            checkpointIndex: number;
+
+            /** GroupLog checkpointDigest. */
+            checkpointDigest: string;
+
+            /** GroupLog rangeVersion. */
+            rangeVersion: number;
+
+            /**
+             * Creates a new GroupLog instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupLog instance
+             */
+            static create(properties: railkv.v1.GroupLog.$Shape): railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape;
+            static create(properties?: railkv.v1.GroupLog.$Properties): railkv.v1.GroupLog;
+
+            /**
+             * Encodes the specified GroupLog message. Does not implicitly {@link railkv.v1.GroupLog.verify|verify} messages.
+             * @param message GroupLog message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupLog.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupLog message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape} GroupLog
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape;
+        }
+
+        namespace GroupLog {
+
+            /** Properties of a GroupLog. */
+            interface $Properties {
+
+                /** GroupLog group */
+                group?: (number|null);
+
+                /** GroupLog firstIndex */
+                firstIndex?: (number|null);
+
+                /** GroupLog entries */
+                entries?: (railkv.v1.Entry.$Properties[]|null);
+
+                /** GroupLog previousTerm */
+                previousTerm?: (number|null);
+
+                /** GroupLog previousChecksum */
+                previousChecksum?: (number|null);
+
+                /** GroupLog checksum */
+                checksum?: (number|null);
+
+                /** GroupLog recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** GroupLog checkpointIndex */
+                checkpointIndex?: (number|null);
+
+                /** GroupLog checkpointDigest */
+                checkpointDigest?: (string|null);
+
+                /** GroupLog rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a GroupLog. */
+            type $Shape = railkv.v1.GroupLog.$Properties;
+        }
+
+        /**
+         * Properties of a ReadLogResponse.
+         * @deprecated Use railkv.v1.ReadLogResponse.$Properties instead.
+         */
+        interface IReadLogResponse extends railkv.v1.ReadLogResponse.$Properties {
+        }
+
+        /** Represents a ReadLogResponse. */
+        class ReadLogResponse {
+
+            /**
+             * Constructs a new ReadLogResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReadLogResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReadLogResponse logs. */
+            logs: railkv.v1.GroupLog[];
+
+            /** ReadLogResponse truncated. */
+            truncated: number[];
+
+            /** ReadLogResponse more. */
+            more: boolean;
+
+            /**
+             * Creates a new ReadLogResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReadLogResponse instance
+             */
+            static create(properties: railkv.v1.ReadLogResponse.$Shape): railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape;
+            static create(properties?: railkv.v1.ReadLogResponse.$Properties): railkv.v1.ReadLogResponse;
+
+            /**
+             * Encodes the specified ReadLogResponse message. Does not implicitly {@link railkv.v1.ReadLogResponse.verify|verify} messages.
+             * @param message ReadLogResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReadLogResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadLogResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape} ReadLogResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape;
+        }
+
+        namespace ReadLogResponse {
+
+            /** Properties of a ReadLogResponse. */
+            interface $Properties {
+
+                /** ReadLogResponse logs */
+                logs?: (railkv.v1.GroupLog.$Properties[]|null);
+
+                /** ReadLogResponse truncated */
+                truncated?: (number[]|null);
+
+                /** ReadLogResponse more */
+                more?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReadLogResponse. */
+            type $Shape = railkv.v1.ReadLogResponse.$Properties;
+        }
+
+        /**
          * Properties of a Barcode.
          * @deprecated Use railkv.v1.Barcode.$Properties instead.
          */
