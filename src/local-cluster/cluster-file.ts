@@ -60,6 +60,7 @@ export function withoutSecretSources(config: ClusterConfig): ClusterConfig {
   for (const { key, isSecret, variable } of [
     ...namedFilesOf(config, 'services'),
     ...namedFilesOf(config, 'web'),
+    ...namedFilesOf(config, 'backup'),
   ]) {
     const section = key
       .slice(0, -1)

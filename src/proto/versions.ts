@@ -266,3 +266,6 @@ export function entryFormat(data: Uint8Array): number {
   }
   return format;
 }
+
+/** The format of the objects of a continuous backup: their encryption, the segments and the bases. */
+export const BACKUP_FORMAT = 1;

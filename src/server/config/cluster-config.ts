@@ -3,7 +3,9 @@
  *
  * The file only bootstraps a cluster. Once the cluster runs, its replicated state defines the members and quorums.
  */
+
 import type { SalesMode } from '../../proto/placement-names.js';
+import type { ConfiguredBackup } from './backup-section.js';
 import type { ConfiguredBrand } from './brand-section.js';
 import { ConfigDocument } from './config-document.js';
 import { crossChecks } from './cross-checks.js';
@@ -60,6 +62,8 @@ export interface ClusterConfig {
   readonly web: ConfiguredWeb | undefined;
   /** The railway's name, logo, colours and links. */
   readonly brand: ConfiguredBrand | undefined;
+  /** The settings of `railkv backup`. */
+  readonly backup: ConfiguredBackup | undefined;
 }
 
 /** @throws ConfigError With all errors that were found, in file order. */
@@ -115,6 +119,7 @@ function freeze(raw: RawCluster, ackQuorum: number, limits: Limits, file: string
     services: raw.services && Object.freeze(raw.services),
     web: raw.web && Object.freeze(raw.web),
     brand: raw.brand && Object.freeze(raw.brand),
+    backup: raw.backup && Object.freeze(raw.backup),
   });
 }
 

@@ -1,4 +1,4 @@
-/** Lists the keys of the `services`, `web` and `brand` sections of cluster.yaml that name a file or a folder, and which of them are secrets. */
+/** Lists the keys of the `services`, `web`, `brand` and `backup` sections of cluster.yaml that name a file or a folder, and which of them are secrets. */
 import type { ClusterConfig } from './cluster-config.js';
 
 const KEYS = {
@@ -22,6 +22,7 @@ const KEYS = {
     secret: ['key', 'sessionKeys', 'nameKey', 'oidc.clientSecretFrom'],
   },
   brand: { open: ['logo'], secret: [] },
+  backup: { open: [], secret: ['keyFrom', 'credentialsFrom'] },
 } as const;
 
 export interface NamedFile {

@@ -1,7 +1,9 @@
 /** The schema of cluster.yaml, which validates each value separately. `cross-checks.ts` validates the relations between keys. */
+
 import { z } from 'zod';
 import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
+import { backupSchema } from './backup-section.js';
 import { brandSchema } from './brand-section.js';
 import { address, file } from './field-schemas.js';
 import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
@@ -97,6 +99,7 @@ export const clusterSchema = z.strictObject({
   services: servicesSchema.optional(),
   web: webSchema.optional(),
   brand: brandSchema.optional(),
+  backup: backupSchema.optional(),
 });
 
 export type RawCluster = z.output<typeof clusterSchema>;
