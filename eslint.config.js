@@ -23,7 +23,7 @@ const ARROWS = {
   'local-cluster': ['health', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
   deploy: ['local-cluster', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
   recovery: ['local-cluster', 'client', 'server', 'store', 'raft', 'text', 'env', 'proto'],
-  backup: ['local-cluster', 'services', 'client', 'server', 'shard', 'store', 'text', 'env', 'proto'],
+  backup: ['local-cluster', 'services', 'client', 'server', 'shard', 'store', 'raft', 'text', 'env', 'proto'],
   launch: [
     'deploy',
     'local-cluster',

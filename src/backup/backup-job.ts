@@ -9,3 +9,21 @@ export interface BackupJob {
   /** Begins a phase of `total` steps. */
   progress(label: string, total: number): { update(done: number, note?: string): void; stop(): void };
 }
+
+/** Runs a phase with one step for each item, in order. */
+export async function eachWithProgress<T>(
+  job: Pick<BackupJob, 'progress'>,
+  label: string,
+  items: readonly T[],
+  step: (item: T) => Promise<void>,
+): Promise<void> {
+  const progress = job.progress(label, items.length);
+  try {
+    for (const [at, item] of items.entries()) {
+      await step(item);
+      progress.update(at + 1);
+    }
+  } finally {
+    progress.stop();
+  }
+}

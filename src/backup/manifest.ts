@@ -9,6 +9,9 @@ import { CommandFailed } from '../text/command-failed.js';
 
 const FILE = 'manifest.json';
 
+/** Only the owner may read a snapshot, because it contains orders and passenger data. */
+export const FOLDER_MODE = 0o700;
+
 export interface SavedGroup {
   readonly group: number;
   readonly file: string;

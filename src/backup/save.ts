@@ -10,13 +10,10 @@ import { syncDirectory } from '../store/level/level-disk.js';
 import { CommandFailed } from '../text/command-failed.js';
 import type { BackupJob } from './backup-job.js';
 import { groupFilesIn } from './group-file.js';
-import { isSnapshotFile, type SavedGroup, writeManifest } from './manifest.js';
+import { FOLDER_MODE, isSnapshotFile, type SavedGroup, writeManifest } from './manifest.js';
 import { findSnapshots, PARTIAL, removeSnapshot, snapshotName } from './rotation.js';
 import { saveGroups } from './save-groups.js';
 import { verifyDirectory } from './verify.js';
-
-/** Only the owner may read a snapshot, because it contains orders and passenger data. */
-const FOLDER_MODE = 0o700;
 
 export interface SaveJob extends BackupJob {
   client(): Promise<RailkvClient>;

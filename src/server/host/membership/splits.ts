@@ -13,11 +13,10 @@ import type { GroupId } from '../../../raft/ids.js';
 import type { NodeStore } from '../../../store/node-store.js';
 import type { GroupMeta } from '../../../store/state/group-meta.js';
 import { StoreError } from '../../../store/store-error.js';
-import { groupBucket } from '../../../store/tickets/buckets.js';
 import type { TicketReplica } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
-import { halvesOf } from '../replica/split-order.js';
+import { prepareSplit } from '../replica/split-order.js';
 import type { Checkpoints } from '../state/checkpoints.js';
 
 export interface SplittingNode extends NodeView {
@@ -74,14 +73,9 @@ export class Splits {
     try {
       if (parent.closed) return; // nothing was written, so the entry is applied again after reopening
       const { meta, machine, state } = parent;
-      const halves = halvesOf(meta, order, applied);
-      const { group, range } = halves.child;
-      const { rows, keys } = machine.split(
-        { ...halves.parent.range, ...halves.parent.epoch },
-        { ...range, ...halves.child.epoch },
-      );
-      const first = [...rows].map(([row, value]) => ({ bucket: groupBucket(group), row, value }));
-      const born = await this.store.splitGroup(state, { applied, ...halves, rows: first, keys });
+      const request = prepareSplit(meta, machine, order, applied);
+      const { group } = request.child;
+      const born = await this.store.splitGroup(state, request);
       this.made += 1;
       const led = parent.isLeader;
       if (!parent.closed) parent.splitDone();

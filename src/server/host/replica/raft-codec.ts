@@ -82,7 +82,7 @@ function encodeEntry(entry: Entry): pb.Entry.$Properties {
   };
 }
 
-function decodeEntry(wire: pb.Entry.$Properties): Entry {
+export function decodeEntry(wire: pb.Entry.$Properties): Entry {
   return {
     term: count(wire.term),
     index: count(wire.index),

@@ -15,6 +15,9 @@ import {
   type Member,
   NO_CONFIGURATION,
 } from '../../../store/state/group-meta.js';
+import type { SplitRequest } from '../../../store/state/group-split.js';
+import { groupBucket } from '../../../store/tickets/buckets.js';
+import type { TicketMachine } from '../../../store/tickets/ticket-machine.js';
 import { changedHostRow } from './host-row.js';
 
 /**
@@ -43,18 +46,30 @@ export function encodeSplitEntry(
   return pb.CommandEntry.encode({ format, timeMs, split }).finish();
 }
 
-export interface Halves {
+/** Divides the state machine's rows, and returns the write that completes the split. Replace the machine afterwards. */
+export function prepareSplit(
+  meta: GroupMeta,
+  machine: Pick<TicketMachine, 'split'>,
+  order: pb.SplitOrder.$Properties,
+  applied: GroupMeta['applied'],
+): SplitRequest {
+  const { parent, child } = halvesOf(meta, order, applied);
+  const { rows, keys } = machine.split(
+    { ...parent.range, ...parent.epoch },
+    { ...child.range, ...child.epoch },
+  );
+  const first = [...rows].map(([row, value]) => ({ bucket: groupBucket(child.group), row, value }));
+  return { applied, parent, child, rows: first, keys };
+}
+
+interface Halves {
   readonly parent: Partial<GroupMeta> & Pick<GroupMeta, 'range' | 'epoch'>;
   /** Its `replica` is 0 if the child has no replica on this node. */
   readonly child: GroupSeed;
 }
 
 /** Returns the metadata of both groups after the split, for one replica of the parent. */
-export function halvesOf(
-  meta: GroupMeta,
-  order: pb.SplitOrder.$Properties,
-  applied: GroupMeta['applied'],
-): Halves {
+function halvesOf(meta: GroupMeta, order: pb.SplitOrder.$Properties, applied: GroupMeta['applied']): Halves {
   const key = Uint8Array.from(order.key ?? []);
   const epoch = { ...meta.epoch, rangeVersion: meta.epoch.rangeVersion + 1 };
   const replicas = decodeMembers(order.replicas);
