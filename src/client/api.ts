@@ -420,6 +420,16 @@ export interface ClusterApi {
     options?: CallOptions & { readonly confirmed?: boolean; readonly minIndex?: number },
   ): AsyncIterable<pb.SnapshotChunk>;
 
+  /** Returns the log positions of one node's replicas, and pins their logs. Backups use it. It is not retried. */
+  mark(node: string, request: pb.MarkRequest.$Properties, options?: CallOptions): Promise<pb.MarkResponse>;
+
+  /** Returns raw log entries from one node. Backups use it. It is not retried. */
+  readLog(
+    node: string,
+    request: pb.ReadLogRequest.$Properties,
+    options?: CallOptions,
+  ): Promise<pb.ReadLogResponse>;
+
   /**
    * Carries out one node's part of a recovery from lost quorum.
    * @returns The number of replicas that were changed, not counting those that were already in the planned state.

@@ -367,6 +367,9 @@ export const ADMIN = {
   recover: unary('Admin/Recover', pb.RecoverRequest, pb.RecoverResponse, { roles: OPERATORS, audited: true }),
   nodeTraffic: unary('Admin/NodeTraffic', pb.NodeTrafficRequest, pb.NodeTrafficResponse, { roles: WATCHERS }),
   scrub: serverStream('Admin/Scrub', pb.ScrubRequest, pb.ScrubProgress, { roles: OPERATORS, audited: true }),
+  mark: unary('Admin/Mark', pb.MarkRequest, pb.MarkResponse, { roles: OPERATORS, audited: true }),
+  // It returns every command, including passenger data.
+  readLog: unary('Admin/ReadLog', pb.ReadLogRequest, pb.ReadLogResponse, { roles: OPERATORS, audited: true }),
 } as const;
 
 /** The outbox API, through which the payment and notification services get pending payments, refunds and notifications from nodes. */

@@ -15,6 +15,7 @@ export function placementFormatOf(
   recoveryEpoch = 0,
 ): number {
   if (command === undefined) return 1;
+  if (command.setSettings?.settings?.backup != null) return 12;
   if ((command.registerLines?.linesPerGroup ?? 0) > 1) return 11;
   if (command.changeGroup != null || command.setReplication != null) return 10;
   if (command.reportGroups?.reports?.some(({ direct, migrate }) => direct != null || migrate === true))

@@ -39,6 +39,8 @@ export interface PlacementSettings {
   /** Two nodes are not rebalanced if their numbers of replicas or leaders differ by at most this percentage, or by at most one. */
   readonly balancePercent: number;
   readonly sales: SalesMode;
+  /** Present only while a continuous backup is expected, so that the row is otherwise identical to that of older versions. */
+  readonly backup?: { readonly expected: true };
 }
 
 const NO_MAINTENANCE: Maintenance = { on: false, repairs: false, reason: '', sinceMs: 0, caller: '' };
@@ -58,7 +60,7 @@ export const DEFAULT_SETTINGS: PlacementSettings = {
   sales: 'open',
 };
 
-type NumericSetting = Exclude<keyof PlacementSettings, 'maintenance' | 'sales'>;
+type NumericSetting = Exclude<keyof PlacementSettings, 'maintenance' | 'sales' | 'backup'>;
 
 /** The minimum and maximum of each numeric setting. */
 const BOUNDS: Readonly<Record<NumericSetting, readonly [number, number]>> = {
@@ -114,6 +116,9 @@ export function changedSettings(
       return refuse('INVALID_REQUEST', `sales mode ${sales} is not one of ${SALES_MODES.join(', ')}`);
     if (mode !== after.sales) after = { ...after, sales: mode };
   }
+  const { backup, ...withoutBackup } = after;
+  if (asked.backup != null && (asked.backup.expected === true) !== (backup !== undefined))
+    after = backup === undefined ? { ...after, backup: { expected: true } } : withoutBackup;
   const requested = asked.maintenance;
   if (requested == null) return after;
   const reason = requested.reason ?? '';
@@ -158,5 +163,5 @@ export function settingsFromWire(wire: pb.PlacementSettings.$Properties): Placem
     const value = wire[name] ?? 0;
     if (value !== 0) settings = { ...settings, [name]: value };
   }
-  return settings;
+  return wire.backup?.expected === true ? { ...settings, backup: { expected: true } } : settings;
 }

@@ -148,6 +148,7 @@ export class PlacementState {
     state.view.setLevel(state.#head.level);
     state.view.setRecoveries(state.#head.recoveries);
     state.view.sales = state.#settings.sales;
+    state.view.backupExpected = state.#settings.backup !== undefined;
     state.operators.restore(counters, operators);
     for (const { line, name, stations } of lines) {
       state.catalogue.enter(
@@ -194,10 +195,11 @@ export class PlacementState {
     return revision;
   }
 
-  /** If the sales mode changes, the caller must also call `touch`, because other nodes learn of it only through a new revision. */
+  /** If `sales` or `backup` changes, the caller must also call `touch`, because other nodes learn of it only through a new revision. */
   setSettings(settings: PlacementSettings): void {
     this.#settings = settings;
     this.view.sales = settings.sales;
+    this.view.backupExpected = settings.backup !== undefined;
     this.#dirty.add(SETTINGS_ROW);
   }
 

@@ -54,6 +54,8 @@ export class PlacementView {
   #recoveries: readonly Recovery[] = [];
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
+  /** Whether nodes keep their logs for a continuous backup. */
+  backupExpected = false;
   /**
    * The waiting rooms, oldest first. A room whose end time has passed stays in the list until the next command that changes a
    * room.
@@ -167,6 +169,7 @@ export class PlacementView {
       level: levelToWire(this.#level),
       recoveries: recoveriesToWire(this.#recoveries),
       sales: salesToWire(this.sales),
+      ...(this.backupExpected && { backupExpected: true }),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
       ...(this.leaderZones.size > 0 && { leaderZones: leaderZonesToWire(this.leaderZones) }),
       ...(whole && { whole }),
@@ -195,6 +198,7 @@ export class PlacementView {
     this.setLevel(levelFromWire(delta.level));
     this.setRecoveries(recoveriesFromWire(delta.recoveries));
     this.sales = salesFromWire(delta.sales);
+    this.backupExpected = delta.backupExpected === true;
     this.leaderZones = leaderZonesFromWire(delta.leaderZones);
     this.rooms = (delta.rooms ?? []).map(roomSettingsFromWire);
     return changed;

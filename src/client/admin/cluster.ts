@@ -152,6 +152,36 @@ export class ClusterCalls implements ClusterApi {
     );
   }
 
+  async mark(
+    node: string,
+    request: pb.MarkRequest.$Properties,
+    options: CallOptions = {},
+  ): Promise<pb.MarkResponse> {
+    const deadline = this.context.readDeadline(options);
+    const address = await this.#address(node, deadline);
+    return this.context.transport.unary(
+      address,
+      ADMIN.mark,
+      request,
+      deadline.attempt(this.context.metadata),
+    );
+  }
+
+  async readLog(
+    node: string,
+    request: pb.ReadLogRequest.$Properties,
+    options: CallOptions = {},
+  ): Promise<pb.ReadLogResponse> {
+    const deadline = this.context.readDeadline(options);
+    const address = await this.#address(node, deadline);
+    return this.context.transport.unary(
+      address,
+      ADMIN.readLog,
+      request,
+      deadline.attempt(this.context.metadata),
+    );
+  }
+
   async recover(node: string, order: RecoveryRequest, options: CallOptions = {}): Promise<number> {
     const deadline = this.context.readDeadline({ timeoutMs: RECOVER_TIMEOUT_MS, ...options });
     const address = await this.#address(node, deadline);

@@ -153,6 +153,12 @@ export interface OperationsApi {
     options?: CallOptions,
   ): Promise<void>;
 
+  /**
+   * Records whether the cluster has a continuous backup. If so, nodes keep their logs for it, and the status reports its lag.
+   * @throws RailkvError VERSION_TOO_OLD before cluster level 25.
+   */
+  expectBackup(expected: boolean, options?: CallOptions): Promise<void>;
+
   /** Returns the placement settings. */
   settings(options?: CallOptions): Promise<pb.PlacementSettings.$Properties>;
 

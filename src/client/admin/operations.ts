@@ -117,6 +117,16 @@ export class Operations implements OperationsApi {
     return requireSettings((await this.#call(PLACEMENT.setSettings, { settings }, options)).settings);
   }
 
+  async expectBackup(expected: boolean, options: CallOptions = {}): Promise<void> {
+    const { backup } = await this.setSettings({ backup: { expected } }, options);
+    // An older leader ignores the field.
+    if (expected && backup?.expected !== true)
+      throw new RailkvError(
+        'VERSION_TOO_OLD',
+        'the cluster does not support a continuous backup yet: upgrade its nodes first',
+      );
+  }
+
   async setReplication(
     { replicas = 0, ackQuorum = 0, all = false }: Parameters<OperationsApi['setReplication']>[0],
     options: CallOptions & { readonly dryRun?: boolean } = {},

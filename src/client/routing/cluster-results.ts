@@ -7,6 +7,7 @@ import type { pb } from '../../proto/index.js';
 import { salesFromWire } from '../../proto/placement-names.js';
 import { levelFromWire } from '../../proto/versions.js';
 import type {
+  BackupStatus,
   Cluster,
   ClusterNode,
   Epoch,
@@ -85,6 +86,13 @@ function replicaFrom(replica: pb.Replica.$Properties): Replica {
   };
 }
 
+const backupFrom = ({ report, reportAgeMs }: pb.BackupStatus.$Properties): BackupStatus => ({
+  ...(report?.restorable && { lagMs: report.lagMs ?? 0 }),
+  ...(report && { reportAgeMs: reportAgeMs ?? 0 }),
+  cause: report?.cause ?? '',
+  retentionOverdue: report?.retentionOverdue ?? false,
+});
+
 export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
   return {
     clusterId: status.clusterId,
@@ -122,6 +130,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       messagesWaitMs: status.owed?.messagesWaitMs ?? 0,
       followers: status.owed?.followers ?? 0,
     },
+    ...(status.backup && { backup: backupFrom(status.backup) }),
     ...(status.cache && {
       cache: {
         bytes: status.cache.bytes,

@@ -266,6 +266,20 @@ export interface NodeStatus {
   readonly disconnectedServices?: readonly string[];
   /** The state of the row cache. Absent if the node runs an older version. */
   readonly cache?: CacheStatus;
+  /** Absent unless the cluster expects a continuous backup. */
+  readonly backup?: BackupStatus;
+}
+
+/** A node's record of the continuous backup. */
+export interface BackupStatus {
+  /** The age of the newest exact restore point. Absent if none is known. */
+  readonly lagMs?: number;
+  /** The time since the backup process last reported. Absent if it has not done so since the node started. */
+  readonly reportAgeMs?: number;
+  /** Why there is no newer point, or empty. */
+  readonly cause: string;
+  /** True if the target has objects that should have been deleted. */
+  readonly retentionOverdue: boolean;
 }
 
 /** A node's cache of decoded rows. */

@@ -1464,6 +1464,9 @@ export namespace railkv {
             /** NodeStatusResponse disconnectedServices. */
             disconnectedServices: string[];
 
+            /** NodeStatusResponse backup. */
+            backup?: (railkv.v1.BackupStatus|null);
+
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1582,6 +1585,9 @@ export namespace railkv {
 
                 /** NodeStatusResponse disconnectedServices */
                 disconnectedServices?: (string[]|null);
+
+                /** NodeStatusResponse backup */
+                backup?: (railkv.v1.BackupStatus.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2322,490 +2328,940 @@ export namespace railkv {
         }
 
         /**
-         * Properties of a Position.
-         * @deprecated Use railkv.v1.Position.$Properties instead.
+         * Properties of a LogPins.
+         * @deprecated Use railkv.v1.LogPins.$Properties instead.
          */
-        interface IPosition extends railkv.v1.Position.$Properties {
+        interface ILogPins extends railkv.v1.LogPins.$Properties {
         }
 
-        /** Represents a Position. */
-        class Position {
+        /** Represents a LogPins. */
+        class LogPins {
 
             /**
-             * Constructs a new Position.
+             * Constructs a new LogPins.
              * @param [properties] Properties to set
              */
-            constructor(properties?: railkv.v1.Position.$Properties);
+            constructor(properties?: railkv.v1.LogPins.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Position group. */
-            group: number;
+            /** LogPins snapshot. */
+            snapshot: string;
 
-            /** Position index. */
-            index: number;
+            /** LogPins groups. */
+            groups: number[];
+
+            /** LogPins indexes. */
+            indexes: number[];
+
+            /** LogPins release. */
+            release: boolean;
 
             /**
-             * Creates a new Position instance using the specified properties.
+             * Creates a new LogPins instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns Position instance
+             * @returns LogPins instance
              */
-            static create(properties: railkv.v1.Position.$Shape): railkv.v1.Position & railkv.v1.Position.$Shape;
-            static create(properties?: railkv.v1.Position.$Properties): railkv.v1.Position;
+            static create(properties: railkv.v1.LogPins.$Shape): railkv.v1.LogPins & railkv.v1.LogPins.$Shape;
+            static create(properties?: railkv.v1.LogPins.$Properties): railkv.v1.LogPins;
 
             /**
-             * Encodes the specified Position message. Does not implicitly {@link railkv.v1.Position.verify|verify} messages.
-             * @param message Position message or plain object to encode
+             * Encodes the specified LogPins message. Does not implicitly {@link railkv.v1.LogPins.verify|verify} messages.
+             * @param message LogPins message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: railkv.v1.Position.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: railkv.v1.LogPins.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a Position message from the specified reader or buffer.
+             * Decodes a LogPins message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Position & railkv.v1.Position.$Shape} Position
+             * @returns {railkv.v1.LogPins & railkv.v1.LogPins.$Shape} LogPins
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Position & railkv.v1.Position.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LogPins & railkv.v1.LogPins.$Shape;
         }
 
-        namespace Position {
+        namespace LogPins {
 
-            /** Properties of a Position. */
+            /** Properties of a LogPins. */
             interface $Properties {
 
-                /** Position group */
-                group?: (number|null);
+                /** LogPins snapshot */
+                snapshot?: (string|null);
 
-                /** Position index */
-                index?: (number|null);
+                /** LogPins groups */
+                groups?: (number[]|null);
+
+                /** LogPins indexes */
+                indexes?: (number[]|null);
+
+                /** LogPins release */
+                release?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a Position. */
-            type $Shape = railkv.v1.Position.$Properties;
+            /** Shape of a LogPins. */
+            type $Shape = railkv.v1.LogPins.$Properties;
         }
 
         /**
-         * Properties of an Epoch.
-         * @deprecated Use railkv.v1.Epoch.$Properties instead.
+         * Properties of a BackupReport.
+         * @deprecated Use railkv.v1.BackupReport.$Properties instead.
          */
-        interface IEpoch extends railkv.v1.Epoch.$Properties {
+        interface IBackupReport extends railkv.v1.BackupReport.$Properties {
         }
 
-        /** Represents an Epoch. */
-        class Epoch {
+        /** Represents a BackupReport. */
+        class BackupReport {
 
             /**
-             * Constructs a new Epoch.
+             * Constructs a new BackupReport.
              * @param [properties] Properties to set
              */
-            constructor(properties?: railkv.v1.Epoch.$Properties);
+            constructor(properties?: railkv.v1.BackupReport.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** Epoch confVersion. */
-            confVersion: number;
+            /** BackupReport restorable. */
+            restorable: boolean;
 
-            /** Epoch rangeVersion. */
-            rangeVersion: number;
+            /** BackupReport lagMs. */
+            lagMs: number;
+
+            /** BackupReport cause. */
+            cause: string;
+
+            /** BackupReport retentionOverdue. */
+            retentionOverdue: boolean;
 
             /**
-             * Creates a new Epoch instance using the specified properties.
+             * Creates a new BackupReport instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns Epoch instance
+             * @returns BackupReport instance
              */
-            static create(properties: railkv.v1.Epoch.$Shape): railkv.v1.Epoch & railkv.v1.Epoch.$Shape;
-            static create(properties?: railkv.v1.Epoch.$Properties): railkv.v1.Epoch;
+            static create(properties: railkv.v1.BackupReport.$Shape): railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape;
+            static create(properties?: railkv.v1.BackupReport.$Properties): railkv.v1.BackupReport;
 
             /**
-             * Encodes the specified Epoch message. Does not implicitly {@link railkv.v1.Epoch.verify|verify} messages.
-             * @param message Epoch message or plain object to encode
+             * Encodes the specified BackupReport message. Does not implicitly {@link railkv.v1.BackupReport.verify|verify} messages.
+             * @param message BackupReport message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: railkv.v1.Epoch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: railkv.v1.BackupReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes an Epoch message from the specified reader or buffer.
+             * Decodes a BackupReport message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Epoch & railkv.v1.Epoch.$Shape} Epoch
+             * @returns {railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape} BackupReport
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Epoch & railkv.v1.Epoch.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape;
         }
 
-        namespace Epoch {
+        namespace BackupReport {
 
-            /** Properties of an Epoch. */
+            /** Properties of a BackupReport. */
             interface $Properties {
 
-                /** Epoch confVersion */
-                confVersion?: (number|null);
+                /** BackupReport restorable */
+                restorable?: (boolean|null);
 
-                /** Epoch rangeVersion */
+                /** BackupReport lagMs */
+                lagMs?: (number|null);
+
+                /** BackupReport cause */
+                cause?: (string|null);
+
+                /** BackupReport retentionOverdue */
+                retentionOverdue?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupReport. */
+            type $Shape = railkv.v1.BackupReport.$Properties;
+        }
+
+        /**
+         * Properties of a BackupStatus.
+         * @deprecated Use railkv.v1.BackupStatus.$Properties instead.
+         */
+        interface IBackupStatus extends railkv.v1.BackupStatus.$Properties {
+        }
+
+        /** Represents a BackupStatus. */
+        class BackupStatus {
+
+            /**
+             * Constructs a new BackupStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BackupStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupStatus report. */
+            report?: (railkv.v1.BackupReport|null);
+
+            /** BackupStatus reportAgeMs. */
+            reportAgeMs: number;
+
+            /**
+             * Creates a new BackupStatus instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupStatus instance
+             */
+            static create(properties: railkv.v1.BackupStatus.$Shape): railkv.v1.BackupStatus & railkv.v1.BackupStatus.$Shape;
+            static create(properties?: railkv.v1.BackupStatus.$Properties): railkv.v1.BackupStatus;
+
+            /**
+             * Encodes the specified BackupStatus message. Does not implicitly {@link railkv.v1.BackupStatus.verify|verify} messages.
+             * @param message BackupStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BackupStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BackupStatus & railkv.v1.BackupStatus.$Shape} BackupStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BackupStatus & railkv.v1.BackupStatus.$Shape;
+        }
+
+        namespace BackupStatus {
+
+            /** Properties of a BackupStatus. */
+            interface $Properties {
+
+                /** BackupStatus report */
+                report?: (railkv.v1.BackupReport.$Properties|null);
+
+                /** BackupStatus reportAgeMs */
+                reportAgeMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupStatus. */
+            type $Shape = railkv.v1.BackupStatus.$Properties;
+        }
+
+        /**
+         * Properties of a MarkRequest.
+         * @deprecated Use railkv.v1.MarkRequest.$Properties instead.
+         */
+        interface IMarkRequest extends railkv.v1.MarkRequest.$Properties {
+        }
+
+        /** Represents a MarkRequest. */
+        class MarkRequest {
+
+            /**
+             * Constructs a new MarkRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.MarkRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MarkRequest pins. */
+            pins?: (railkv.v1.LogPins|null);
+
+            /** MarkRequest report. */
+            report?: (railkv.v1.BackupReport|null);
+
+            /** MarkRequest replicas. */
+            replicas: boolean;
+
+            /** MarkRequest table. */
+            table: boolean;
+
+            /** MarkRequest pause. */
+            pause: boolean;
+
+            /** MarkRequest resume. */
+            resume: boolean;
+
+            /**
+             * Creates a new MarkRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MarkRequest instance
+             */
+            static create(properties: railkv.v1.MarkRequest.$Shape): railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape;
+            static create(properties?: railkv.v1.MarkRequest.$Properties): railkv.v1.MarkRequest;
+
+            /**
+             * Encodes the specified MarkRequest message. Does not implicitly {@link railkv.v1.MarkRequest.verify|verify} messages.
+             * @param message MarkRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.MarkRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MarkRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape} MarkRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape;
+        }
+
+        namespace MarkRequest {
+
+            /** Properties of a MarkRequest. */
+            interface $Properties {
+
+                /** MarkRequest pins */
+                pins?: (railkv.v1.LogPins.$Properties|null);
+
+                /** MarkRequest report */
+                report?: (railkv.v1.BackupReport.$Properties|null);
+
+                /** MarkRequest replicas */
+                replicas?: (boolean|null);
+
+                /** MarkRequest table */
+                table?: (boolean|null);
+
+                /** MarkRequest pause */
+                pause?: (boolean|null);
+
+                /** MarkRequest resume */
+                resume?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MarkRequest. */
+            type $Shape = railkv.v1.MarkRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ReplicaMark.
+         * @deprecated Use railkv.v1.ReplicaMark.$Properties instead.
+         */
+        interface IReplicaMark extends railkv.v1.ReplicaMark.$Properties {
+        }
+
+        /** Represents a ReplicaMark. */
+        class ReplicaMark {
+
+            /**
+             * Constructs a new ReplicaMark.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReplicaMark.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplicaMark group. */
+            group: number;
+
+            /** ReplicaMark replicaId. */
+            replicaId: number;
+
+            /** ReplicaMark term. */
+            term: number;
+
+            /** ReplicaMark lastIndex. */
+            lastIndex: number;
+
+            /** ReplicaMark commit. */
+            commit: number;
+
+            /** ReplicaMark applied. */
+            applied: number;
+
+            /** ReplicaMark rangeVersion. */
+            rangeVersion: number;
+
+            /** ReplicaMark recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** ReplicaMark leads. */
+            leads?: (railkv.v1.Configuration|null);
+
+            /**
+             * Creates a new ReplicaMark instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReplicaMark instance
+             */
+            static create(properties: railkv.v1.ReplicaMark.$Shape): railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape;
+            static create(properties?: railkv.v1.ReplicaMark.$Properties): railkv.v1.ReplicaMark;
+
+            /**
+             * Encodes the specified ReplicaMark message. Does not implicitly {@link railkv.v1.ReplicaMark.verify|verify} messages.
+             * @param message ReplicaMark message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReplicaMark.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplicaMark message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape} ReplicaMark
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape;
+        }
+
+        namespace ReplicaMark {
+
+            /** Properties of a ReplicaMark. */
+            interface $Properties {
+
+                /** ReplicaMark group */
+                group?: (number|null);
+
+                /** ReplicaMark replicaId */
+                replicaId?: (number|null);
+
+                /** ReplicaMark term */
+                term?: (number|null);
+
+                /** ReplicaMark lastIndex */
+                lastIndex?: (number|null);
+
+                /** ReplicaMark commit */
+                commit?: (number|null);
+
+                /** ReplicaMark applied */
+                applied?: (number|null);
+
+                /** ReplicaMark rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** ReplicaMark recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** ReplicaMark leads */
+                leads?: (railkv.v1.Configuration.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplicaMark. */
+            type $Shape = railkv.v1.ReplicaMark.$Properties;
+        }
+
+        /**
+         * Properties of a TableRow.
+         * @deprecated Use railkv.v1.TableRow.$Properties instead.
+         */
+        interface ITableRow extends railkv.v1.TableRow.$Properties {
+        }
+
+        /** Represents a TableRow. */
+        class TableRow {
+
+            /**
+             * Constructs a new TableRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TableRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TableRow group. */
+            group: number;
+
+            /** TableRow rangeVersion. */
+            rangeVersion: number;
+
+            /** TableRow plainKeys. */
+            plainKeys: boolean;
+
+            /**
+             * Creates a new TableRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TableRow instance
+             */
+            static create(properties: railkv.v1.TableRow.$Shape): railkv.v1.TableRow & railkv.v1.TableRow.$Shape;
+            static create(properties?: railkv.v1.TableRow.$Properties): railkv.v1.TableRow;
+
+            /**
+             * Encodes the specified TableRow message. Does not implicitly {@link railkv.v1.TableRow.verify|verify} messages.
+             * @param message TableRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TableRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TableRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TableRow & railkv.v1.TableRow.$Shape} TableRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TableRow & railkv.v1.TableRow.$Shape;
+        }
+
+        namespace TableRow {
+
+            /** Properties of a TableRow. */
+            interface $Properties {
+
+                /** TableRow group */
+                group?: (number|null);
+
+                /** TableRow rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** TableRow plainKeys */
+                plainKeys?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TableRow. */
+            type $Shape = railkv.v1.TableRow.$Properties;
+        }
+
+        /**
+         * Properties of a MarkResponse.
+         * @deprecated Use railkv.v1.MarkResponse.$Properties instead.
+         */
+        interface IMarkResponse extends railkv.v1.MarkResponse.$Properties {
+        }
+
+        /** Represents a MarkResponse. */
+        class MarkResponse {
+
+            /**
+             * Constructs a new MarkResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.MarkResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MarkResponse replicas. */
+            replicas: railkv.v1.ReplicaMark[];
+
+            /** MarkResponse table. */
+            table: railkv.v1.TableRow[];
+
+            /** MarkResponse nodes. */
+            nodes: string[];
+
+            /**
+             * Creates a new MarkResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MarkResponse instance
+             */
+            static create(properties: railkv.v1.MarkResponse.$Shape): railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape;
+            static create(properties?: railkv.v1.MarkResponse.$Properties): railkv.v1.MarkResponse;
+
+            /**
+             * Encodes the specified MarkResponse message. Does not implicitly {@link railkv.v1.MarkResponse.verify|verify} messages.
+             * @param message MarkResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.MarkResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MarkResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape} MarkResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape;
+        }
+
+        namespace MarkResponse {
+
+            /** Properties of a MarkResponse. */
+            interface $Properties {
+
+                /** MarkResponse replicas */
+                replicas?: (railkv.v1.ReplicaMark.$Properties[]|null);
+
+                /** MarkResponse table */
+                table?: (railkv.v1.TableRow.$Properties[]|null);
+
+                /** MarkResponse nodes */
+                nodes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MarkResponse. */
+            type $Shape = railkv.v1.MarkResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LogRange.
+         * @deprecated Use railkv.v1.LogRange.$Properties instead.
+         */
+        interface ILogRange extends railkv.v1.LogRange.$Properties {
+        }
+
+        /** Represents a LogRange. */
+        class LogRange {
+
+            /**
+             * Constructs a new LogRange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LogRange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LogRange group. */
+            group: number;
+
+            /** LogRange after. */
+            after: number;
+
+            /** LogRange until. */
+            until: number;
+
+            /**
+             * Creates a new LogRange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LogRange instance
+             */
+            static create(properties: railkv.v1.LogRange.$Shape): railkv.v1.LogRange & railkv.v1.LogRange.$Shape;
+            static create(properties?: railkv.v1.LogRange.$Properties): railkv.v1.LogRange;
+
+            /**
+             * Encodes the specified LogRange message. Does not implicitly {@link railkv.v1.LogRange.verify|verify} messages.
+             * @param message LogRange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LogRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LogRange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LogRange & railkv.v1.LogRange.$Shape} LogRange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LogRange & railkv.v1.LogRange.$Shape;
+        }
+
+        namespace LogRange {
+
+            /** Properties of a LogRange. */
+            interface $Properties {
+
+                /** LogRange group */
+                group?: (number|null);
+
+                /** LogRange after */
+                after?: (number|null);
+
+                /** LogRange until */
+                until?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LogRange. */
+            type $Shape = railkv.v1.LogRange.$Properties;
+        }
+
+        /**
+         * Properties of a ReadLogRequest.
+         * @deprecated Use railkv.v1.ReadLogRequest.$Properties instead.
+         */
+        interface IReadLogRequest extends railkv.v1.ReadLogRequest.$Properties {
+        }
+
+        /** Represents a ReadLogRequest. */
+        class ReadLogRequest {
+
+            /**
+             * Constructs a new ReadLogRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.ReadLogRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReadLogRequest ranges. */
+            ranges: railkv.v1.LogRange[];
+
+            /**
+             * Creates a new ReadLogRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReadLogRequest instance
+             */
+            static create(properties: railkv.v1.ReadLogRequest.$Shape): railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape;
+            static create(properties?: railkv.v1.ReadLogRequest.$Properties): railkv.v1.ReadLogRequest;
+
+            /**
+             * Encodes the specified ReadLogRequest message. Does not implicitly {@link railkv.v1.ReadLogRequest.verify|verify} messages.
+             * @param message ReadLogRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.ReadLogRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadLogRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape} ReadLogRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape;
+        }
+
+        namespace ReadLogRequest {
+
+            /** Properties of a ReadLogRequest. */
+            interface $Properties {
+
+                /** ReadLogRequest ranges */
+                ranges?: (railkv.v1.LogRange.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReadLogRequest. */
+            type $Shape = railkv.v1.ReadLogRequest.$Properties;
+        }
+
+        /**
+         * Properties of a GroupLog.
+         * @deprecated Use railkv.v1.GroupLog.$Properties instead.
+         */
+        interface IGroupLog extends railkv.v1.GroupLog.$Properties {
+        }
+
+        /** Represents a GroupLog. */
+        class GroupLog {
+
+            /**
+             * Constructs a new GroupLog.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.GroupLog.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** GroupLog group. */
+            group: number;
+
+            /** GroupLog firstIndex. */
+            firstIndex: number;
+
+            /** GroupLog entries. */
+            entries: railkv.v1.Entry[];
+
+            /** GroupLog previousTerm. */
+            previousTerm: number;
+
+            /** GroupLog previousChecksum. */
+            previousChecksum: number;
+
+            /** GroupLog checksum. */
+            checksum: number;
+
+            /** GroupLog recoveryEpoch. */
+            recoveryEpoch: number;
+
+            /** GroupLog checkpointIndex. */
+            checkpointIndex: number;
+
+            /** GroupLog checkpointDigest. */
+            checkpointDigest: string;
+
+            /** GroupLog rangeVersion. */
+            rangeVersion: number;
+
+            /**
+             * Creates a new GroupLog instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GroupLog instance
+             */
+            static create(properties: railkv.v1.GroupLog.$Shape): railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape;
+            static create(properties?: railkv.v1.GroupLog.$Properties): railkv.v1.GroupLog;
+
+            /**
+             * Encodes the specified GroupLog message. Does not implicitly {@link railkv.v1.GroupLog.verify|verify} messages.
+             * @param message GroupLog message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.GroupLog.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GroupLog message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape} GroupLog
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape;
+        }
+
+        namespace GroupLog {
+
+            /** Properties of a GroupLog. */
+            interface $Properties {
+
+                /** GroupLog group */
+                group?: (number|null);
+
+                /** GroupLog firstIndex */
+                firstIndex?: (number|null);
+
+                /** GroupLog entries */
+                entries?: (railkv.v1.Entry.$Properties[]|null);
+
+                /** GroupLog previousTerm */
+                previousTerm?: (number|null);
+
+                /** GroupLog previousChecksum */
+                previousChecksum?: (number|null);
+
+                /** GroupLog checksum */
+                checksum?: (number|null);
+
+                /** GroupLog recoveryEpoch */
+                recoveryEpoch?: (number|null);
+
+                /** GroupLog checkpointIndex */
+                checkpointIndex?: (number|null);
+
+                /** GroupLog checkpointDigest */
+                checkpointDigest?: (string|null);
+
+                /** GroupLog rangeVersion */
                 rangeVersion?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of an Epoch. */
-            type $Shape = railkv.v1.Epoch.$Properties;
+            /** Shape of a GroupLog. */
+            type $Shape = railkv.v1.GroupLog.$Properties;
         }
 
         /**
-         * Properties of a KeyRange.
-         * @deprecated Use railkv.v1.KeyRange.$Properties instead.
+         * Properties of a ReadLogResponse.
+         * @deprecated Use railkv.v1.ReadLogResponse.$Properties instead.
          */
-        interface IKeyRange extends railkv.v1.KeyRange.$Properties {
+        interface IReadLogResponse extends railkv.v1.ReadLogResponse.$Properties {
         }
 
-        /** Represents a KeyRange. */
-        class KeyRange {
+        /** Represents a ReadLogResponse. */
+        class ReadLogResponse {
 
             /**
-             * Constructs a new KeyRange.
+             * Constructs a new ReadLogResponse.
              * @param [properties] Properties to set
              */
-            constructor(properties?: railkv.v1.KeyRange.$Properties);
+            constructor(properties?: railkv.v1.ReadLogResponse.$Properties);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
-            /** KeyRange start. */
-            start: Uint8Array;
+            /** ReadLogResponse logs. */
+            logs: railkv.v1.GroupLog[];
 
-            /** KeyRange end. */
-            end: Uint8Array;
+            /** ReadLogResponse truncated. */
+            truncated: number[];
+
+            /** ReadLogResponse more. */
+            more: boolean;
 
             /**
-             * Creates a new KeyRange instance using the specified properties.
+             * Creates a new ReadLogResponse instance using the specified properties.
              * @param [properties] Properties to set
-             * @returns KeyRange instance
+             * @returns ReadLogResponse instance
              */
-            static create(properties: railkv.v1.KeyRange.$Shape): railkv.v1.KeyRange & railkv.v1.KeyRange.$Shape;
-            static create(properties?: railkv.v1.KeyRange.$Properties): railkv.v1.KeyRange;
+            static create(properties: railkv.v1.ReadLogResponse.$Shape): railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape;
+            static create(properties?: railkv.v1.ReadLogResponse.$Properties): railkv.v1.ReadLogResponse;
 
             /**
-             * Encodes the specified KeyRange message. Does not implicitly {@link railkv.v1.KeyRange.verify|verify} messages.
-             * @param message KeyRange message or plain object to encode
+             * Encodes the specified ReadLogResponse message. Does not implicitly {@link railkv.v1.ReadLogResponse.verify|verify} messages.
+             * @param message ReadLogResponse message or plain object to encode
              * @param [writer] Writer to encode to
              * @returns Writer
              */
-            static encode(message: railkv.v1.KeyRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static encode(message: railkv.v1.ReadLogResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             /**
-             * Decodes a KeyRange message from the specified reader or buffer.
+             * Decodes a ReadLogResponse message from the specified reader or buffer.
              * @param reader Reader or buffer to decode from
              * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.KeyRange & railkv.v1.KeyRange.$Shape} KeyRange
+             * @returns {railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape} ReadLogResponse
              * @throws {Error} If the payload is not a reader or valid buffer
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.KeyRange & railkv.v1.KeyRange.$Shape;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape;
         }
 
-        namespace KeyRange {
+        namespace ReadLogResponse {
 
-            /** Properties of a KeyRange. */
+            /** Properties of a ReadLogResponse. */
             interface $Properties {
 
-                /** KeyRange start */
-                start?: (Uint8Array|null);
+                /** ReadLogResponse logs */
+                logs?: (railkv.v1.GroupLog.$Properties[]|null);
 
-                /** KeyRange end */
-                end?: (Uint8Array|null);
+                /** ReadLogResponse truncated */
+                truncated?: (number[]|null);
+
+                /** ReadLogResponse more */
+                more?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
-            /** Shape of a KeyRange. */
-            type $Shape = railkv.v1.KeyRange.$Properties;
-        }
-
-        /**
-         * Properties of a Replica.
-         * @deprecated Use railkv.v1.Replica.$Properties instead.
-         */
-        interface IReplica extends railkv.v1.Replica.$Properties {
-        }
-
-        /** Represents a Replica. */
-        class Replica {
-
-            /**
-             * Constructs a new Replica.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Replica.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Replica replicaId. */
-            replicaId: number;
-
-            /** Replica nodeId. */
-            nodeId: string;
-
-            /** Replica learner. */
-            learner: boolean;
-
-            /**
-             * Creates a new Replica instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Replica instance
-             */
-            static create(properties: railkv.v1.Replica.$Shape): railkv.v1.Replica & railkv.v1.Replica.$Shape;
-            static create(properties?: railkv.v1.Replica.$Properties): railkv.v1.Replica;
-
-            /**
-             * Encodes the specified Replica message. Does not implicitly {@link railkv.v1.Replica.verify|verify} messages.
-             * @param message Replica message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Replica.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Replica message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Replica & railkv.v1.Replica.$Shape} Replica
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Replica & railkv.v1.Replica.$Shape;
-        }
-
-        namespace Replica {
-
-            /** Properties of a Replica. */
-            interface $Properties {
-
-                /** Replica replicaId */
-                replicaId?: (number|null);
-
-                /** Replica nodeId */
-                nodeId?: (string|null);
-
-                /** Replica learner */
-                learner?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Replica. */
-            type $Shape = railkv.v1.Replica.$Properties;
-        }
-
-        /**
-         * Properties of a Route.
-         * @deprecated Use railkv.v1.Route.$Properties instead.
-         */
-        interface IRoute extends railkv.v1.Route.$Properties {
-        }
-
-        /** Represents a Route. */
-        class Route {
-
-            /**
-             * Constructs a new Route.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Route.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Route group. */
-            group: number;
-
-            /** Route range. */
-            range?: (railkv.v1.KeyRange|null);
-
-            /** Route epoch. */
-            epoch?: (railkv.v1.Epoch|null);
-
-            /** Route replicas. */
-            replicas: railkv.v1.Replica[];
-
-            /** Route leaderReplicaId. */
-            leaderReplicaId: number;
-
-            /** Route ackQuorum. */
-            ackQuorum: number;
-
-            /**
-             * Creates a new Route instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Route instance
-             */
-            static create(properties: railkv.v1.Route.$Shape): railkv.v1.Route & railkv.v1.Route.$Shape;
-            static create(properties?: railkv.v1.Route.$Properties): railkv.v1.Route;
-
-            /**
-             * Encodes the specified Route message. Does not implicitly {@link railkv.v1.Route.verify|verify} messages.
-             * @param message Route message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Route.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Route message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Route & railkv.v1.Route.$Shape} Route
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Route & railkv.v1.Route.$Shape;
-        }
-
-        namespace Route {
-
-            /** Properties of a Route. */
-            interface $Properties {
-
-                /** Route group */
-                group?: (number|null);
-
-                /** Route range */
-                range?: (railkv.v1.KeyRange.$Properties|null);
-
-                /** Route epoch */
-                epoch?: (railkv.v1.Epoch.$Properties|null);
-
-                /** Route replicas */
-                replicas?: (railkv.v1.Replica.$Properties[]|null);
-
-                /** Route leaderReplicaId */
-                leaderReplicaId?: (number|null);
-
-                /** Route ackQuorum */
-                ackQuorum?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Route. */
-            type $Shape = railkv.v1.Route.$Properties;
-        }
-
-        /**
-         * Properties of a Failure.
-         * @deprecated Use railkv.v1.Failure.$Properties instead.
-         */
-        interface IFailure extends railkv.v1.Failure.$Properties {
-        }
-
-        /** Represents a Failure. */
-        class Failure {
-
-            /**
-             * Constructs a new Failure.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.Failure.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** Failure reason. */
-            reason: string;
-
-            /** Failure message. */
-            message: string;
-
-            /** Failure metadata. */
-            metadata: { [k: string]: string };
-
-            /** Failure retryAfterMs. */
-            retryAfterMs: number;
-
-            /** Failure routes. */
-            routes: railkv.v1.Route[];
-
-            /**
-             * Creates a new Failure instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns Failure instance
-             */
-            static create(properties: railkv.v1.Failure.$Shape): railkv.v1.Failure & railkv.v1.Failure.$Shape;
-            static create(properties?: railkv.v1.Failure.$Properties): railkv.v1.Failure;
-
-            /**
-             * Encodes the specified Failure message. Does not implicitly {@link railkv.v1.Failure.verify|verify} messages.
-             * @param message Failure message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.Failure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a Failure message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.Failure & railkv.v1.Failure.$Shape} Failure
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Failure & railkv.v1.Failure.$Shape;
-        }
-
-        namespace Failure {
-
-            /** Properties of a Failure. */
-            interface $Properties {
-
-                /** Failure reason */
-                reason?: (string|null);
-
-                /** Failure message */
-                message?: (string|null);
-
-                /** Failure metadata */
-                metadata?: ({ [k: string]: string }|null);
-
-                /** Failure retryAfterMs */
-                retryAfterMs?: (number|null);
-
-                /** Failure routes */
-                routes?: (railkv.v1.Route.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a Failure. */
-            type $Shape = railkv.v1.Failure.$Properties;
-        }
-
-        /** ReadLevel enum. */
-        enum ReadLevel {
-
-            /** READ_LEVEL_STALE value */
-            READ_LEVEL_STALE = 0,
-
-            /** READ_LEVEL_SESSION value */
-            READ_LEVEL_SESSION = 1,
-
-            /** READ_LEVEL_LINEARIZABLE value */
-            READ_LEVEL_LINEARIZABLE = 2
+            /** Shape of a ReadLogResponse. */
+            type $Shape = railkv.v1.ReadLogResponse.$Properties;
         }
 
         /** EntryType enum. */
@@ -3523,6 +3979,493 @@ export namespace railkv {
 
             /** Shape of a RaftMessage. */
             type $Shape = railkv.v1.RaftMessage.$Properties;
+        }
+
+        /**
+         * Properties of a Position.
+         * @deprecated Use railkv.v1.Position.$Properties instead.
+         */
+        interface IPosition extends railkv.v1.Position.$Properties {
+        }
+
+        /** Represents a Position. */
+        class Position {
+
+            /**
+             * Constructs a new Position.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Position.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Position group. */
+            group: number;
+
+            /** Position index. */
+            index: number;
+
+            /**
+             * Creates a new Position instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Position instance
+             */
+            static create(properties: railkv.v1.Position.$Shape): railkv.v1.Position & railkv.v1.Position.$Shape;
+            static create(properties?: railkv.v1.Position.$Properties): railkv.v1.Position;
+
+            /**
+             * Encodes the specified Position message. Does not implicitly {@link railkv.v1.Position.verify|verify} messages.
+             * @param message Position message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Position.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Position message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Position & railkv.v1.Position.$Shape} Position
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Position & railkv.v1.Position.$Shape;
+        }
+
+        namespace Position {
+
+            /** Properties of a Position. */
+            interface $Properties {
+
+                /** Position group */
+                group?: (number|null);
+
+                /** Position index */
+                index?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Position. */
+            type $Shape = railkv.v1.Position.$Properties;
+        }
+
+        /**
+         * Properties of an Epoch.
+         * @deprecated Use railkv.v1.Epoch.$Properties instead.
+         */
+        interface IEpoch extends railkv.v1.Epoch.$Properties {
+        }
+
+        /** Represents an Epoch. */
+        class Epoch {
+
+            /**
+             * Constructs a new Epoch.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Epoch.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Epoch confVersion. */
+            confVersion: number;
+
+            /** Epoch rangeVersion. */
+            rangeVersion: number;
+
+            /**
+             * Creates a new Epoch instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Epoch instance
+             */
+            static create(properties: railkv.v1.Epoch.$Shape): railkv.v1.Epoch & railkv.v1.Epoch.$Shape;
+            static create(properties?: railkv.v1.Epoch.$Properties): railkv.v1.Epoch;
+
+            /**
+             * Encodes the specified Epoch message. Does not implicitly {@link railkv.v1.Epoch.verify|verify} messages.
+             * @param message Epoch message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Epoch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Epoch message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Epoch & railkv.v1.Epoch.$Shape} Epoch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Epoch & railkv.v1.Epoch.$Shape;
+        }
+
+        namespace Epoch {
+
+            /** Properties of an Epoch. */
+            interface $Properties {
+
+                /** Epoch confVersion */
+                confVersion?: (number|null);
+
+                /** Epoch rangeVersion */
+                rangeVersion?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Epoch. */
+            type $Shape = railkv.v1.Epoch.$Properties;
+        }
+
+        /**
+         * Properties of a KeyRange.
+         * @deprecated Use railkv.v1.KeyRange.$Properties instead.
+         */
+        interface IKeyRange extends railkv.v1.KeyRange.$Properties {
+        }
+
+        /** Represents a KeyRange. */
+        class KeyRange {
+
+            /**
+             * Constructs a new KeyRange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.KeyRange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeyRange start. */
+            start: Uint8Array;
+
+            /** KeyRange end. */
+            end: Uint8Array;
+
+            /**
+             * Creates a new KeyRange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeyRange instance
+             */
+            static create(properties: railkv.v1.KeyRange.$Shape): railkv.v1.KeyRange & railkv.v1.KeyRange.$Shape;
+            static create(properties?: railkv.v1.KeyRange.$Properties): railkv.v1.KeyRange;
+
+            /**
+             * Encodes the specified KeyRange message. Does not implicitly {@link railkv.v1.KeyRange.verify|verify} messages.
+             * @param message KeyRange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.KeyRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeyRange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.KeyRange & railkv.v1.KeyRange.$Shape} KeyRange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.KeyRange & railkv.v1.KeyRange.$Shape;
+        }
+
+        namespace KeyRange {
+
+            /** Properties of a KeyRange. */
+            interface $Properties {
+
+                /** KeyRange start */
+                start?: (Uint8Array|null);
+
+                /** KeyRange end */
+                end?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeyRange. */
+            type $Shape = railkv.v1.KeyRange.$Properties;
+        }
+
+        /**
+         * Properties of a Replica.
+         * @deprecated Use railkv.v1.Replica.$Properties instead.
+         */
+        interface IReplica extends railkv.v1.Replica.$Properties {
+        }
+
+        /** Represents a Replica. */
+        class Replica {
+
+            /**
+             * Constructs a new Replica.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Replica.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Replica replicaId. */
+            replicaId: number;
+
+            /** Replica nodeId. */
+            nodeId: string;
+
+            /** Replica learner. */
+            learner: boolean;
+
+            /**
+             * Creates a new Replica instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Replica instance
+             */
+            static create(properties: railkv.v1.Replica.$Shape): railkv.v1.Replica & railkv.v1.Replica.$Shape;
+            static create(properties?: railkv.v1.Replica.$Properties): railkv.v1.Replica;
+
+            /**
+             * Encodes the specified Replica message. Does not implicitly {@link railkv.v1.Replica.verify|verify} messages.
+             * @param message Replica message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Replica.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Replica message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Replica & railkv.v1.Replica.$Shape} Replica
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Replica & railkv.v1.Replica.$Shape;
+        }
+
+        namespace Replica {
+
+            /** Properties of a Replica. */
+            interface $Properties {
+
+                /** Replica replicaId */
+                replicaId?: (number|null);
+
+                /** Replica nodeId */
+                nodeId?: (string|null);
+
+                /** Replica learner */
+                learner?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Replica. */
+            type $Shape = railkv.v1.Replica.$Properties;
+        }
+
+        /**
+         * Properties of a Route.
+         * @deprecated Use railkv.v1.Route.$Properties instead.
+         */
+        interface IRoute extends railkv.v1.Route.$Properties {
+        }
+
+        /** Represents a Route. */
+        class Route {
+
+            /**
+             * Constructs a new Route.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Route.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Route group. */
+            group: number;
+
+            /** Route range. */
+            range?: (railkv.v1.KeyRange|null);
+
+            /** Route epoch. */
+            epoch?: (railkv.v1.Epoch|null);
+
+            /** Route replicas. */
+            replicas: railkv.v1.Replica[];
+
+            /** Route leaderReplicaId. */
+            leaderReplicaId: number;
+
+            /** Route ackQuorum. */
+            ackQuorum: number;
+
+            /**
+             * Creates a new Route instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Route instance
+             */
+            static create(properties: railkv.v1.Route.$Shape): railkv.v1.Route & railkv.v1.Route.$Shape;
+            static create(properties?: railkv.v1.Route.$Properties): railkv.v1.Route;
+
+            /**
+             * Encodes the specified Route message. Does not implicitly {@link railkv.v1.Route.verify|verify} messages.
+             * @param message Route message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Route.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Route message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Route & railkv.v1.Route.$Shape} Route
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Route & railkv.v1.Route.$Shape;
+        }
+
+        namespace Route {
+
+            /** Properties of a Route. */
+            interface $Properties {
+
+                /** Route group */
+                group?: (number|null);
+
+                /** Route range */
+                range?: (railkv.v1.KeyRange.$Properties|null);
+
+                /** Route epoch */
+                epoch?: (railkv.v1.Epoch.$Properties|null);
+
+                /** Route replicas */
+                replicas?: (railkv.v1.Replica.$Properties[]|null);
+
+                /** Route leaderReplicaId */
+                leaderReplicaId?: (number|null);
+
+                /** Route ackQuorum */
+                ackQuorum?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Route. */
+            type $Shape = railkv.v1.Route.$Properties;
+        }
+
+        /**
+         * Properties of a Failure.
+         * @deprecated Use railkv.v1.Failure.$Properties instead.
+         */
+        interface IFailure extends railkv.v1.Failure.$Properties {
+        }
+
+        /** Represents a Failure. */
+        class Failure {
+
+            /**
+             * Constructs a new Failure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Failure.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Failure reason. */
+            reason: string;
+
+            /** Failure message. */
+            message: string;
+
+            /** Failure metadata. */
+            metadata: { [k: string]: string };
+
+            /** Failure retryAfterMs. */
+            retryAfterMs: number;
+
+            /** Failure routes. */
+            routes: railkv.v1.Route[];
+
+            /**
+             * Creates a new Failure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Failure instance
+             */
+            static create(properties: railkv.v1.Failure.$Shape): railkv.v1.Failure & railkv.v1.Failure.$Shape;
+            static create(properties?: railkv.v1.Failure.$Properties): railkv.v1.Failure;
+
+            /**
+             * Encodes the specified Failure message. Does not implicitly {@link railkv.v1.Failure.verify|verify} messages.
+             * @param message Failure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Failure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Failure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Failure & railkv.v1.Failure.$Shape} Failure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Failure & railkv.v1.Failure.$Shape;
+        }
+
+        namespace Failure {
+
+            /** Properties of a Failure. */
+            interface $Properties {
+
+                /** Failure reason */
+                reason?: (string|null);
+
+                /** Failure message */
+                message?: (string|null);
+
+                /** Failure metadata */
+                metadata?: ({ [k: string]: string }|null);
+
+                /** Failure retryAfterMs */
+                retryAfterMs?: (number|null);
+
+                /** Failure routes */
+                routes?: (railkv.v1.Route.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Failure. */
+            type $Shape = railkv.v1.Failure.$Properties;
+        }
+
+        /** ReadLevel enum. */
+        enum ReadLevel {
+
+            /** READ_LEVEL_STALE value */
+            READ_LEVEL_STALE = 0,
+
+            /** READ_LEVEL_SESSION value */
+            READ_LEVEL_SESSION = 1,
+
+            /** READ_LEVEL_LINEARIZABLE value */
+            READ_LEVEL_LINEARIZABLE = 2
         }
 
         /**
@@ -4738,6 +5681,9 @@ export namespace railkv {
             /** PlacementDelta leaderZones. */
             leaderZones: railkv.v1.LeaderZone[];
 
+            /** PlacementDelta backupExpected. */
+            backupExpected: boolean;
+
             /**
              * Creates a new PlacementDelta instance using the specified properties.
              * @param [properties] Properties to set
@@ -4797,6 +5743,9 @@ export namespace railkv {
                 /** PlacementDelta leaderZones */
                 leaderZones?: (railkv.v1.LeaderZone.$Properties[]|null);
 
+                /** PlacementDelta backupExpected */
+                backupExpected?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -4812,6 +5761,7 @@ export namespace railkv {
               sales?: railkv.v1.SalesMode|null;
               rooms?: railkv.v1.RoomSettings.$Shape[]|null;
               leaderZones?: railkv.v1.LeaderZone.$Shape[]|null;
+              backupExpected?: boolean|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -13214,6 +14164,9 @@ export namespace railkv {
             /** PlacementSettings sales. */
             sales: railkv.v1.SalesMode;
 
+            /** PlacementSettings backup. */
+            backup?: (railkv.v1.BackupSetting|null);
+
             /**
              * Creates a new PlacementSettings instance using the specified properties.
              * @param [properties] Properties to set
@@ -13282,12 +14235,80 @@ export namespace railkv {
                 /** PlacementSettings sales */
                 sales?: (railkv.v1.SalesMode|null);
 
+                /** PlacementSettings backup */
+                backup?: (railkv.v1.BackupSetting.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a PlacementSettings. */
             type $Shape = railkv.v1.PlacementSettings.$Properties;
+        }
+
+        /**
+         * Properties of a BackupSetting.
+         * @deprecated Use railkv.v1.BackupSetting.$Properties instead.
+         */
+        interface IBackupSetting extends railkv.v1.BackupSetting.$Properties {
+        }
+
+        /** Represents a BackupSetting. */
+        class BackupSetting {
+
+            /**
+             * Constructs a new BackupSetting.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BackupSetting.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupSetting expected. */
+            expected: boolean;
+
+            /**
+             * Creates a new BackupSetting instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupSetting instance
+             */
+            static create(properties: railkv.v1.BackupSetting.$Shape): railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape;
+            static create(properties?: railkv.v1.BackupSetting.$Properties): railkv.v1.BackupSetting;
+
+            /**
+             * Encodes the specified BackupSetting message. Does not implicitly {@link railkv.v1.BackupSetting.verify|verify} messages.
+             * @param message BackupSetting message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BackupSetting.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSetting message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape} BackupSetting
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BackupSetting & railkv.v1.BackupSetting.$Shape;
+        }
+
+        namespace BackupSetting {
+
+            /** Properties of a BackupSetting. */
+            interface $Properties {
+
+                /** BackupSetting expected */
+                expected?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupSetting. */
+            type $Shape = railkv.v1.BackupSetting.$Properties;
         }
 
         /** SalesMode enum. */
@@ -15133,872 +16154,6 @@ export namespace railkv {
 
             /** Shape of a SplitReservation. */
             type $Shape = railkv.v1.SplitReservation.$Properties;
-        }
-
-        /**
-         * Properties of a LogPins.
-         * @deprecated Use railkv.v1.LogPins.$Properties instead.
-         */
-        interface ILogPins extends railkv.v1.LogPins.$Properties {
-        }
-
-        /** Represents a LogPins. */
-        class LogPins {
-
-            /**
-             * Constructs a new LogPins.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LogPins.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LogPins snapshot. */
-            snapshot: string;
-
-            /** LogPins groups. */
-            groups: number[];
-
-            /** LogPins indexes. */
-            indexes: number[];
-
-            /** LogPins release. */
-            release: boolean;
-
-            /**
-             * Creates a new LogPins instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LogPins instance
-             */
-            static create(properties: railkv.v1.LogPins.$Shape): railkv.v1.LogPins & railkv.v1.LogPins.$Shape;
-            static create(properties?: railkv.v1.LogPins.$Properties): railkv.v1.LogPins;
-
-            /**
-             * Encodes the specified LogPins message. Does not implicitly {@link railkv.v1.LogPins.verify|verify} messages.
-             * @param message LogPins message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LogPins.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LogPins message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LogPins & railkv.v1.LogPins.$Shape} LogPins
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LogPins & railkv.v1.LogPins.$Shape;
-        }
-
-        namespace LogPins {
-
-            /** Properties of a LogPins. */
-            interface $Properties {
-
-                /** LogPins snapshot */
-                snapshot?: (string|null);
-
-                /** LogPins groups */
-                groups?: (number[]|null);
-
-                /** LogPins indexes */
-                indexes?: (number[]|null);
-
-                /** LogPins release */
-                release?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LogPins. */
-            type $Shape = railkv.v1.LogPins.$Properties;
-        }
-
-        /**
-         * Properties of a BackupReport.
-         * @deprecated Use railkv.v1.BackupReport.$Properties instead.
-         */
-        interface IBackupReport extends railkv.v1.BackupReport.$Properties {
-        }
-
-        /** Represents a BackupReport. */
-        class BackupReport {
-
-            /**
-             * Constructs a new BackupReport.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.BackupReport.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** BackupReport restorable. */
-            restorable: boolean;
-
-            /** BackupReport lagMs. */
-            lagMs: number;
-
-            /** BackupReport cause. */
-            cause: string;
-
-            /** BackupReport retentionOverdue. */
-            retentionOverdue: boolean;
-
-            /**
-             * Creates a new BackupReport instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns BackupReport instance
-             */
-            static create(properties: railkv.v1.BackupReport.$Shape): railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape;
-            static create(properties?: railkv.v1.BackupReport.$Properties): railkv.v1.BackupReport;
-
-            /**
-             * Encodes the specified BackupReport message. Does not implicitly {@link railkv.v1.BackupReport.verify|verify} messages.
-             * @param message BackupReport message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.BackupReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a BackupReport message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape} BackupReport
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BackupReport & railkv.v1.BackupReport.$Shape;
-        }
-
-        namespace BackupReport {
-
-            /** Properties of a BackupReport. */
-            interface $Properties {
-
-                /** BackupReport restorable */
-                restorable?: (boolean|null);
-
-                /** BackupReport lagMs */
-                lagMs?: (number|null);
-
-                /** BackupReport cause */
-                cause?: (string|null);
-
-                /** BackupReport retentionOverdue */
-                retentionOverdue?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a BackupReport. */
-            type $Shape = railkv.v1.BackupReport.$Properties;
-        }
-
-        /**
-         * Properties of a MarkRequest.
-         * @deprecated Use railkv.v1.MarkRequest.$Properties instead.
-         */
-        interface IMarkRequest extends railkv.v1.MarkRequest.$Properties {
-        }
-
-        /** Represents a MarkRequest. */
-        class MarkRequest {
-
-            /**
-             * Constructs a new MarkRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.MarkRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** MarkRequest pins. */
-            pins?: (railkv.v1.LogPins|null);
-
-            /** MarkRequest report. */
-            report?: (railkv.v1.BackupReport|null);
-
-            /** MarkRequest replicas. */
-            replicas: boolean;
-
-            /** MarkRequest table. */
-            table: boolean;
-
-            /** MarkRequest pause. */
-            pause: boolean;
-
-            /** MarkRequest resume. */
-            resume: boolean;
-
-            /**
-             * Creates a new MarkRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MarkRequest instance
-             */
-            static create(properties: railkv.v1.MarkRequest.$Shape): railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape;
-            static create(properties?: railkv.v1.MarkRequest.$Properties): railkv.v1.MarkRequest;
-
-            /**
-             * Encodes the specified MarkRequest message. Does not implicitly {@link railkv.v1.MarkRequest.verify|verify} messages.
-             * @param message MarkRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.MarkRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a MarkRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape} MarkRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkRequest & railkv.v1.MarkRequest.$Shape;
-        }
-
-        namespace MarkRequest {
-
-            /** Properties of a MarkRequest. */
-            interface $Properties {
-
-                /** MarkRequest pins */
-                pins?: (railkv.v1.LogPins.$Properties|null);
-
-                /** MarkRequest report */
-                report?: (railkv.v1.BackupReport.$Properties|null);
-
-                /** MarkRequest replicas */
-                replicas?: (boolean|null);
-
-                /** MarkRequest table */
-                table?: (boolean|null);
-
-                /** MarkRequest pause */
-                pause?: (boolean|null);
-
-                /** MarkRequest resume */
-                resume?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a MarkRequest. */
-            type $Shape = railkv.v1.MarkRequest.$Properties;
-        }
-
-        /**
-         * Properties of a ReplicaMark.
-         * @deprecated Use railkv.v1.ReplicaMark.$Properties instead.
-         */
-        interface IReplicaMark extends railkv.v1.ReplicaMark.$Properties {
-        }
-
-        /** Represents a ReplicaMark. */
-        class ReplicaMark {
-
-            /**
-             * Constructs a new ReplicaMark.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ReplicaMark.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ReplicaMark group. */
-            group: number;
-
-            /** ReplicaMark replicaId. */
-            replicaId: number;
-
-            /** ReplicaMark term. */
-            term: number;
-
-            /** ReplicaMark lastIndex. */
-            lastIndex: number;
-
-            /** ReplicaMark commit. */
-            commit: number;
-
-            /** ReplicaMark applied. */
-            applied: number;
-
-            /** ReplicaMark rangeVersion. */
-            rangeVersion: number;
-
-            /** ReplicaMark recoveryEpoch. */
-            recoveryEpoch: number;
-
-            /** ReplicaMark leads. */
-            leads?: (railkv.v1.Configuration|null);
-
-            /**
-             * Creates a new ReplicaMark instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReplicaMark instance
-             */
-            static create(properties: railkv.v1.ReplicaMark.$Shape): railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape;
-            static create(properties?: railkv.v1.ReplicaMark.$Properties): railkv.v1.ReplicaMark;
-
-            /**
-             * Encodes the specified ReplicaMark message. Does not implicitly {@link railkv.v1.ReplicaMark.verify|verify} messages.
-             * @param message ReplicaMark message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ReplicaMark.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ReplicaMark message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape} ReplicaMark
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReplicaMark & railkv.v1.ReplicaMark.$Shape;
-        }
-
-        namespace ReplicaMark {
-
-            /** Properties of a ReplicaMark. */
-            interface $Properties {
-
-                /** ReplicaMark group */
-                group?: (number|null);
-
-                /** ReplicaMark replicaId */
-                replicaId?: (number|null);
-
-                /** ReplicaMark term */
-                term?: (number|null);
-
-                /** ReplicaMark lastIndex */
-                lastIndex?: (number|null);
-
-                /** ReplicaMark commit */
-                commit?: (number|null);
-
-                /** ReplicaMark applied */
-                applied?: (number|null);
-
-                /** ReplicaMark rangeVersion */
-                rangeVersion?: (number|null);
-
-                /** ReplicaMark recoveryEpoch */
-                recoveryEpoch?: (number|null);
-
-                /** ReplicaMark leads */
-                leads?: (railkv.v1.Configuration.$Properties|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ReplicaMark. */
-            type $Shape = railkv.v1.ReplicaMark.$Properties;
-        }
-
-        /**
-         * Properties of a TableRow.
-         * @deprecated Use railkv.v1.TableRow.$Properties instead.
-         */
-        interface ITableRow extends railkv.v1.TableRow.$Properties {
-        }
-
-        /** Represents a TableRow. */
-        class TableRow {
-
-            /**
-             * Constructs a new TableRow.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.TableRow.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** TableRow group. */
-            group: number;
-
-            /** TableRow rangeVersion. */
-            rangeVersion: number;
-
-            /** TableRow plainKeys. */
-            plainKeys: boolean;
-
-            /**
-             * Creates a new TableRow instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns TableRow instance
-             */
-            static create(properties: railkv.v1.TableRow.$Shape): railkv.v1.TableRow & railkv.v1.TableRow.$Shape;
-            static create(properties?: railkv.v1.TableRow.$Properties): railkv.v1.TableRow;
-
-            /**
-             * Encodes the specified TableRow message. Does not implicitly {@link railkv.v1.TableRow.verify|verify} messages.
-             * @param message TableRow message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.TableRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a TableRow message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.TableRow & railkv.v1.TableRow.$Shape} TableRow
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TableRow & railkv.v1.TableRow.$Shape;
-        }
-
-        namespace TableRow {
-
-            /** Properties of a TableRow. */
-            interface $Properties {
-
-                /** TableRow group */
-                group?: (number|null);
-
-                /** TableRow rangeVersion */
-                rangeVersion?: (number|null);
-
-                /** TableRow plainKeys */
-                plainKeys?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a TableRow. */
-            type $Shape = railkv.v1.TableRow.$Properties;
-        }
-
-        /**
-         * Properties of a MarkResponse.
-         * @deprecated Use railkv.v1.MarkResponse.$Properties instead.
-         */
-        interface IMarkResponse extends railkv.v1.MarkResponse.$Properties {
-        }
-
-        /** Represents a MarkResponse. */
-        class MarkResponse {
-
-            /**
-             * Constructs a new MarkResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.MarkResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** MarkResponse replicas. */
-            replicas: railkv.v1.ReplicaMark[];
-
-            /** MarkResponse table. */
-            table: railkv.v1.TableRow[];
-
-            /** MarkResponse nodes. */
-            nodes: string[];
-
-            /**
-             * Creates a new MarkResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns MarkResponse instance
-             */
-            static create(properties: railkv.v1.MarkResponse.$Shape): railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape;
-            static create(properties?: railkv.v1.MarkResponse.$Properties): railkv.v1.MarkResponse;
-
-            /**
-             * Encodes the specified MarkResponse message. Does not implicitly {@link railkv.v1.MarkResponse.verify|verify} messages.
-             * @param message MarkResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.MarkResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a MarkResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape} MarkResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.MarkResponse & railkv.v1.MarkResponse.$Shape;
-        }
-
-        namespace MarkResponse {
-
-            /** Properties of a MarkResponse. */
-            interface $Properties {
-
-                /** MarkResponse replicas */
-                replicas?: (railkv.v1.ReplicaMark.$Properties[]|null);
-
-                /** MarkResponse table */
-                table?: (railkv.v1.TableRow.$Properties[]|null);
-
-                /** MarkResponse nodes */
-                nodes?: (string[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a MarkResponse. */
-            type $Shape = railkv.v1.MarkResponse.$Properties;
-        }
-
-        /**
-         * Properties of a LogRange.
-         * @deprecated Use railkv.v1.LogRange.$Properties instead.
-         */
-        interface ILogRange extends railkv.v1.LogRange.$Properties {
-        }
-
-        /** Represents a LogRange. */
-        class LogRange {
-
-            /**
-             * Constructs a new LogRange.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.LogRange.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** LogRange group. */
-            group: number;
-
-            /** LogRange after. */
-            after: number;
-
-            /** LogRange until. */
-            until: number;
-
-            /**
-             * Creates a new LogRange instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns LogRange instance
-             */
-            static create(properties: railkv.v1.LogRange.$Shape): railkv.v1.LogRange & railkv.v1.LogRange.$Shape;
-            static create(properties?: railkv.v1.LogRange.$Properties): railkv.v1.LogRange;
-
-            /**
-             * Encodes the specified LogRange message. Does not implicitly {@link railkv.v1.LogRange.verify|verify} messages.
-             * @param message LogRange message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.LogRange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a LogRange message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.LogRange & railkv.v1.LogRange.$Shape} LogRange
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LogRange & railkv.v1.LogRange.$Shape;
-        }
-
-        namespace LogRange {
-
-            /** Properties of a LogRange. */
-            interface $Properties {
-
-                /** LogRange group */
-                group?: (number|null);
-
-                /** LogRange after */
-                after?: (number|null);
-
-                /** LogRange until */
-                until?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a LogRange. */
-            type $Shape = railkv.v1.LogRange.$Properties;
-        }
-
-        /**
-         * Properties of a ReadLogRequest.
-         * @deprecated Use railkv.v1.ReadLogRequest.$Properties instead.
-         */
-        interface IReadLogRequest extends railkv.v1.ReadLogRequest.$Properties {
-        }
-
-        /** Represents a ReadLogRequest. */
-        class ReadLogRequest {
-
-            /**
-             * Constructs a new ReadLogRequest.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ReadLogRequest.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ReadLogRequest ranges. */
-            ranges: railkv.v1.LogRange[];
-
-            /**
-             * Creates a new ReadLogRequest instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReadLogRequest instance
-             */
-            static create(properties: railkv.v1.ReadLogRequest.$Shape): railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape;
-            static create(properties?: railkv.v1.ReadLogRequest.$Properties): railkv.v1.ReadLogRequest;
-
-            /**
-             * Encodes the specified ReadLogRequest message. Does not implicitly {@link railkv.v1.ReadLogRequest.verify|verify} messages.
-             * @param message ReadLogRequest message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ReadLogRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ReadLogRequest message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape} ReadLogRequest
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadLogRequest & railkv.v1.ReadLogRequest.$Shape;
-        }
-
-        namespace ReadLogRequest {
-
-            /** Properties of a ReadLogRequest. */
-            interface $Properties {
-
-                /** ReadLogRequest ranges */
-                ranges?: (railkv.v1.LogRange.$Properties[]|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ReadLogRequest. */
-            type $Shape = railkv.v1.ReadLogRequest.$Properties;
-        }
-
-        /**
-         * Properties of a GroupLog.
-         * @deprecated Use railkv.v1.GroupLog.$Properties instead.
-         */
-        interface IGroupLog extends railkv.v1.GroupLog.$Properties {
-        }
-
-        /** Represents a GroupLog. */
-        class GroupLog {
-
-            /**
-             * Constructs a new GroupLog.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.GroupLog.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** GroupLog group. */
-            group: number;
-
-            /** GroupLog firstIndex. */
-            firstIndex: number;
-
-            /** GroupLog entries. */
-            entries: railkv.v1.Entry[];
-
-            /** GroupLog previousTerm. */
-            previousTerm: number;
-
-            /** GroupLog previousChecksum. */
-            previousChecksum: number;
-
-            /** GroupLog checksum. */
-            checksum: number;
-
-            /** GroupLog recoveryEpoch. */
-            recoveryEpoch: number;
-
-            /** GroupLog checkpointIndex. */
-            checkpointIndex: number;
-
-            /** GroupLog checkpointDigest. */
-            checkpointDigest: string;
-
-            /** GroupLog rangeVersion. */
-            rangeVersion: number;
-
-            /**
-             * Creates a new GroupLog instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns GroupLog instance
-             */
-            static create(properties: railkv.v1.GroupLog.$Shape): railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape;
-            static create(properties?: railkv.v1.GroupLog.$Properties): railkv.v1.GroupLog;
-
-            /**
-             * Encodes the specified GroupLog message. Does not implicitly {@link railkv.v1.GroupLog.verify|verify} messages.
-             * @param message GroupLog message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.GroupLog.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a GroupLog message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape} GroupLog
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.GroupLog & railkv.v1.GroupLog.$Shape;
-        }
-
-        namespace GroupLog {
-
-            /** Properties of a GroupLog. */
-            interface $Properties {
-
-                /** GroupLog group */
-                group?: (number|null);
-
-                /** GroupLog firstIndex */
-                firstIndex?: (number|null);
-
-                /** GroupLog entries */
-                entries?: (railkv.v1.Entry.$Properties[]|null);
-
-                /** GroupLog previousTerm */
-                previousTerm?: (number|null);
-
-                /** GroupLog previousChecksum */
-                previousChecksum?: (number|null);
-
-                /** GroupLog checksum */
-                checksum?: (number|null);
-
-                /** GroupLog recoveryEpoch */
-                recoveryEpoch?: (number|null);
-
-                /** GroupLog checkpointIndex */
-                checkpointIndex?: (number|null);
-
-                /** GroupLog checkpointDigest */
-                checkpointDigest?: (string|null);
-
-                /** GroupLog rangeVersion */
-                rangeVersion?: (number|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a GroupLog. */
-            type $Shape = railkv.v1.GroupLog.$Properties;
-        }
-
-        /**
-         * Properties of a ReadLogResponse.
-         * @deprecated Use railkv.v1.ReadLogResponse.$Properties instead.
-         */
-        interface IReadLogResponse extends railkv.v1.ReadLogResponse.$Properties {
-        }
-
-        /** Represents a ReadLogResponse. */
-        class ReadLogResponse {
-
-            /**
-             * Constructs a new ReadLogResponse.
-             * @param [properties] Properties to set
-             */
-            constructor(properties?: railkv.v1.ReadLogResponse.$Properties);
-
-            /** Unknown fields preserved while decoding when enabled */
-            $unknowns?: Uint8Array[];
-
-            /** ReadLogResponse logs. */
-            logs: railkv.v1.GroupLog[];
-
-            /** ReadLogResponse truncated. */
-            truncated: number[];
-
-            /** ReadLogResponse more. */
-            more: boolean;
-
-            /**
-             * Creates a new ReadLogResponse instance using the specified properties.
-             * @param [properties] Properties to set
-             * @returns ReadLogResponse instance
-             */
-            static create(properties: railkv.v1.ReadLogResponse.$Shape): railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape;
-            static create(properties?: railkv.v1.ReadLogResponse.$Properties): railkv.v1.ReadLogResponse;
-
-            /**
-             * Encodes the specified ReadLogResponse message. Does not implicitly {@link railkv.v1.ReadLogResponse.verify|verify} messages.
-             * @param message ReadLogResponse message or plain object to encode
-             * @param [writer] Writer to encode to
-             * @returns Writer
-             */
-            static encode(message: railkv.v1.ReadLogResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
-
-            /**
-             * Decodes a ReadLogResponse message from the specified reader or buffer.
-             * @param reader Reader or buffer to decode from
-             * @param [length] Message length if known beforehand
-             * @returns {railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape} ReadLogResponse
-             * @throws {Error} If the payload is not a reader or valid buffer
-             * @throws {$protobuf.util.ProtocolError} If required fields are missing
-             */
-            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.ReadLogResponse & railkv.v1.ReadLogResponse.$Shape;
-        }
-
-        namespace ReadLogResponse {
-
-            /** Properties of a ReadLogResponse. */
-            interface $Properties {
-
-                /** ReadLogResponse logs */
-                logs?: (railkv.v1.GroupLog.$Properties[]|null);
-
-                /** ReadLogResponse truncated */
-                truncated?: (number[]|null);
-
-                /** ReadLogResponse more */
-                more?: (boolean|null);
-
-                /** Unknown fields preserved while decoding when enabled */
-                $unknowns?: Uint8Array[];
-            }
-
-            /** Shape of a ReadLogResponse. */
-            type $Shape = railkv.v1.ReadLogResponse.$Properties;
         }
 
         /**

@@ -17,6 +17,7 @@ import type { AdminService } from '../node-api.js';
 import { recoverReplicas } from '../recovery/recover-replicas.js';
 import type { Traffic } from '../traffic/traffic.js';
 import { changeGroup } from './group-change.js';
+import { mark, readLog } from './log-reads.js';
 import { confirm } from './reads.js';
 import { scrub } from './scrub.js';
 
@@ -92,6 +93,7 @@ export class NodeAdminService implements AdminService {
       certificateUntilMs,
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),
+      backup: core.logReaders.status() ?? null,
       cache: {
         bytes: Math.round(core.cache.bytes),
         limitBytes: core.cache.bytesMax,
@@ -155,6 +157,14 @@ export class NodeAdminService implements AdminService {
     } finally {
       this.#recovering = false;
     }
+  }
+
+  async mark(_: Caller, request: pb.MarkRequest.$Properties): Promise<pb.MarkResponse.$Properties> {
+    return mark(this.node.core, request);
+  }
+
+  async readLog(_: Caller, request: pb.ReadLogRequest.$Properties): Promise<pb.ReadLogResponse.$Properties> {
+    return readLog(this.node.core, request);
   }
 
   scrub(request: pb.ScrubRequest.$Properties): AsyncIterable<pb.ScrubProgress.$Properties> {

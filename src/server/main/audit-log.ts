@@ -14,10 +14,14 @@ const BYTES_MAX = 16 * 2 ** 20;
  * lose the last records, but the Raft log also stores the caller and seller of every command.
  */
 const ORDERS_GATHER_MS = 200;
+/** A backup makes these calls several times a second, so each is recorded once a minute for each caller and result. */
+const POLLED_ACTS: ReadonlySet<string> = new Set(['Admin/Mark', 'Admin/ReadLog']);
+const POLLED_PERIOD_MS = 60_000;
 
 export class AuditLog {
   readonly #administration: RotatingFile;
   readonly #orders: RotatingFile;
+  #polled = { sinceMs: Number.NEGATIVE_INFINITY, recorded: new Set<string>() };
 
   /** @param directory The node's data directory. */
   constructor(
@@ -39,9 +43,20 @@ export class AuditLog {
   }
 
   record(line: AuditLine): void {
+    if (POLLED_ACTS.has(line.act) && this.#isRepeated(line)) return;
     const time = new Date(this.env.clock.wallMs()).toISOString();
     const file = isOrderLine(line) ? this.#orders : this.#administration;
     file.append(JSON.stringify({ time, node: this.node, ...line }));
+  }
+
+  #isRepeated({ act, caller, result }: AuditLine): boolean {
+    const nowMs = this.env.clock.monotonicMs();
+    if (nowMs - this.#polled.sinceMs >= POLLED_PERIOD_MS)
+      this.#polled = { sinceMs: nowMs, recorded: new Set() };
+    const key = `${act} ${result} ${caller}`;
+    if (this.#polled.recorded.has(key)) return true;
+    this.#polled.recorded.add(key);
+    return false;
   }
 
   /** Resolves once every recorded line is on disk. */

@@ -24,6 +24,7 @@ export function hostLimits(limits: Limits, cacheBytesMax: number): HostLimits {
     checkpointsAtOnce: limits.checkpointsAtOnce,
     digestLogBytes: limits.digestLog,
     digestAgeMs: limits.digestAge,
+    backupLogBytes: limits.backupLog,
     logKeepEntries: limits.logKeep,
     cacheBytesMax,
     answerBytesMax: limits.answers,

@@ -113,21 +113,68 @@ export class GroupLog implements RaftStorage {
     return this.#sizes.bytes;
   }
 
+  /** The approximate size of the entries up to an index. */
+  bytesUpTo(index: LogIndex): number {
+    return this.#sizes.bytesUpTo(index);
+  }
+
   /**
    * Reads about `bytesMax` of the entries [low, high) into memory. Afterwards `entries(low, ...)` succeeds, unless the log was
    * overwritten meanwhile.
    * @throws StoreError DAMAGED if the checksum chain is broken. The replica then stops.
    */
-  async fetch(low: LogIndex, high: LogIndex, bytesMax: number): Promise<void> {
+  fetch(low: LogIndex, high: LogIndex, bytesMax: number): Promise<void> {
     this.wantedRange = undefined;
-    if (await this.#tryFetch(low, high, bytesMax)) return;
+    return this.#load(low, high, bytesMax, (window) => {
+      this.#windows = [window, ...this.#windows].slice(0, WINDOWS_MAX);
+    });
+  }
+
+  /**
+   * Reads about `bytesMax` of the committed entries (after, last], without displacing those that the Raft core has fetched.
+   * @returns the entries, the position before them and the checksum after them, or undefined if they have been compacted
+   * @throws StoreError DAMAGED
+   */
+  async readCommitted(
+    after: LogIndex,
+    last: LogIndex,
+    bytesMax: number,
+  ): Promise<{ before: LogStart; entries: readonly Entry[]; chain: number } | undefined> {
+    const [chain, term] = [await this.chainAt(after), this.term(after)];
+    if (chain === undefined || term === undefined) return undefined;
+    const before = { index: after, term, chain };
+    if (last <= after) return { before, entries: [], chain };
+    let window = this.#tail;
+    for (;;) {
+      const entries = window.slice(after + 1, last + 1, bytesMax);
+      if (entries !== undefined) return { before, entries, chain: window.chain(after + entries.length)! };
+      if (after < this.#start.index || after >= this.record.last) return undefined;
+      await this.#load(after + 1, last + 1, bytesMax, (loaded) => {
+        window = loaded;
+      });
+    }
+  }
+
+  /** @param take Receives the entries, unless the log was overwritten or compacted meanwhile. */
+  async #load(
+    low: LogIndex,
+    high: LogIndex,
+    bytesMax: number,
+    take: (window: EntryWindow) => void,
+  ): Promise<void> {
+    if (await this.#tryFetch(low, high, bytesMax, take)) return;
     // A concurrent overwrite also makes the checksums mismatch. Wait for pending writes and retry before reporting corruption.
     await this.settled();
-    if (await this.#tryFetch(low, high, bytesMax)) return;
+    if (await this.#tryFetch(low, high, bytesMax, take)) return;
     throw new StoreError('DAMAGED', `entry ${low} of group ${this.group} is missing or corrupt`);
   }
 
-  async #tryFetch(low: LogIndex, high: LogIndex, bytesMax: number): Promise<boolean> {
+  async #tryFetch(
+    low: LogIndex,
+    high: LogIndex,
+    bytesMax: number,
+    take: (window: EntryWindow) => void,
+  ): Promise<boolean> {
     const generation = this.#generation;
     const gone = () => generation !== this.#generation || low <= this.#start.index || low > this.record.last;
     if (gone()) return true;
@@ -145,7 +192,7 @@ export class GroupLog implements RaftStorage {
       window.append(decoded.entry, chain);
     }
     if (window.lastIndex < low) return false;
-    this.#windows = [window, ...this.#windows].slice(0, WINDOWS_MAX);
+    take(window);
     return true;
   }
 

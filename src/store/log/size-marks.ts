@@ -13,6 +13,11 @@ export class SizeMarks {
     return this.#total - this.#forgotten;
   }
 
+  /** The bytes that `compact(index)` would free. */
+  bytesUpTo(index: LogIndex): number {
+    return (this.#marks.findLast((mark) => mark.index <= index)?.total ?? this.#forgotten) - this.#forgotten;
+  }
+
   append(index: LogIndex, bytes: number): void {
     this.#total += bytes;
     const last = this.#marks.at(-1)?.total ?? this.#forgotten;

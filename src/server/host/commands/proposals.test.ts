@@ -229,6 +229,7 @@ describe('an entry', () => {
       stir: () => {},
       digestTurn,
       joinRound: () => true,
+      waitsForCut: () => false,
       propose: (data: Uint8Array) => {
         if (log.answer === 'ok') entries.push(pb.CommandEntry.decode(data));
         return log.answer;

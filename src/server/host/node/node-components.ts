@@ -25,6 +25,7 @@ import type { StepOrders } from '../placement/step-orders.js';
 import type { GroupHost } from '../replica/group-host.js';
 import type { Checkpoints } from '../state/checkpoints.js';
 import type { Digests } from '../state/digests.js';
+import type { LogReaders } from '../state/log-readers.js';
 import type { SnapshotInstalls } from '../state/snapshot-installs.js';
 import type { CachePressure } from './cache-pressure.js';
 import type { DiskSpace } from './disk-space.js';
@@ -43,6 +44,7 @@ export interface NodeComponents {
   readonly deadlines: HoldDeadlines;
   readonly keyMigration: KeyMigration;
   readonly outbox: OutboxDispatcher;
+  readonly logReaders: LogReaders;
   readonly checkpoints: Checkpoints;
   readonly installs: SnapshotInstalls;
   readonly digests: Digests;

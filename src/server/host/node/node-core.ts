@@ -34,6 +34,7 @@ import { StepOrders } from '../placement/step-orders.js';
 import { GroupHost } from '../replica/group-host.js';
 import { Checkpoints } from '../state/checkpoints.js';
 import { Digests } from '../state/digests.js';
+import { LogReaders } from '../state/log-readers.js';
 import { SnapshotExports } from '../state/snapshot-exports.js';
 import { SnapshotInstalls } from '../state/snapshot-installs.js';
 import { CachePressure } from './cache-pressure.js';
@@ -88,6 +89,7 @@ export class NodeCore implements NodeComponents {
   readonly keyMigration: KeyMigration;
   readonly outbox: OutboxDispatcher;
 
+  readonly logReaders: LogReaders = new LogReaders(this);
   readonly checkpoints: Checkpoints;
   readonly exports: SnapshotExports;
   readonly installs: SnapshotInstalls;

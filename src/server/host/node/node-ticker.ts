@@ -113,6 +113,7 @@ export class NodeTicker {
     leaveJointWithoutLostNodes(this.core.host.replicas(), this.core.view);
     this.core.requests.sweep();
     this.core.keyMigration.sweep();
+    this.core.logReaders.sweep(nowMs);
     checkpoints.sweep();
     checkpoints.scrubStep();
     if (condition.lowOnDisk || condition.impaired) leadership.shed();

@@ -73,7 +73,7 @@ export function messageBytes(message: Message): number {
   return bytes;
 }
 
-function encodeEntry(entry: Entry): pb.Entry.$Properties {
+export function encodeEntry(entry: Entry): pb.Entry.$Properties {
   return {
     term: entry.term,
     index: entry.index,

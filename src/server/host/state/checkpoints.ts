@@ -15,6 +15,7 @@ import type { GroupId, LogIndex } from '../../../raft/ids.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { NodeView } from '../node-view.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
+import type { LogReaders } from './log-readers.js';
 
 /** Removing fewer entries than this is not worth a write, unless `logKeepEntries` is smaller still. */
 const TRUNCATE_ENTRIES_MIN = 128;
@@ -57,12 +58,17 @@ export class Checkpoints {
   /** For each snapshot that is being served, the index after which the group's log must be kept. */
   readonly #kept = new Set<{ readonly group: GroupId; readonly index: LogIndex }>();
 
+  /** The replicas whose truncation a reader's pin holds back, each with the index up to which it would otherwise be truncated. */
+  readonly #pinned = new Map<HostedReplica, LogIndex>();
+
   /** For truncation by age: each replica's applied index, and the monotonic time at which it was recorded. See `LOG_AGE_MS`. */
   readonly #marks = new WeakMap<HostedReplica, { readonly index: LogIndex; readonly atMs: number }>();
 
   /** @param onScrub Called when the scrubber begins to read a group. */
   constructor(
-    private readonly node: Pick<NodeView, 'env' | 'config' | 'host'>,
+    private readonly node: Pick<NodeView, 'env' | 'config' | 'host' | 'condition'> & {
+      readonly logReaders: LogReaders;
+    },
     private readonly onScrub?: (group: GroupId) => void,
   ) {}
 
@@ -82,6 +88,33 @@ export class Checkpoints {
     due.sort((a, b) => b.logBytesSinceCheckpoint - a.logBytesSinceCheckpoint || a.group - b.group);
     this.#due = due.reverse();
     this.#startDue();
+    this.#truncatePinned();
+  }
+
+  /** The approximate size of the entries that are kept only for a backup or a snapshot. */
+  get pinnedBytes(): number {
+    let bytes = 0;
+    for (const [{ log }, to] of this.#pinned) bytes += log.bytesUpTo(to);
+    return bytes;
+  }
+
+  /**
+   * Finishes the truncations whose pins have moved on. Beyond `backupLogBytes`, and on low disk space, it ignores all pins, because
+   * sales come first and a gap in one log already costs the backup a new base.
+   */
+  #truncatePinned(): void {
+    if (this.#pinned.size === 0) return;
+    const { env, config, condition, logReaders } = this.node;
+    const bytes = this.pinnedBytes;
+    const ignoresPins = bytes > config.limits.backupLogBytes || condition.lowOnDisk;
+    if (ignoresPins)
+      env.log.warn({ bytes, lowOnDisk: condition.lowOnDisk }, 'log truncated before the backup has read it');
+    for (const [replica, wanted] of this.#pinned) {
+      const allowed = ignoresPins ? wanted : Math.min(wanted, logReaders.pinOf(replica.group));
+      const to = Math.min(allowed, this.#neededAfter(replica));
+      if (to >= replica.log.firstIndex()) replica.compactTo(to);
+      if (allowed === wanted || replica.closed) this.#pinned.delete(replica);
+    }
   }
 
   /**
@@ -205,12 +238,14 @@ export class Checkpoints {
     }
     to = Math.min(to, this.#neededAfter(replica));
     const worth = Math.min(TRUNCATE_ENTRIES_MIN, this.node.config.limits.logKeepEntries);
-    if (to - (replica.log.firstIndex() - 1) >= Math.max(1, worth)) replica.compactTo(to);
+    if (to - (replica.log.firstIndex() - 1) < Math.max(1, worth)) return;
+    if (this.node.logReaders.pinOf(replica.group) < to) this.#pinned.set(replica, to);
+    else replica.compactTo(to);
   }
 
   /**
    * Truncates the entries that were applied over `LOG_AGE_MS` ago, however few they are. A follower that still lacks them gets a
-   * snapshot. The truncation does not wake a quiesced group.
+   * snapshot. The truncation does not wake a quiesced group. It ignores the pins of backups, because erased data must leave the logs.
    *
    * The log is kept if the replicas' rows differ and no majority agrees. Such replicas serve no snapshots, so a lagging replica
    * can only catch up from the log, and its result is needed to break the tie.
