@@ -48,26 +48,34 @@ export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened'> {
   readonly nodes: readonly { readonly id: string; readonly directory: string; readonly groups: number }[];
 }
 
-export async function restoreSnapshot(
-  job: BackupJob,
-  directory: string,
+/** Returns where a restore creates its nodes. @throws CommandFailed ALREADY_EXISTS unless their directories are empty or half restored */
+export async function restorePlace(
   values: RestoreValues,
-): Promise<Restored> {
+): Promise<Pick<Restored, 'config' | 'data'> & { nodes: string[]; halfMade: string[] }> {
   const { config, places } = readClusterFile(values.config);
   const data = values.data === undefined ? places.data : resolve(values.data);
-  const directoryOf = (node: string): string => join(data, node);
   const nodes = config.nodes.map(({ id }) => id);
   const unfinished = await unfinishedIn(data);
   const halfMade = nodes.filter((id) => unfinished.get(id) === 'restore');
   const full = nodes
     .filter((id) => !halfMade.includes(id))
-    .map(directoryOf)
+    .map((id) => join(data, id))
     .filter(holdsAnything);
   if (full.length > 0)
     throw new CommandFailed('ALREADY_EXISTS', `these data directories are not empty: ${full.join(', ')}`, {
       exitCode: EXIT.refused,
       next: 'a snapshot can only be restored into empty directories: pass another location with --data, or move these away',
     });
+  return { config, data, nodes, halfMade };
+}
+
+export async function restoreSnapshot(
+  job: BackupJob,
+  directory: string,
+  values: RestoreValues,
+): Promise<Restored> {
+  const { config, data, nodes, halfMade } = await restorePlace(values);
+  const directoryOf = (node: string): string => join(data, node);
   const snapshot = await verifyDirectory(job, directory);
   const clusterId = `${config.cluster.name}-${randomBytes(4).toString('hex')}`;
   const ofNode = (nodeId: string) =>
