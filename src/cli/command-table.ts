@@ -73,6 +73,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, () 
     maintenance: async () => (await import('./commands/maintenance.js')).addMaintenance,
   },
   'Back up, repair': {
+    backup: async () => (await import('./commands/backup/backup.js')).addBackup,
     snapshot: async () => (await import('./commands/snapshot/snapshot.js')).addSnapshot,
     archive: async () => (await import('./commands/archive/archive.js')).addArchive,
     export: async () => (await import('./commands/export.js')).addExport,

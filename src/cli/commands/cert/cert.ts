@@ -1,7 +1,9 @@
 /** `railkv cert`: creates the CAs, certificates and tokens of a secure cluster. It works on files only and contacts no node. */
+
 import type { Command } from 'commander';
 import type { Cli } from '../../cli.js';
 import { addCertAuthorities } from './authorities.js';
+import { addCertBackup } from './backup.js';
 import { addCertBarcode } from './barcode.js';
 import { addCertClient, addCertNode } from './certificates.js';
 import { addCertShow } from './show.js';
@@ -18,5 +20,6 @@ export function addCert(parent: Command, cli: Cli): void {
   addCertClient(cert, cli);
   addCertToken(cert, cli);
   addCertBarcode(cert, cli);
+  addCertBackup(cert, cli);
   addCertShow(cert, cli);
 }

@@ -12,7 +12,7 @@ import { renderTable, right } from '../../output/table.js';
 const FIRST_REMAINING_STEP = 3;
 const GROUPS_NAMED_MAX = 20;
 
-const jobOf = (invocation: Invocation): SaveJob => ({
+export const jobOf = (invocation: Invocation): SaveJob => ({
   version: invocation.host.version,
   environment: invocation.terminal.env,
   call: invocation.call,

@@ -1,0 +1,169 @@
+/** `railkv backup list`, `verify` and `prune`. */
+import { tmpdir } from 'node:os';
+import {
+  changesSince,
+  describePoint,
+  type ListedChange,
+  type Period,
+  periodsOf,
+  readContents,
+} from '../../../backup/continuous/backup-contents.js';
+import { asFault, type BackupStore } from '../../../backup/continuous/backup-store.js';
+import { verifyBackup } from '../../../backup/continuous/point-snapshot.js';
+import { pruneCluster } from '../../../backup/continuous/retention.js';
+import { readSegment } from '../../../backup/continuous/segments.js';
+import { IDLE_POINT_MS } from '../../../backup/continuous/shipper.js';
+import { drill } from '../../../backup/continuous/work-folder.js';
+import { EXIT } from '../../../proto/exit-codes.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { plural } from '../../../text/format.js';
+import { confirm } from '../../confirm.js';
+import { parseDurationFlag } from '../../dates.js';
+import type { Invocation, Result } from '../../invocation.js';
+import type { Json } from '../../output/json.js';
+import { renderTable, right } from '../../output/table.js';
+import { jobOf } from '../snapshot/results.js';
+import {
+  type ClusterValues,
+  pointJson,
+  storesOf,
+  timeOf,
+  withBackup,
+  withContents,
+} from './opened-backup.js';
+
+export type ListValues = ClusterValues & { readonly changes?: string };
+export type VerifyValues = ClusterValues & { readonly drill?: true };
+
+const NAMES_MAX = 3;
+
+export function list(invocation: Invocation, values: ListValues): Promise<Result> {
+  const sinceMs =
+    values.changes === undefined ? undefined : invocation.terminal.now() - parseDurationFlag(values.changes);
+  return withBackup(invocation, values, async (backup) => {
+    const listed = [];
+    for (const store of await storesOf(backup, values.from))
+      listed.push(await listCluster(invocation, store, sinceMs));
+    return {
+      human: listed.map(({ human }) => human).join('\n'),
+      json: { target: backup.target.name, clusters: listed.map(({ json }) => json) },
+      ...(listed.some(({ hasFaults }) => hasFaults) && {
+        exitCode: EXIT.attention,
+        next: 'railkv backup verify names the last usable point',
+      }),
+    };
+  });
+}
+
+async function listCluster(
+  invocation: Invocation,
+  store: BackupStore,
+  sinceMs: number | undefined,
+): Promise<{ human: string; json: Json; hasFaults: boolean }> {
+  const { colours } = invocation;
+  const contents = await readContents(store);
+  const faults = [...contents.faults];
+  const periods = await periodsOf(contents).catch((error: unknown): Period[] => {
+    faults.push(asFault(error));
+    return [];
+  });
+  const changes =
+    sinceMs === undefined ? undefined : await changesSince(jobOf(invocation), contents, sinceMs);
+  const periodRows = periods.flatMap(({ from, to, bases }, at) => [
+    ...(at === 0
+      ? []
+      : [[colours.yellow('gap'), timeOf(periods[at - 1]!.to.endedMs), timeOf(from.endedMs), '', '']]),
+    ['restorable', timeOf(from.endedMs), timeOf(to.endedMs), `${from.number} to ${to.number}`, String(bases)],
+  ]);
+  const changeRows = changes?.map((each) => [
+    timeOf(each.atMs),
+    String(each.before?.number ?? 'none'),
+    describeChange(each),
+  ]);
+  const human = [
+    `cluster ${store.clusterId}\n`,
+    periods.length > 0 &&
+      renderTable(['PERIOD', 'FROM', 'TO', 'POINTS', right('BASES')], periodRows, colours),
+    periods.length + faults.length === 0 && 'no base is complete yet\n',
+    changeRows &&
+      (changeRows.length > 0
+        ? renderTable(['TIME', right('POINT BEFORE'), 'CHANGE'], changeRows, colours)
+        : 'no import, amendment or erasure in that time\n'),
+    ...faults.map(({ reason, message }) => `${colours.red(reason)} ${message}\n`),
+  ];
+  const json = {
+    clusterId: store.clusterId,
+    periods: periods.map(({ from, to, bases }) => ({ from: pointJson(from), to: pointJson(to), bases })),
+    faults: faults.map(({ reason, message }) => ({ reason, message })),
+    ...(changes && { changes: changes.map(changeJson) }),
+  };
+  return { human: human.filter(Boolean).join(''), json, hasFaults: faults.length > 0 };
+}
+
+const changeJson = ({ atMs, before, published, amended, cancelled, erased }: ListedChange): Json => ({
+  at: timeOf(atMs),
+  before: before === undefined ? null : pointJson(before),
+  published,
+  amended: [...amended],
+  cancelled: [...cancelled],
+  erased: [...erased],
+});
+
+function describeChange(change: ListedChange): string {
+  const named = (['amended', 'cancelled', 'erased'] as const).map((kind) => {
+    const names = [...change[kind]];
+    const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '';
+    return names.length > 0 && `${kind} ${names.slice(0, NAMES_MAX).join(', ')}${more}`;
+  });
+  return [change.published > 0 && `published ${plural(change.published, 'run')}`, ...named]
+    .filter(Boolean)
+    .join('; ');
+}
+
+export const verify = (invocation: Invocation, values: VerifyValues): Promise<Result> =>
+  withContents(invocation, values, async (contents) => {
+    const { terminal, colours } = invocation;
+    const { store, bases, last } = contents;
+    const newest = await verifyBackup(jobOf(invocation), contents);
+    const segments = last + 1 - bases[0]!.number;
+    const human = `${colours.green('ok')} ${plural(bases.length, 'base')} and ${plural(segments, 'segment')} of cluster ${store.clusterId} are intact; the newest is ${describePoint(newest.point)}\n`;
+    const json = {
+      clusterId: store.clusterId,
+      bases: bases.length,
+      segments,
+      point: pointJson(newest.point),
+    };
+    if (!values.drill) return { human, json };
+    const beganMs = terminal.now();
+    const { groups } = await drill(jobOf(invocation), contents, newest, tmpdir());
+    const durationMs = terminal.now() - beganMs;
+    return {
+      human: `${human}${colours.green('drill')}: restored and audited ${plural(groups, 'group')} in ${(durationMs / 1_000).toFixed(1)} s, and deleted them again\n`,
+      json: { ...json, drill: { groups, durationMs } },
+    };
+  });
+
+export const prune = (
+  invocation: Invocation,
+  from: string,
+  values: ClusterValues & { readonly yes?: true },
+): Promise<Result> =>
+  withContents(invocation, { ...values, from }, async ({ store, last }) => {
+    const newest = await readSegment(store, last).catch(asFault);
+    if ('header' in newest && invocation.terminal.now() - newest.header.writtenMs < 2 * IDLE_POINT_MS)
+      throw new CommandFailed(
+        'ALREADY_EXISTS',
+        `the backup of ${from} was written at ${timeOf(newest.header.writtenMs)}, so it may be in use`,
+        {
+          next: 'check the id, stop its railkv backup run, and wait two minutes',
+        },
+      );
+    if (!values.yes)
+      await confirm(invocation, `this permanently deletes the backup of ${from} in ${store.target.name}`);
+    invocation.note(`deleting up to ${plural(last, 'segment')} and their bases\n`);
+    const deleted = await pruneCluster(store);
+    return {
+      human: `deleted ${plural(deleted, 'object')} of cluster ${from}\n`,
+      json: { clusterId: from, deleted },
+    };
+  });

@@ -1,0 +1,90 @@
+/** `railkv backup restore`. Nothing is created in the nodes' directories until the whole point has been replayed and checked. */
+import { existsSync, readdirSync, renameSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { describePoint } from '../../../backup/continuous/backup-contents.js';
+import { snapshotOfPoint } from '../../../backup/continuous/point-snapshot.js';
+import { changesAfter, choosePoint } from '../../../backup/continuous/restore-point.js';
+import { inWorkFolder } from '../../../backup/continuous/work-folder.js';
+import { type RestoreValues, restorePlace } from '../../../backup/restore.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { isCalendarDate } from '../../../text/dates.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { confirm } from '../../confirm.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { parseCount } from '../../options.js';
+import { jobOf, restore as restoreSnapshot } from '../snapshot/results.js';
+import { type ClusterValues, pointJson, withContents } from './opened-backup.js';
+
+export interface PointValues extends ClusterValues, RestoreValues {
+  readonly to?: string;
+  readonly point?: string;
+  readonly snapshot?: string;
+  readonly skipErasures?: true;
+  readonly yes?: true;
+}
+
+export async function restore(invocation: Invocation, values: PointValues): Promise<Result> {
+  const wanted = {
+    number: values.point === undefined ? undefined : parseCount(values.point, '--point', 1, 10 ** 12),
+    beforeMs: values.to === undefined ? undefined : parseExactTime(values.to),
+  };
+  const { snapshot } = values;
+  if (snapshot !== undefined && existsSync(snapshot) && readdirSync(snapshot).length > 0)
+    throw new CommandFailed('ALREADY_EXISTS', `${snapshot} is not empty`, {
+      next: 'pass a new or empty folder',
+    });
+  const parent = snapshot === undefined ? (await restorePlace(values)).data : dirname(resolve(snapshot));
+  return await withContents(invocation, values, async (contents) => {
+    const job = jobOf(invocation);
+    const chosen = await choosePoint(job, contents, wanted);
+    const { purchases, erased, isWhole } = await changesAfter(job, contents, chosen);
+    const point = describePoint(chosen.point);
+    const loss = `${point} is followed by ${plural(purchases, 'purchase')}${isWhole ? '' : ', and by changes that the backup lacks'}`;
+    if ((values.to ?? values.point) !== undefined && (purchases > 0 || !isWhole) && !values.yes)
+      await confirm(invocation, `${loss}; the restore discards them, and recalls no refund`);
+    const pendingErasures = values.skipErasures ? [] : [...erased];
+    const result = await inWorkFolder(parent, async (work) => {
+      const folder = await snapshotOfPoint(job, contents, chosen, pendingErasures, work);
+      return snapshot === undefined
+        ? await restoreSnapshot(invocation, folder, values)
+        : keep(folder, snapshot);
+    });
+    const erasures =
+      erased.size === 0
+        ? ''
+        : `erased after the point, and ${values.skipErasures ? 'now restored' : 'erased again after the reconciliation'}: ${[...erased].join(', ')}\n`;
+    return {
+      ...result,
+      human: `${loss}\n${erasures}${String(result.human)}`,
+      json: {
+        ...(result.json as object),
+        point: pointJson(chosen.point),
+        laterPurchases: purchases,
+        pendingErasures,
+      },
+    };
+  });
+}
+
+function keep(folder: string, directory: string): Result {
+  renameSync(folder, directory);
+  return {
+    human: `wrote the point as a snapshot in ${directory}\n`,
+    next: `pass --restore ${shellWord(directory)} to railkv deploy (docs/backup.md#restoring)`,
+    json: { directory },
+  };
+}
+
+/** The offset is required, because a wrong time zone would silently discard hours of sales. @throws UsageError */
+function parseExactTime(text: string): number {
+  const [, date = '', time, offset] =
+    /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)$/i.exec(text.trim()) ?? [];
+  const ms = Date.parse(`${date}T${time}${offset}`);
+  if (isCalendarDate(date) && Number.isFinite(ms)) return ms;
+  throw new UsageError(
+    `--to '${text}' is not a time with a UTC offset`,
+    'write it as 2026-12-01T08:00:30+08:00 or 2026-12-01T00:00:30Z',
+  );
+}

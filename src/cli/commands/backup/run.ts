@@ -1,0 +1,59 @@
+/** `railkv backup run` and `railkv backup off`. */
+import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { BackupStore } from '../../../backup/continuous/backup-store.js';
+import type { BackupValues } from '../../../backup/continuous/settings.js';
+import { Shipper } from '../../../backup/continuous/shipper.js';
+import { testTarget } from '../../../backup/continuous/target.js';
+import { RailkvError } from '../../../client/index.js';
+import type { Logger } from '../../../env/env.js';
+import { listenForStop } from '../../../env/stop-signals.js';
+import { jobEnv } from '../../../launch/job-env.js';
+import { onParentGone } from '../../../local-cluster/parent-pipe.js';
+import type { Invocation, Result } from '../../invocation.js';
+import { withBackup } from './opened-backup.js';
+
+const CONNECT_PAUSE_MS = 1_000;
+
+export const run = (invocation: Invocation, values: BackupValues): Promise<Result> =>
+  withBackup(invocation, values, async ({ target, keys, keepMs }) => {
+    const env = jobEnv('backup');
+    onParentGone(() => process.exit());
+    await testTarget(target, `test-${randomBytes(8).toString('hex')}`);
+    const store = new BackupStore(target, keys, await clusterIdOf(invocation, env.log));
+    const [signals, stop] = [listenForStop(), new AbortController()];
+    void signals.asked.then(() => stop.abort());
+    const onReady = (): void =>
+      invocation.terminal.err(`ready: backing up ${store.clusterId} to ${target.name}\n`);
+    const shipper = new Shipper({
+      client: await invocation.client(),
+      env,
+      store,
+      keepMs,
+      version: invocation.host.version,
+      onReady,
+    });
+    await shipper.run(stop.signal).finally(signals.release);
+    return { human: '', json: undefined };
+  });
+
+/** Waits for the cluster, because the nodes may start after this process. */
+async function clusterIdOf(invocation: Invocation, log: Logger): Promise<string> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return (await (await invocation.client()).cluster.describe()).clusterId;
+    } catch (error) {
+      if (!(error instanceof RailkvError) || error.retry === 'never') throw error;
+      if (isFirst) log.warn({ why: error.message }, 'waiting for the cluster');
+      await sleep(CONNECT_PAUSE_MS);
+    }
+  }
+}
+
+export async function off(invocation: Invocation): Promise<Result> {
+  await (await invocation.client()).operations.expectBackup(false, invocation.call);
+  return {
+    human: 'the cluster expects no continuous backup; railkv backup run starts one again\n',
+    json: { expected: false },
+  };
+}
