@@ -25,6 +25,7 @@ interface Flags {
   readonly cache: readonly string[];
   readonly atOnce: number;
   readonly minutes: number;
+  readonly backup?: true;
   readonly against?: string;
   readonly output: 'table' | 'json';
 }
@@ -57,6 +58,7 @@ const command = developmentCommand('bench --sustained')
   .option('--cache <list>', 'limits.cache of each node, such as 1GiB,128MiB', cacheSizes, ['32MiB'])
   .option('--at-once <n>', 'requests in flight', count, 1_000)
   .option('--minutes <n>', 'time limit of each phase of load', positive, 20)
+  .option('--backup', 'run a continuous backup to a directory, and time its restore afterwards')
   .option('--against <tree>', 'also measure the nodes of another built tree', builtTree)
   .addOption(new Option('-o, --output <form>', 'what is printed').choices(['table', 'json']).default('table'))
   .parse();
@@ -84,7 +86,17 @@ try {
       for (const cache of flags.cache) {
         const title = `${workload.title}, cache ${cache}${suffix}`;
         const limitMs = flags.minutes * 60_000;
-        runs.push(await runWorkload(workload, { title, dist, cache, atOnce: flags.atOnce, limitMs, say }));
+        runs.push(
+          await runWorkload(workload, {
+            title,
+            dist,
+            cache,
+            atOnce: flags.atOnce,
+            limitMs,
+            say,
+            backup: flags.backup,
+          }),
+        );
       }
 } catch (thrown) {
   // The figures of earlier runs took minutes to measure, so they are still printed.

@@ -1,8 +1,10 @@
 /** One run of the sustained benchmark: a new cluster, the phases of a workload, a restart after kill -9, and an audit. */
+
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type RailkvClient } from '../../src/client/index.js';
 import { describe } from '../../src/env/describe.js';
+import { type BackupProcess, startBackup } from '../../test/cluster/backup-process.js';
 import { NodeProcesses } from '../../test/cluster/node-processes.js';
 import { UNLIMITED_QUERIES } from '../cluster/bench-cluster.js';
 import { profileFlags } from '../cluster/builds.js';
@@ -18,6 +20,8 @@ export interface RunOptions extends PhaseOptions {
   readonly dist: string;
   /** The cache size, as written in cluster.yaml. */
   readonly cache: string;
+  /** Runs a continuous backup whose base is empty, so that its restore replays every request. */
+  readonly backup?: true | undefined;
 }
 
 export interface NodeFigures {
@@ -48,12 +52,23 @@ export async function runWorkload(workload: Workload, options: RunOptions): Prom
   const shape = { nodes: 3, replicas: 3, ackQuorum: 2 };
   const cluster = await NodeProcesses.create({ directory, dist, ...shape, yaml, flags: profileFlags() });
   let client: RailkvClient | undefined;
+  let backup: BackupProcess | undefined;
   try {
     cluster.startAll();
     await cluster.ready();
     client = await connect({ seeds: cluster.seeds, caller: 'bench' });
-    return await measure(workload, cluster, client, options);
+    if (options.backup) backup = await startBackup(cluster, { to: 'backup' });
+    const figures = await measure(workload, cluster, client, options);
+    if (backup === undefined) return figures;
+    await backup.process.end('SIGTERM');
+    await cluster.endAll('SIGTERM');
+    say(
+      `${title}: restoring a backup of ${whole(diskMb(join(directory, 'backup')))} MB\n${await backup.command('list')}`,
+    );
+    say(await backup.command('verify', '--drill'));
+    return figures;
   } finally {
+    await backup?.process.end();
     await client?.close();
     await cluster.endAll('SIGTERM');
     removeScratch(directory);

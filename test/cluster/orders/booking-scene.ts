@@ -39,7 +39,7 @@ const SPLITS = [
   ['B', 3],
 ] as const;
 
-function journeyOf(letter: Letter, number: number, seatClass = 'second'): SoldJourney {
+export function journeyOf(letter: Letter, number: number, seatClass = 'second'): SoldJourney {
   const {
     line,
     stations: [from, to],

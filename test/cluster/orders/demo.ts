@@ -2,6 +2,7 @@
  * `npm run demo -- orders`: shows one passenger's order from start to end, then the same with each service killed in between.
  * Then hundreds of passengers order while every process is killed in turn. Exits with 0 only if a separate audit finds nothing.
  */
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +18,7 @@ import {
   publishConnections,
   splitDuring,
 } from './booking-scene.js';
+import { disaster } from './disaster.js';
 import { measure } from './measure.js';
 import { OrderExport } from './order-export.js';
 import { playOn } from './play-on.js';
@@ -24,7 +26,7 @@ import { Sale, targetsOf } from './sale.js';
 import type { NewStageOptions, Stage } from './stage.js';
 import { walk } from './walk.js';
 
-const SCENES = ['walk', 'sale', 'bookings', 'measure', 'measure-itineraries'] as const;
+const SCENES = ['walk', 'sale', 'bookings', 'disaster', 'measure', 'measure-itineraries'] as const;
 
 interface Flags {
   readonly killsMax?: number;
@@ -33,6 +35,7 @@ interface Flags {
   readonly orders: number;
   readonly atOnce?: number;
   readonly trouble: number;
+  readonly lossSeconds: number;
   readonly rate?: number;
   readonly apart?: true;
   readonly nats?: true;
@@ -67,6 +70,12 @@ const flags = developmentCommand('demo orders')
     '--kills-max <n>',
     'stop killing after this many, because a refund that a late kill interrupts takes up to two minutes',
     count,
+  )
+  .option(
+    '--loss-seconds <n>',
+    'of the disaster, which needs SeaweedFS (weed): the age of the oldest sale that may be lost',
+    positive,
+    3,
   )
   .option('--apart', 'a process for each service, where the sale otherwise has two with all of them')
   .option(
@@ -151,6 +160,10 @@ if (scene === 'measure')
 if (scene === 'measure-itineraries')
   good = await on('measure', { services: [ALL, ALL], trouble: 0, fares: bookingFares() }, (stage) =>
     measureItineraries(stage, values, say),
+  );
+if (scene === 'disaster')
+  good = await on('disaster', { services: [ALL, ALL], trouble: 0, fares: bookingFares() }, (stage) =>
+    disaster(stage, values, say),
   );
 if (scene === undefined || scene === 'walk')
   good = await on('walk', { services: EACH, trouble: 0 }, (stage) => walk(stage, say));

@@ -1,0 +1,247 @@
+/** The backup process, its retention and the choice of a point, on a simulated cluster with a target in memory. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { changesSince, periodsOf, readContents } from '../../src/backup/continuous/backup-contents.js';
+import type { BackupStore } from '../../src/backup/continuous/backup-store.js';
+import { pieceName } from '../../src/backup/continuous/bases.js';
+import { newBackupKey } from '../../src/backup/continuous/encryption.js';
+import { snapshotOfPoint, verifyBackup } from '../../src/backup/continuous/point-snapshot.js';
+import { changesAfter, choosePoint, type Wanted } from '../../src/backup/continuous/restore-point.js';
+import { segmentName } from '../../src/backup/continuous/segments.js';
+import { Shipper } from '../../src/backup/continuous/shipper.js';
+import { MemoryTarget, seededStore } from '../../src/backup/continuous/testing/memory-target.js';
+import { LogGap, LogTail } from '../../src/backup/log/log-tail.js';
+import { verifyDirectory } from '../../src/backup/verify.js';
+import { connectOver } from '../../src/client/connect.js';
+import type { RailkvClient } from '../../src/client/index.js';
+import { silentLogger } from '../../src/env/env.js';
+import { DAY_MS } from '../../src/proto/dates.js';
+import { ServicesTransport } from '../sim/services-transport.js';
+import { runOf } from '../sim/split-world.js';
+import { NodeClock } from '../sim/virtual-clock.js';
+import { type SimGateway, simGateway } from '../web/sim-gateway.js';
+
+const job = {
+  version: 'test',
+  environment: {},
+  nowMs: () => 0,
+  progress: () => ({ update() {}, stop() {} }),
+};
+
+let sim: SimGateway;
+let clock: NodeClock;
+let client: RailkvClient;
+let target: MemoryTarget;
+let store: BackupStore;
+let running: ReturnType<typeof start>;
+let work: string;
+
+function start(to = store) {
+  const stop = new AbortController();
+  const shipper = new Shipper({
+    client,
+    env: { clock, log: silentLogger },
+    store: to,
+    keepMs: 2 * DAY_MS,
+    version: 'test',
+  });
+  return {
+    shipper,
+    stop: () => stop.abort(),
+    ended: shipper.run(stop.signal).catch((error: unknown) => error),
+  };
+}
+
+beforeEach(async () => {
+  work = mkdtempSync(join(tmpdir(), 'railkv-backup-'));
+  sim = await simGateway();
+  const { cluster, services } = sim;
+  clock = new NodeClock(cluster.time);
+  const transport = new ServicesTransport(cluster, { id: 'backup', role: 'operator' }, () => services);
+  const env = { clock, random: cluster.random.fork(), log: silentLogger };
+  client = await cluster.finish(
+    connectOver(transport, env, { seeds: [cluster.nodes[0]!.address], caller: 'backup' }),
+  );
+  target = new MemoryTarget();
+  store = seededStore(target, 'tickets', cluster.random.fork());
+  running = start();
+  await sim.sleep(5_000);
+});
+afterEach(() => {
+  running.stop();
+  sim.cluster.shutDown();
+  rmSync(work, { recursive: true });
+});
+
+/** Buys a ticket, and waits for two rounds. */
+async function buy(name: string): Promise<void> {
+  const offer = { run: runOf('G1'), from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
+  await sim.railway.tickets.buy({ offer, class: 'second', passengers: [`<${name}>`], noPrice: true });
+  await sim.sleep(2_000);
+}
+
+const choose = async (wanted: Wanted = {}, from = store) =>
+  choosePoint(job, await readContents(from), wanted);
+const newest = async (): Promise<number> => (await choose()).point.number;
+
+/** Returns the names in angle brackets that a restore of the point contains. */
+async function restored(wanted: Wanted = {}): Promise<string[]> {
+  const folder = await snapshotOfPoint(job, await readContents(store), await choose(wanted), [], work);
+  const { manifest } = await verifyDirectory(job, folder);
+  const text = manifest.groups.map(({ file }) => readFileSync(join(folder, file), 'latin1')).join();
+  return [...new Set(text.match(/(?<=<)[a-z]{3,}(?=>)/g))].sort();
+}
+
+async function nextDay(): Promise<void> {
+  clock.offsetMs += DAY_MS;
+  await sim.sleep(5_000);
+}
+
+it('restores the newest point, a time, and the point before a cancellation', async () => {
+  await buy('one');
+  const beforeMs = clock.wallMs();
+  await buy('two');
+  await sim.railway.tickets.cancelRun({ run: runOf('G3'), reason: '<mistake>' });
+  await buy('three');
+  expect(await restored()).toEqual(['mistake', 'one', 'three', 'two']);
+  expect(await restored({ beforeMs })).toEqual(['one']);
+  const contents = await readContents(store);
+  expect(await changesAfter(job, contents, await choose({ beforeMs }))).toMatchObject({
+    purchases: 2,
+    isWhole: true,
+  });
+  const [change] = await changesSince(job, contents, beforeMs);
+  expect([...change!.cancelled]).toEqual([expect.stringContaining('/G3/')]);
+  expect(await restored({ number: change!.before!.number })).toEqual(['one', 'two']);
+});
+
+it('writes one segment a minute for an idle cluster, and still reports a short lag', async () => {
+  const before = target.objects.size;
+  await sim.sleep(100_000);
+  expect(target.objects.size).toBe(before + 1);
+  expect(running.shipper.report.lagMs).toBeLessThan(2_000);
+});
+
+it('ships a backlog and a base that are larger than an object', async () => {
+  running.stop();
+  for (let at = 0; at < 80; at += 1) await sim.railway.kv.put(`k${at}`, 'x'.repeat(60_000));
+  await buy('one');
+  running = start();
+  await sim.sleep(5_000);
+  expect(await restored()).toEqual(['one']);
+  await nextDay();
+  expect((await choose()).base).toMatchObject({ series: 1, pieces: 2 });
+  expect(await restored()).toEqual(['one']);
+});
+
+it.each(['before', 'after'])(
+  'sells while every write fails %s it is stored, and continues without a gap',
+  async (failing) => {
+    target.onChange = (_, when) => {
+      if (when === failing) throw new Error('no space left');
+    };
+    await buy('one');
+    await buy('two');
+    expect(running.shipper.report.cause).toBe(failing === 'before' ? 'no space left' : '');
+    target.onChange = () => {};
+    await sim.sleep(6_000);
+    expect(await restored()).toEqual(['one', 'two']);
+    expect(await periodsOf(await readContents(store))).toMatchObject([{ bases: 1 }]);
+  },
+);
+
+it('ends one of two processes that write the same backup', async () => {
+  const second = start();
+  await buy('one');
+  expect(await Promise.race([running.ended, second.ended])).toMatchObject({ reason: 'ALREADY_EXISTS' });
+  expect(await restored()).toEqual(['one']);
+  second.stop();
+});
+
+it('neither restores nor continues with a wrong key', async () => {
+  const other = seededStore(target, 'tickets', sim.cluster.random, newBackupKey());
+  await expect(choose({}, other)).rejects.toMatchObject({ reason: 'BACKUP_KEY_WRONG' });
+  expect(await start(other).ended).toMatchObject({ reason: 'BACKUP_KEY_WRONG' });
+});
+
+it('starts a new base after a gap, and names the nearest points for a time in it', async () => {
+  await buy('one');
+  const last = await newest();
+  running.stop();
+  await buy('two');
+  const beforeMs = clock.wallMs();
+  vi.spyOn(LogTail.prototype, 'round').mockRejectedValueOnce(new LogGap('entries are missing'));
+  running = start();
+  await sim.sleep(5_000);
+  await expect(choose({ beforeMs })).rejects.toMatchObject({
+    reason: 'NO_RESTORE_POINT',
+    details: { metadata: { lastUsablePoint: `${last}` } },
+  });
+  await expect(choose({ beforeMs: 1 })).rejects.toMatchObject({ reason: 'NO_RESTORE_POINT' });
+  expect(await periodsOf(await readContents(store))).toMatchObject([{ to: { number: last } }, { bases: 1 }]);
+  expect([await restored({ number: last }), await restored()]).toEqual([['one'], ['one', 'two']]);
+});
+
+describe.each<[string, (path: string) => unknown]>([
+  ['changed', (path) => target.objects.get(path)?.fill(7, 60, 64)],
+  ['missing', (path) => target.objects.delete(path)],
+  ['swapped', (path) => target.objects.set(path, target.objects.get(store.pathOf(segmentName(2)))!)],
+])('a %s object', (_, damage) => {
+  it('of the log ends the restore with the last usable point', async () => {
+    await buy('one');
+    const usable = await newest();
+    await buy('two');
+    await buy('three');
+    damage(store.pathOf(segmentName(usable + 1)));
+    const error = {
+      reason: 'SNAPSHOT_DAMAGED',
+      message: expect.stringContaining(`the last usable point is point ${usable} `),
+    };
+    await expect(restored()).rejects.toMatchObject(error);
+    await expect(verifyBackup(job, await readContents(store))).rejects.toMatchObject(error);
+    expect(await restored({ number: usable })).toEqual(['one']);
+  });
+
+  it('of a base is reported, and an older base serves the same point', async () => {
+    await buy('one');
+    await nextDay();
+    await buy('two');
+    const contents = await readContents(store);
+    damage(store.pathOf(pieceName(contents.bases[1]!.number, 0)));
+    await expect(verifyBackup(job, contents)).rejects.toMatchObject({ reason: 'SNAPSHOT_DAMAGED' });
+    expect(await restored()).toEqual(['one', 'two']);
+    damage(store.pathOf(pieceName(contents.bases[0]!.number, 0)));
+    await expect(restored()).rejects.toThrow('no point is usable');
+  });
+});
+
+it('lists a later erasure, and has the erased address in no object after the retention and two days', async () => {
+  const email = 'erased@buyer.example';
+  const isStored = async (): Promise<boolean> => {
+    const names = [...target.objects.keys()].map((path) => path.slice(store.pathOf('').length));
+    return (await Promise.all(names.map((name) => store.read(name)))).some((bytes) => bytes.includes(email));
+  };
+  await sim.cluster.finish(client.orders.setContact({ email }, { buyer: 'ann' }));
+  await nextDay();
+  const before = await choose();
+  await sim.cluster.finish(client.orders.eraseBuyer('ann'));
+  await buy('one');
+  expect([...(await changesAfter(job, await readContents(store), before)).erased]).toEqual(['ann']);
+  await nextDay();
+  await nextDay();
+  expect(await isStored()).toBe(true);
+  await nextDay();
+  await nextDay();
+  expect(await isStored()).toBe(false);
+  const [period] = await periodsOf(await readContents(store));
+  expect(period!.from.endedMs).toBeLessThanOrEqual(clock.wallMs() - 2 * DAY_MS);
+  expect(await restored({ number: period!.from.number })).toEqual(['one']);
+});
+
+it('reports a retention that cannot delete', async () => {
+  vi.spyOn(target, 'delete').mockRejectedValue(new Error('the object is locked'));
+  for (let day = 0; day < 5; day += 1) await nextDay();
+  expect(running.shipper.report).toMatchObject({ retentionOverdue: true, cause: 'the object is locked' });
+});
