@@ -96,6 +96,7 @@ export function configOf(data: string, node: JoinedNode): ClusterConfig {
     services: undefined,
     web: undefined,
     brand: undefined,
+    backup: undefined,
   };
 }
 
