@@ -7,6 +7,7 @@ import { BenchCluster, type Measured } from './cluster/bench-cluster.js';
 import { builtTree, ownDist } from './cluster/builds.js';
 import { HEADING, line, ratio } from './cluster/report.js';
 import { removeScratch, scratchDirectory } from './cluster/scratch.js';
+import { tailLogs } from './cluster/tailing.js';
 
 interface Flags {
   readonly ack: readonly number[];
@@ -17,6 +18,7 @@ interface Flags {
   readonly processes: number;
   readonly against?: string;
   readonly tls?: true;
+  readonly backup?: true;
   readonly turns: number;
 }
 
@@ -30,6 +32,10 @@ const values = developmentCommand('bench:sale')
   .option('--processes <n>', 'of buyers', count, 2)
   .option('--against <tree>', 'another built tree, in turns with this one, and the ratios', builtTree)
   .option('--tls', 'also with TLS, turn by turn, and the ratios to plain text')
+  .option(
+    '--backup',
+    'also while a backup reads the logs, turn by turn, with its exact points and the ratios',
+  )
   .option('--turns <n>', 'of each', count, 1)
   .parse()
   .opts<Flags>();
@@ -41,6 +47,7 @@ interface Variant {
   readonly name: string;
   readonly dist: string;
   readonly secure: boolean;
+  readonly backup?: true;
 }
 
 const own: Variant = { name: 'this', dist: ownDist, secure: false };
@@ -48,6 +55,7 @@ const own: Variant = { name: 'this', dist: ownDist, secure: false };
 const variants: Variant[] = [own];
 if (values.against !== undefined) variants.unshift({ name: 'other', dist: values.against, secure: false });
 if (values.tls) variants.push({ ...own, name: 'TLS', secure: true });
+if (values.backup) variants.push({ ...own, name: 'backup', backup: true });
 const measured = new Map<string, Measured[]>();
 
 async function measure(cluster: BenchCluster, name: string, lines: number, rate: number): Promise<void> {
@@ -71,7 +79,7 @@ say(HEADING);
 const cases: string[] = [];
 for (const ack of values.ack) {
   for (let turn = 0; turn < values.turns; turn += 1) {
-    for (const { name, dist, secure } of variants) {
+    for (const { name, dist, secure, backup } of variants) {
       const directory = scratchDirectory();
       const cluster = await BenchCluster.start(directory, dist, Math.max(...values.lines), ack, { secure });
       try {
@@ -80,7 +88,9 @@ for (const ack of values.ack) {
             const loop = rate === 0 ? `closed ${values.atOnce}` : `open ${rate}/s`;
             const title = `ack ${ack}, ${lines} line${lines === 1 ? '' : 's'}, ${loop}`;
             if (!cases.includes(title)) cases.push(title);
+            const endTail = backup && (await tailLogs(cluster));
             await measure(cluster, `${name}: ${title}`, lines, rate);
+            if (endTail) say(await endTail());
           }
         }
       } finally {
@@ -93,5 +103,6 @@ for (const ack of values.ack) {
 const of = (name: string, title: string): Measured[] => measured.get(`${name}: ${title}`) ?? [];
 for (const title of cases) {
   if (values.against !== undefined) say(ratio(title, of('other', title), of('this', title)));
+  if (values.backup) say(ratio(`backup, ${title}`, of('this', title), of('backup', title)));
   if (values.tls) say(ratio(`TLS, ${title}`, of('this', title), of('TLS', title)));
 }

@@ -261,6 +261,21 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvReconciliationLate", provider="stripe", severity="critical"}', value: 1 }
 
+  - name: the backup falls behind, which one restarted node does not show
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_backup_lag_seconds{instance="n1"}', values: 1x10 31+30x9 }
+      - { series: 'railkv_backup_lag_seconds{instance="n2"}', values: Inf+0x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvBackupBehind", severity="critical"}', value: 1 }
+
   - name: an open room stops admitting
     interval: 30s
     input_series:

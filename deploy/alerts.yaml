@@ -15,7 +15,7 @@ groups:
 
       - alert: RailkvProblem
         expr: >-
-          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
+          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|backup-behind|cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -158,6 +158,14 @@ groups:
         annotations:
           summary: 'The payments at {{ $labels.provider }} have not been reconciled for {{ $value | humanizeDuration }}.'
           remedy: 'Find the cause: railkv payments reconcile --dry-run --last 1h'
+
+      - alert: RailkvBackupBehind
+        expr: min without (instance) (railkv_backup_lag_seconds) > 30
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The backup has no restore point from the last 30 seconds, so a restore would lose the later sales.'
+          remedy: 'Find the cause: railkv status'
 
       - alert: RailkvRoomStandsStill
         expr: >-

@@ -17,6 +17,8 @@ export const PROBLEM_KINDS = [
   'network-partition',
   'low-disk',
   'cache-too-small',
+  'backup-behind',
+  'backup-overdue',
   'clock',
   'certificate',
   'versions-differ',

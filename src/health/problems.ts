@@ -3,6 +3,7 @@ import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { formatBytes, plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { leaderNodeOf } from './availability.js';
+import { backupProblems } from './backup.js';
 import { isCallerRefused } from './caller-refused.js';
 import {
   CERTIFICATE_DAYS,
@@ -58,6 +59,7 @@ export const problemsOf = (view: SalesView, replication?: Replication): Problem[
   ...stalledProblems(view, replication),
   ...salesProblems(view),
   ...outboxProblems(view),
+  ...backupProblems(view),
   ...replicationNotes(view, replication),
 ];
 

@@ -139,7 +139,11 @@ async function scrape(): Promise<Series[]> {
 
 describe('the alert rules and the dashboard', () => {
   it('use only metrics and labels that the processes export', async () => {
+    const operator = await cluster.connect();
+    await operator.operations.expectBackup(true); // Otherwise the nodes export no lag.
     const series = await scrape();
+    await operator.operations.expectBackup(false);
+    await operator.close();
     const uses = [
       ...ALERTS.map(({ expr, annotations }) => ({
         expr,

@@ -1,8 +1,8 @@
 /** Follows the committed entries of all groups in rounds, each of which ends at a consistent cut if it can (cut.ts). */
 import { type RailkvClient, RailkvError } from '../../client/index.js';
 import type { Env } from '../../env/env.js';
-import { FIRST_EPOCH } from '../../proto/epoch.js';
 import type { pb } from '../../proto/index.js';
+import { PLACEMENT_GROUP } from '../../proto/keys.js';
 import {
   type Pass,
   type Positions,
@@ -74,7 +74,7 @@ export class LogTail {
       await reading.read(
         groups.map((group) => ({ group, after: pass.commitOf(group), until: pass.commitOf(group) })),
       );
-      const missing = [0, ...groups].find((group) => !reading.positions.has(group));
+      const missing = [PLACEMENT_GROUP, ...groups].find((group) => !reading.positions.has(group));
       if (missing === undefined) return reading.positions;
       if (clock.monotonicMs() >= untilMs)
         throw new RailkvError(
@@ -86,7 +86,7 @@ export class LogTail {
   }
 
   /**
-   * Takes a cut, and delivers the entries up to it. The entry of a split is delivered before those of its child.
+   * Takes a cut, and delivers the entries up to it. Only the entries of one group are in order.
    * @param after The positions that are durable at the caller, which become its pins. Other groups are read from their start.
    * @param sink Is called for one piece of a log at a time, and never after the round has ended.
    * @throws LogGap, the sink's error, or RailkvError if no node responds
@@ -144,32 +144,18 @@ export class LogTail {
 
   async #read(cut: Cut, after: Positions, sink: LogSink): Promise<Positions> {
     const { first } = cut;
-    const wanted: Wanted[] = [];
-    const children: Wanted[] = [];
-    for (const group of new Set([...after.keys(), ...first.table.keys()])) {
-      const [known, until] = [after.get(group), indexOf(cut, group)];
-      if (known === undefined) {
-        const isUnsplit = first.table.get(group)?.rangeVersion === FIRST_EPOCH.rangeVersion;
-        (isUnsplit ? wanted : children).push({ group, until });
-        continue;
-      }
-      checkEpoch(group, known, first.replicasOf(group)[0]?.mark.recoveryEpoch ?? 0);
-      if (until > known.index || known.rangeVersion === undefined) wanted.push({ group, until });
-    }
     const reading = new LogReading(this.client, this.#passes.nodes, first, after, sink);
-    await reading.read(wanted);
-    // A parent has a lower id than its child. A child waits for a later round unless all its possible parents have reached their splits.
-    const isBeforeSplit = (group: number, version: number): boolean =>
-      version > (reading.positions.get(group)?.rangeVersion ?? FIRST_EPOCH.rangeVersion);
-    for (const child of children) {
-      if (
-        [...first.table].some(
-          ([group, row]) => group > 0 && group < child.group && isBeforeSplit(group, row.rangeVersion),
-        )
-      )
-        break;
-      await reading.read([child]);
-    }
+    const wanted = (group: number): Wanted => ({ group, until: indexOf(cut, group) });
+    for (const [group, known] of after)
+      checkEpoch(group, known, first.replicasOf(group)[0]?.mark.recoveryEpoch ?? 0);
+    const changed = [...after].filter(
+      ([group, known]) => known.index < indexOf(cut, group) || known.rangeVersion === undefined,
+    );
+    await reading.read(changed.map(([group]) => wanted(group)));
+    // A new group waits until group 0 lists it at its position. Otherwise a base at these positions could lack the group, although its
+    // first entries have been delivered already.
+    if ((reading.positions.get(PLACEMENT_GROUP)?.index ?? 0) >= first.commitOf(PLACEMENT_GROUP))
+      await reading.read([...first.table.keys()].filter((group) => !after.has(group)).map(wanted));
     return reading.positions;
   }
 }

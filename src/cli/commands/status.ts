@@ -1,6 +1,7 @@
 /** `railkv status`: shows the cluster's problems, nodes and groups. */
 import type { Command } from 'commander';
 import { type AheadGroup, aheadGroups } from '../../health/ahead-groups.js';
+import { backupOf, describeBackup } from '../../health/backup.js';
 import {
   clusterLevel,
   type GroupView,
@@ -75,6 +76,7 @@ function present(
   const { cluster, nodes, groups } = view;
   const said = ifAvailable(placement);
   const problems = found.map((problem) => ({ ...problem, next: pasteable(problem.next) }));
+  const backup = backupOf(view);
   const ignored = ignore.split(',').map((kind) => kind.trim());
   const counts = (problem: Problem): boolean => needsAttention(problem) && !ignored.includes(problem.kind);
   return {
@@ -84,6 +86,7 @@ function present(
       `cluster ${colours.bold(cluster.clusterId)}, ${versionsOf(nodes)}\n${plural(cluster.defaultReplicas, 'replica')} per group, ack quorum ${cluster.defaultAckQuorum}\n${salesOf(view)}\n`,
       renderNodes(nodes, said, colours, terminal.columns),
       `\n${summary(groups)}\n`,
+      backup === undefined ? '' : `backup: ${describeBackup(backup)}\n`,
       pasteable(renderLeaderZones(leaderZoneStatuses(view))),
       hanging(pasteable(describeOutbox(outboxStatsOf(view))), 0, terminal.columns),
       renderWeaker(weakerGroups(view), colours, pasteable, terminal.columns),
@@ -103,6 +106,7 @@ export function statusJson(
 ): Json {
   const { cluster, nodes, groups } = view;
   const said = ifAvailable(placement);
+  const backup = backupOf(view);
   return {
     clusterId: cluster.clusterId,
     availability: { ...availability, singlePointsOfFailure: [...availability.singlePointsOfFailure] },
@@ -117,6 +121,9 @@ export function statusJson(
       services: status === undefined ? null : [...status.services],
     })),
     owed: { ...outboxStatsOf(view) },
+    ...(backup && {
+      backup: { ...backup, lagMs: backup.lagMs ?? null, reportAgeMs: backup.reportAgeMs ?? null },
+    }),
     problems: problems.filter(isListedAsProblem).map((problem) => ({ ...problem })),
     notes: problems.filter((problem) => !isListedAsProblem(problem)).map((note) => ({ ...note })),
     maintenance: said === undefined ? null : { ...said.maintenance },

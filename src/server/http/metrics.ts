@@ -72,6 +72,14 @@ const FIGURES: { readonly [name in keyof Required<ScrapedFigures>]: MetricDefini
     'Disk space of deleted rows that compaction has reclaimed',
     'counter',
   ],
+  backupLagSeconds: [
+    'railkv_backup_lag_seconds',
+    'Age of the newest exact restore point of the continuous backup',
+  ],
+  pinnedLogBytes: [
+    'railkv_backup_log_bytes',
+    'Size of the log entries that are kept only for a backup or a snapshot',
+  ],
   owedMoney: [
     'railkv_owed_money',
     'Orders with an overdue open payment or a pending refund, in groups led by this node',
@@ -226,7 +234,11 @@ function figuresText(figures: ScrapedFigures): string {
   for (const [name, [metric, help, type = 'gauge']] of Object.entries(FIGURES)) {
     const value = figures[name as keyof ScrapedFigures];
     if (value !== undefined)
-      lines.push(`# HELP ${metric} ${help}`, `# TYPE ${metric} ${type}`, `${metric} ${value}`);
+      lines.push(
+        `# HELP ${metric} ${help}`,
+        `# TYPE ${metric} ${type}`,
+        `${metric} ${value === Number.POSITIVE_INFINITY ? '+Inf' : value}`,
+      );
   }
   return lines.map((line) => `${line}\n`).join('');
 }

@@ -34,6 +34,9 @@ export interface NodeStats {
   readonly owedMoneyMs: number;
   readonly owedMessagesMs: number;
   readonly followers: number;
+  readonly pinnedLogBytes: number;
+  /** Absent unless a continuous backup is expected, and infinite if no restore point is known. */
+  readonly backupLagSeconds?: number;
 }
 
 type StatsNode = NodeComponents & { readonly registry: ReplicaRegistry };
@@ -51,6 +54,7 @@ export function nodeStats(core: StatsNode): NodeStats {
     queuedBytes += proposals?.bytes ?? 0;
   }
   const { logBytes, stateBytes, reclaimedBytes } = core.store.diskUse;
+  const backup = core.logReaders.status();
   return {
     groupsHosted: core.host.size + core.damaged.size,
     groupsLed,
@@ -75,6 +79,12 @@ export function nodeStats(core: StatsNode): NodeStats {
     reclaimedBytes,
     ...outboxStats(core),
     followers: core.outbox.consumers.all.size,
+    pinnedLogBytes: core.checkpoints.pinnedBytes,
+    ...(backup && {
+      backupLagSeconds: backup.report?.restorable
+        ? (backup.report.lagMs ?? 0) / 1_000
+        : Number.POSITIVE_INFINITY,
+    }),
   };
 }
 
