@@ -31,7 +31,9 @@ it.skipIf(lacksS3())(
       '--loss-seconds',
       '600',
     );
-    expect(said.out).toMatch(/audit: \d{2,} tickets are worth (\d+) fen, the bank keeps \1 /);
+    expect(said.out).toMatch(
+      /audit: \d{2,} tickets are worth (\d+) fen, the bank keeps \1 and has refunded [1-9]/,
+    );
     expect(said.out).toMatch(/demo: passed\n$/);
   },
   ORDERS_MS_MAX,

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { S3Settings } from '../../src/backup/continuous/s3-target.js';
+import { loadS3Client, type S3Settings } from '../../src/backup/continuous/s3-target.js';
 import { freePorts } from './node-processes.js';
 import { Beside } from './orders/beside.js';
 
@@ -23,7 +23,7 @@ export interface S3Server {
 }
 
 export async function startS3(directory: string): Promise<S3Server> {
-  const { S3 } = await import('@aws-sdk/client-s3');
+  const { S3 } = await loadS3Client();
   const ports = await freePorts(PORT_FLAGS.length);
   const [endpoint, bucket, region] = [`http://127.0.0.1:${ports[0]}`, 'backups', 'us-east-1'];
   const [config, credentialsFrom] = [join(directory, 's3.json'), join(directory, 'credentials')];

@@ -21,6 +21,17 @@ export interface S3Settings {
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string } | undefined;
 }
 
+export async function loadS3Client(): Promise<typeof S3> {
+  // The client would warn in every command about its own future versions.
+  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
+  return await import('@aws-sdk/client-s3').catch((error: unknown) => {
+    throw new UsageError(
+      `a backup in S3 needs the S3 client, which cannot be loaded: ${describe(error)}`,
+      `install it beside railkv: npm install ${CLIENT} (add --global if railkv is installed globally)`,
+    );
+  });
+}
+
 export class S3Target implements Target {
   readonly name: string;
   readonly #client: S3.S3;
@@ -47,15 +58,7 @@ export class S3Target implements Target {
 
   /** @throws UsageError if the client is not installed */
   static async open(settings: S3Settings): Promise<S3Target> {
-    // The client would warn in every command about its own future versions.
-    process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
-    const sdk = await import('@aws-sdk/client-s3').catch((error: unknown) => {
-      throw new UsageError(
-        `a backup in S3 needs the S3 client, which cannot be loaded: ${describe(error)}`,
-        `install it beside railkv: npm install ${CLIENT} (add --global if railkv is installed globally)`,
-      );
-    });
-    return new S3Target(sdk, settings);
+    return new S3Target(await loadS3Client(), settings);
   }
 
   create(name: string, bytes: Uint8Array): Promise<boolean> {

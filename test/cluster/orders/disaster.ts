@@ -16,7 +16,7 @@ import type { Stage } from './stage.js';
 export interface DisasterOptions {
   readonly orders: number;
   readonly atOnce: number;
-  /** No sale that is older than this at the moment of the disaster may be missing. */
+  /** No sale that is older than this when the backup is killed may be missing. */
   readonly lossSeconds: number;
 }
 
@@ -70,7 +70,10 @@ async function sellUntilKilled(
   const failure = Promise.all(buyers);
   while (receipts.filter(({ soldMs }) => soldMs).length < orders) await Promise.race([failure, sleep(50)]);
   const killedMs = Date.now();
-  await Promise.all([backup.process.end(), nodes.endAll('SIGKILL'), ...services.map((each) => each.end())]);
+  await backup.process.end();
+  // The nodes outlive the backup by one whole purchase, so that every run has a sale to refund.
+  await buy(client, begun++, receipts);
+  await Promise.all([nodes.endAll('SIGKILL'), ...services.map((each) => each.end())]);
   await client.close();
   await Promise.allSettled(buyers);
   rmSync(join(nodes.options.directory, 'data'), { recursive: true });
@@ -148,7 +151,7 @@ async function audit(
     const oldestS = Math.max(0, ...lost.map(({ soldMs = killedMs }) => killedMs - soldMs)) / 1_000;
     if (oldestS > lossSeconds) wrong.push(`a lost sale is older than ${lossSeconds} s`);
     say(
-      `audit: ${lost.length} acknowledged sales are missing, the oldest from ${oldestS.toFixed(1)} s before the disaster`,
+      `audit: ${lost.length} acknowledged sales are missing, the oldest from ${oldestS.toFixed(1)} s before the backup was killed`,
     );
     say(
       `audit: ${tickets} tickets are worth ${tickets * FARE} fen, the bank keeps ${kept} and has refunded ${refunded}`,
