@@ -15,7 +15,7 @@ groups:
 
       - alert: RailkvProblem
         expr: >-
-          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|backup-behind|cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
+          max without (instance) (railkv_problems{kind!~"node-isolated|network-partition|node-unreachable|provider-unreachable|backup-behind|cache-too-small|certificate|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -25,7 +25,7 @@ groups:
       # Sales continue with these kinds of problems.
       - alert: RailkvMinorProblem
         expr: >-
-          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
+          max without (instance) (railkv_problems{kind=~"cache-too-small|certificate|clock|job-overdue|service-missing|messages-late|messages-given-up|mail-failing|queue-unreachable|queue-refuses"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -18,7 +18,13 @@ done
 fail() { echo "error: $1" >&2; exit 2; }
 
 [ -n "$root" ] || [ "$(id -u)" -eq 0 ] || fail "only root can install railkv: use sudo, or install under another directory with --root"
-command -v node > /dev/null || fail "node is not on the PATH: install Node.js 20.11 or later"
+command -v node > /dev/null || fail "node is not on the PATH: install Node.js 24"
+# The units have systemd's PATH, and cannot read home directories.
+if [ -z "$root" ] && [ -d /run/systemd/system ]; then
+  case $(readlink -f "$(PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin; command -v node)") in
+    '' | /root/* | /home/*) fail "the units cannot run $(command -v node), and nothing was installed: install Node.js in /usr/bin or /usr/local/bin, and not as a link into a home directory" ;;
+  esac
+fi
 if [ -z "$program" ]; then
   [ -x "$root/usr/local/bin/railkv" ] || fail "this folder has no program, and $root/usr/local/bin/railkv is missing: install railkv there, or run railkv deploy without --no-program"
   exec "$root/usr/local/bin/railkv" install "$folder" "$@"

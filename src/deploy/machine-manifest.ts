@@ -15,6 +15,9 @@ export const PLACES = {
   command: '/usr/local/bin/railkv',
 } as const;
 
+/** The target of a continuous backup that is not sent to S3. */
+export const BACKUP_DIRECTORY = `${PLACES.backups}/continuous`;
+
 const relativePath = z.string().refine((path) => !path.startsWith('/') && !path.split('/').includes('..'));
 
 /** A file of the folder. The checksum detects an incomplete copy. */
@@ -25,6 +28,7 @@ const node = z.object({
   peer: z.string(),
   client: z.string(),
   http: z.string(),
+  listen: z.string().optional(),
   /** How a node without a data directory gets one. It is absent once the time for the node's first start has passed. */
   firstStart: z
     .object({
@@ -53,6 +57,10 @@ export const manifestSchema = z.object({
   directories: z.array(z.string()),
   /** The units to enable. */
   units: z.array(z.string()),
+  /** The URLs at which units other than nodes report their readiness. */
+  probes: z.record(z.string(), z.string()).default({}),
+  /** The hosts that this machine's processes bind, and that other machines dial. */
+  dialled: z.array(z.string()).default([]),
   nodes: z.array(node),
   /** The client addresses of all nodes of the cluster. */
   seeds: z.array(z.string()),

@@ -26,6 +26,8 @@ export const PROBLEM_KINDS = [
   'no-order-service',
   'no-payment-service',
   'service-silent',
+  'service-missing',
+  'job-overdue',
   'service-certificate',
   'no-fares',
   'timetable-ended',
@@ -44,7 +46,7 @@ export const PROBLEM_KINDS = [
 
 export interface Problem {
   readonly kind: (typeof PROBLEM_KINDS)[number] | FaultKind;
-  /** The affected node, group or service processes, or `cluster`, `orders` or `timetable`. */
+  /** The affected node, group, job or service processes, or `cluster`, `orders` or `timetable`. */
   readonly subject: string;
   readonly message: string;
   readonly next: string;

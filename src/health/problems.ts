@@ -14,6 +14,7 @@ import {
   type NodeView,
 } from './cluster-view.js';
 import { nextForDiverged } from './diverged.js';
+import { startNode } from './jobs.js';
 import { leaderZoneProblems } from './leader-zones.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
@@ -91,7 +92,7 @@ export function nodeProblems(view: ClusterView): Problem[] {
     ...view.groups.flatMap(damaged),
     ...view.groups.flatMap((group) => diverged(group, unreachable)),
     ...view.groups.flatMap((group) => withoutAckQuorum(group, unreachable, lost)),
-    ...view.nodes.flatMap((node) => unreachableNode(node, lost, network)),
+    ...view.nodes.flatMap((node) => unreachableNode(node, lost, network, view.nodes)),
     ...networkProblems(view),
     ...view.nodes.flatMap(lowDisk),
     ...leaderZoneProblems(view),
@@ -130,8 +131,8 @@ function leaderless(
         : nextForUnreachable(
             away,
             lost,
-            (nodes) =>
-              `start ${nodes.join(', ')}: railkv serve --node ${shellWord(nodes[0] ?? 'ID')}; if they are permanently lost: railkv recover plan`,
+            (ids) =>
+              `start ${ids.join(', ')}: ${startNode(ids[0] ?? 'ID', nodes)}; if they are permanently lost: railkv recover plan`,
           ),
   };
 }
@@ -191,7 +192,12 @@ function withoutAckQuorum(group: GroupView, unreachable: ReadonlySet<string>, lo
 const hasWrongCertificate = (silence: NodeView['silence']): boolean =>
   silence?.message.includes('its certificate is not valid for this address') === true;
 
-function unreachableNode({ node, status, silence }: NodeView, lost: Lost, network: Network): Problem[] {
+function unreachableNode(
+  { node, status, silence }: NodeView,
+  lost: Lost,
+  network: Network,
+  nodes: readonly NodeView[],
+): Problem[] {
   if (status !== undefined) return [];
   const epoch = lost.get(node.nodeId);
   if (epoch !== undefined)
@@ -230,7 +236,7 @@ function unreachableNode({ node, status, silence }: NodeView, lost: Lost, networ
       message: `${node.nodeId} (${node.clientAddress}) does not respond: ${cause}`,
       next: isCallerRefused(silence)
         ? 'give it the same CAs and token key as the other nodes: docs/security.md'
-        : `start it: railkv serve --node ${shellWord(node.nodeId)}; if it is running, read the end of its log; if its disk is permanently lost: railkv node decommission ${shellWord(node.nodeId)} --lost`,
+        : `start it: ${startNode(node.nodeId, nodes)}; if it is running, read the end of its log; if its disk is permanently lost: railkv node decommission ${shellWord(node.nodeId)} --lost`,
     },
   ];
 }

@@ -7,6 +7,7 @@ import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
 import { ambiguousProblems, findAmbiguous } from './ambiguous-trains.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view.js';
+import { findJobs, type JobView, jobProblems, missingProcesses, unstartedBackup } from './jobs.js';
 import { type Blocker, findBlocker } from './on-sale.js';
 import { askGivenUp, type OutboxView, startServices } from './outbox.js';
 import type { Problem } from './problem.js';
@@ -33,6 +34,8 @@ export interface SalesView extends OutboxView {
   readonly ambiguous?: readonly AmbiguousTrains[];
   /** The runs with an unconfirmed cancellation. */
   readonly suspended?: readonly RunSummary[];
+  /** The periodic jobs of the deployment. */
+  readonly jobs?: readonly JobView[];
 }
 
 /** Adds the service processes and the state of the timetable to a view of the nodes. */
@@ -42,13 +45,14 @@ export async function viewSales(
   { timeoutMs = NODE_TIMEOUT_MS }: { readonly timeoutMs?: number },
 ): Promise<SalesView> {
   const call = { timeoutMs };
-  const [listed, disconnected, givenUp] = await Promise.all([
+  const [listed, disconnected, givenUp, jobs] = await Promise.all([
     askServices(client, view.cluster.services, call),
     askDisconnected(client, view, call),
     askGivenUp(client, view, call),
+    findJobs(client, view, call),
   ]);
   const services = [...listed, ...disconnected].map((each) => withoutStoppedNodes(each, view));
-  const known = { ...view, services, givenUp };
+  const known = { ...view, services, givenUp, jobs };
   let lines: readonly Line[] | undefined;
   try {
     lines = await client.tickets.lines(call);
@@ -82,6 +86,9 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
   ...serviceProblems(view.services),
+  ...missingProcesses(view.nodes, view.services),
+  ...jobProblems(view.jobs),
+  ...unstartedBackup(view.nodes),
   ...expiringCertificates(view.services, clusterTimeMs(view)),
   ...timetableProblems(view),
   ...ambiguousProblems(view.ambiguous),

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { parseAddress } from '../edge/address.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
+import { listenAddress } from '../server/config/listen-address.js';
 import { CommandFailed } from '../text/command-failed.js';
 
 /** A node's id and listen addresses. */
@@ -13,6 +14,7 @@ export interface ListeningNode {
   readonly peer: string;
   readonly client: string;
   readonly http: string;
+  readonly listen?: string | undefined;
 }
 
 export interface Address {
@@ -34,7 +36,7 @@ export function addressesOf(
   chosen: (use: string) => string = () => 'in the cluster file',
 ): Address[] {
   return (['peer', 'client', 'http'] as const).flatMap((use) => {
-    const address = parseAddress(node[use]);
+    const address = parseAddress(listenAddress(node, use));
     if (address === undefined || address.port === 0) return [];
     return [{ node: node.id, use, ...address, configuredIn: chosen(use) }];
   });

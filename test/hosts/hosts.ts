@@ -114,6 +114,9 @@ export function relinkProgram(host: Host): void {
   symlinkSync('/opt/railkv/dist/src/cli/main.js', pathOn(host, '/usr/local/bin/railkv'));
 }
 
+/** The id of process 1 of each host that has been booted as a container. */
+export const containers = new Map<Host, string>();
+
 /**
  * Runs a shell script as root in the host's home directory, and returns its standard output.
  * @throws Error if the script fails
@@ -128,9 +131,21 @@ export async function runOn(host: Host, script: string): Promise<string> {
     LAB_HOSTS: `${LAB}/hosts`,
     LAB_CHECKOUT: CHECKOUT,
   };
-  const shell = ['timeout', String(SCRIPT_S_MAX), 'sh', '-ec', [...mounts, script].join('\n')];
-  const ran = await watch('nsenter', [...enter(host), 'unshare', '--mount', ...shell], { cwd: home, env })
-    .ended;
+  const shell = (first: readonly string[]): string[] => [
+    'timeout',
+    String(SCRIPT_S_MAX),
+    'sh',
+    '-ec',
+    [...first, script].join('\n'),
+  ];
+  const init = containers.get(host);
+  const ran = await (init === undefined
+    ? watch('nsenter', [...enter(host), 'unshare', '--mount', ...shell(mounts)], { cwd: home, env })
+    : watch('nsenter', ['--all', `--target=${init}`, ...shell(['cd'])], {
+        cwd: home,
+        env: { HOME: '/root', PATH: '/usr/local/bin:/usr/bin:/usr/sbin' },
+      })
+  ).ended;
   writeFileSync(`${LAB}/hosts/commands.log`, `--- ${host}\n${script}\n${ran.out}${ran.err}`, { flag: 'a' });
   if (ran.code === 0) return ran.out;
   throw new Error(

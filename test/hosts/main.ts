@@ -2,24 +2,27 @@
  * `npm run hosts`: deploys railkv on test hosts by docs/deploy.md, and runs network faults and procedures on that one deployment.
  * The command starts itself again in new namespaces. The kernel removes them, with every host and process, however the command ends.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { constants, cpus, loadavg, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { developmentCommand } from '../command-line.js';
+import { removeGroups } from './containers.js';
 import { DISTANT_REPLICA } from './distant-replica.js';
 import { createHosts, heal, pathOn } from './hosts.js';
 import { NETWORK_CASES } from './network-cases.js';
 import { DEPLOY, OLDER_CLIENTS, PROCEDURE_CASES } from './procedure-cases.js';
 import { ISOLATED, missingRequirement, PATH } from './requirements.js';
 import { ROTATION_CASES } from './rotation-cases.js';
-import { awaitHealth } from './site.js';
+import { awaitHealth, eventually } from './site.js';
+import { bootMachines, SYSTEMD, UPGRADE_OLDER } from './systemd-cases.js';
 import { THREE_SITES } from './three-sites.js';
 import { type Case, type Session, Trial } from './trial.js';
 
 interface Options {
   readonly older?: string;
+  readonly systemd?: string;
   readonly program: boolean;
   readonly targets: boolean;
   readonly keep?: true;
@@ -34,7 +37,8 @@ const CASES: readonly Case[] = [
   ...PROCEDURE_CASES,
   DISTANT_REPLICA,
 ];
-const NAME_WIDTH = Math.max(...CASES.map(({ name }) => name.length));
+const LISTED = [...CASES, UPGRADE_OLDER, SYSTEMD];
+const NAME_WIDTH = Math.max(...LISTED.map(({ name }) => name.length));
 const DAY_MS = 86_400_000;
 
 const command = developmentCommand('npm run hosts --')
@@ -42,7 +46,11 @@ const command = developmentCommand('npm run hosts --')
     'Deploy railkv on test hosts by docs/deploy.md, then break their network and run the procedures during a sale. It needs root.',
   )
   .argument('[cases...]', 'the cases to run after deploy, always in the order below (default: all)')
-  .option('--older <checkout>', 'a built checkout of an older release, for the case older-clients')
+  .option('--older <checkout>', 'a built checkout of an older release, for older-clients and upgrade-older')
+  .option(
+    '--systemd <root>',
+    'boot the hosts from this root file system, and run only the cases for a real systemd',
+  )
   .option(
     '--no-program',
     'link the hosts to this checkout instead of packing and installing railkv, which is faster',
@@ -51,7 +59,7 @@ const command = developmentCommand('npm run hosts --')
   .option('--keep', "keep the hosts' files and logs also if every case holds")
   .addHelpText(
     'after',
-    `\nCases:\n${CASES.map(({ name, summary }) => `  ${name.padEnd(NAME_WIDTH)}  ${summary}\n`).join('')}
+    `\nCases:\n${LISTED.map(({ name, summary }) => `  ${name.padEnd(NAME_WIDTH)}  ${summary}\n`).join('')}
 Exit codes: 0 if every case holds, 1 if one does not, and 2 if nothing could run.`,
   )
   .parse();
@@ -59,6 +67,8 @@ const options = command.opts<Options>();
 const older = options.older === undefined ? undefined : resolve(options.older);
 
 function chooseCases(names: readonly string[]): Case[] {
+  if (names.some((name) => name === SYSTEMD.name || name === UPGRADE_OLDER.name))
+    command.error('error: select the cases for a real systemd with --systemd ROOT, and not by name');
   const unknown = names.find((name) => !CASES.some((each) => each.name === name));
   if (unknown !== undefined) command.error(`error: there is no case '${unknown}': --help lists the cases`);
   if (
@@ -67,6 +77,18 @@ function chooseCases(names: readonly string[]): Case[] {
       : !existsSync(join(older, 'dist/src/cli/main.js'))
   )
     command.error('error: --older must name a built checkout: run npm ci in a worktree of the older release');
+  if (options.systemd !== undefined) {
+    if (names.length > 0 || !options.program)
+      command.error('error: --systemd takes neither cases nor --no-program');
+    if (
+      !existsSync(join(options.systemd, 'usr/bin/journalctl')) ||
+      spawnSync('systemd-nspawn', ['--version']).status !== 0
+    )
+      command.error(
+        'error: --systemd needs systemd-nspawn and a root file system with systemd: see docs/testing.md',
+      );
+    return [older === undefined ? DEPLOY : UPGRADE_OLDER, SYSTEMD];
+  }
   if (names.length > 0) return CASES.filter((each) => each === DEPLOY || names.includes(each.name));
   return CASES.filter((each) => each !== OLDER_CLIENTS || older !== undefined);
 }
@@ -95,6 +117,11 @@ async function runIsolated(): Promise<number> {
       child.kill('SIGKILL');
     });
   const [code] = (await once(child, 'exit')) as [number | null];
+  if (options.systemd !== undefined)
+    await eventually('the containers to end', () => {
+      removeGroups(folder);
+      return true;
+    });
   if (options.keep || (code !== 0 && interruption === undefined))
     console.log(`The hosts' files and logs are in ${folder}`);
   else {
@@ -130,6 +157,7 @@ const verdictOf = ({ faults }: Trial): string => (faults.length === 0 ? 'HOLDS' 
 
 async function runCases(cases: readonly Case[], folder: string): Promise<number> {
   await createHosts(folder, older);
+  if (options.systemd !== undefined) await bootMachines(resolve(options.systemd), folder);
   process.chdir(pathOn('admin', 'home'));
   const date = new Date(Date.now() + 2 * DAY_MS).toISOString().slice(0, 10);
   const session: Session = { isTimed: options.targets, hasProgram: options.program, date, orders: [] };
@@ -149,7 +177,7 @@ async function runCases(cases: readonly Case[], folder: string): Promise<number>
   console.log(
     `\n${held} of ${cases.length} cases hold, on ${cpus().length} cores${options.targets ? '' : '; the targets were not judged'}`,
   );
-  if (older === undefined && command.args.length === 0)
+  if ((older ?? options.systemd) === undefined && command.args.length === 0)
     console.log('The case older-clients did not run, because it needs --older.');
   return held === cases.length ? 0 : 1;
 }

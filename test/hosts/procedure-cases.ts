@@ -152,18 +152,11 @@ async function replaceHost(trial: Trial): Promise<void> {
   trial.noFailure(load.history, 'during the replacement');
 }
 
-async function upgrade(trial: Trial): Promise<void> {
+/** Upgrades the machines to the version on `admin` during a sale. */
+export async function followUpgrade(trial: Trial): Promise<void> {
   const [prepare, restart, wait] = stepsOf('Upgrading');
   if (!prepare || !restart || !wait)
     throw new Error('the upgrade in docs/deploy.md does not have three blocks');
-  const running = (): string[] => [
-    String(pidOf('m1', 'railkv@n1')),
-    ...(trial.session.hasProgram ? [readlinkSync(pathOn('m1', '/opt/railkv'))] : []),
-  ];
-  const before = running();
-  // A package with one changed file is a new version, with a directory of its own.
-  writeFileSync(pathOn('admin', 'LICENSE'), `${readFileSync(`${CHECKOUT}/LICENSE`, 'utf8')}\n`);
-  bind(pathOn('admin', 'LICENSE'), `${CHECKOUT}/LICENSE`);
   await follow([prepare]);
   const load = await trial.startLoad();
   const excused = new Set<Entry>();
@@ -178,11 +171,23 @@ async function upgrade(trial: Trial): Promise<void> {
         excused.add(order);
   });
   await trial.stopLoad();
-  trial.expect(!running().some((each) => before.includes(each)), 'n1 was not restarted with the new version');
   trial.noFailure(
     load.history.filter((entry) => !excused.has(entry)),
     'that needed neither the restarting bank nor the restarting gateway',
   );
+}
+
+async function upgrade(trial: Trial): Promise<void> {
+  const running = (): string[] => [
+    String(pidOf('m1', 'railkv@n1')),
+    ...(trial.session.hasProgram ? [readlinkSync(pathOn('m1', '/opt/railkv'))] : []),
+  ];
+  const before = running();
+  // A package with one changed file is a new version, with a directory of its own.
+  writeFileSync(pathOn('admin', 'LICENSE'), `${readFileSync(`${CHECKOUT}/LICENSE`, 'utf8')}\n`);
+  bind(pathOn('admin', 'LICENSE'), `${CHECKOUT}/LICENSE`);
+  await followUpgrade(trial);
+  trial.expect(!running().some((each) => before.includes(each)), 'n1 was not restarted with the new version');
 }
 
 async function restore(trial: Trial): Promise<void> {

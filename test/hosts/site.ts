@@ -41,10 +41,8 @@ export interface Step {
 }
 
 /** Returns the shell blocks under a heading of docs/deploy.md. The first line of a block names its hosts. */
-export function stepsOf(heading: string): Step[] {
-  const section = readPage('docs/deploy.md')
-    .split(/^## /m)
-    .find((text) => text.startsWith(`${heading}\n`));
+export function stepsOf(heading: string, page = readPage('docs/deploy.md')): Step[] {
+  const section = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`));
   if (section === undefined) throw new Error(`docs/deploy.md has no section '${heading}'`);
   return codeBlocks(section).map(({ code }) => {
     const names = /^# on (.+)/.exec(code)?.[1]?.split(' ') ?? [];

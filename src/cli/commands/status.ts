@@ -9,6 +9,7 @@ import {
   type NodeView,
   replicaJson,
 } from '../../health/cluster-view.js';
+import { describeJob } from '../../health/jobs.js';
 import { describeLeaderZone, type LeaderZoneStatus, leaderZoneStatuses } from '../../health/leader-zones.js';
 import { describeOutbox, outboxStatsOf } from '../../health/outbox.js';
 import { ifAvailable, type PlacementStatus, type PlacementUnavailable } from '../../health/placement.js';
@@ -89,6 +90,7 @@ function present(
       backup === undefined ? '' : `backup: ${describeBackup(backup)}\n`,
       pasteable(renderLeaderZones(leaderZoneStatuses(view))),
       hanging(pasteable(describeOutbox(outboxStatsOf(view))), 0, terminal.columns),
+      ...(view.jobs ?? []).map((job) => `${describeJob(job)}\n`),
       renderWeaker(weakerGroups(view), colours, pasteable, terminal.columns),
       renderAhead(aheadGroups(view), colours, terminal.columns),
       renderMigrating(migratingGroups(groups), colours, terminal.columns),
@@ -135,6 +137,14 @@ export function statusJson(
     weakerGroups: weakerGroups(view).map((group) => ({ ...group })),
     aheadGroups: aheadGroups(view).map((group) => ({ ...group })),
     migratingGroups: migratingGroups(groups),
+    ...(view.jobs?.length && {
+      jobs: view.jobs.map(({ name, machine, succeededMs, isOverdue }) => ({
+        name,
+        machine,
+        lastSuccess: succeededMs === undefined ? null : new Date(succeededMs).toISOString(),
+        overdue: isOverdue,
+      })),
+    }),
     ...(withGroups ? { groups: groups.map(groupJson) } : {}),
   };
 }

@@ -120,6 +120,7 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
     diskFreeBytes: status.diskFreeBytes,
     wallClockMs: status.wallClockMs,
     certificateUntilMs: status.certificateUntilMs,
+    ...(status.deployed && { deployed: deployedOf(status.deployed) }),
     disconnectedServices: status.disconnectedServices,
     owed: {
       money: status.owed?.money ?? 0,
@@ -241,5 +242,25 @@ export function nodeTrafficFrom(traffic: pb.NodeTrafficResponse): NodeTraffic {
     behindMost: traffic.behindMost,
     rssBytes: traffic.rssBytes,
     cpuSeconds: traffic.cpuSeconds,
+  };
+}
+
+function deployedOf({
+  changedMs,
+  jobs,
+  services,
+}: pb.DeployedProcesses.$Properties): NonNullable<NodeStatus['deployed']> {
+  return {
+    changedMs: changedMs ?? 0,
+    jobs: (jobs ?? []).map(({ name, machine, sinceMs }) => ({
+      name: name ?? '',
+      machine: machine ?? '',
+      sinceMs: sinceMs ?? 0,
+    })),
+    services: (services ?? []).map(({ address, machine, unit }) => ({
+      address: address ?? '',
+      machine: machine ?? '',
+      unit: unit ?? '',
+    })),
   };
 }

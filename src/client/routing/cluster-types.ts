@@ -264,6 +264,15 @@ export interface NodeStatus {
   readonly owed: OutboxStats;
   /** The addresses of service processes whose stream to the node broke within the last day and has not been opened again. */
   readonly disconnectedServices?: readonly string[];
+  /** The jobs and service processes that the deployment runs. Absent unless `railkv deploy` has set the node up. */
+  readonly deployed?: {
+    /** When the list last changed, in milliseconds since the epoch. If nodes differ, the latest list is the valid one. */
+    readonly changedMs: number;
+    /** Each job, with the time of its deployment. */
+    readonly jobs: readonly Readonly<Record<'name' | 'machine', string> & Record<'sinceMs', number>>[];
+    /** Each service process, with its address for buyers and its systemd unit. */
+    readonly services: readonly Readonly<Record<'address' | 'machine' | 'unit', string>>[];
+  };
   /** The state of the row cache. Absent if the node runs an older version. */
   readonly cache?: CacheStatus;
   /** Absent unless the cluster expects a continuous backup. */

@@ -3,6 +3,8 @@
  * before it changes anything, and running it again completes an interrupted installation. It restarts a running process only on
  * request, because restarting the nodes of several machines together would stop the sales.
  */
+
+import { lookup } from 'node:dns/promises';
 import {
   chmodSync,
   existsSync,
@@ -16,6 +18,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
+import { isLoopback } from '../../edge/address.js';
 import { addressesOf, checkPortsFree } from '../../local-cluster/ports.js';
 import { readIfThere, writeDurably } from '../../server/main/durable-file.js';
 import { CommandFailed } from '../../text/command-failed.js';
@@ -29,18 +32,18 @@ import {
   installInitialData,
   planData,
 } from './node-data.js';
+import { UnitStarter, type Waiter, type WaitingUnit } from './start-units.js';
 import { Target, type TargetOptions } from './target.js';
 
 export interface InstallOptions
   extends TargetOptions,
     Pick<DataSources, 'folder' | 'nowMs' | 'replacesData' | 'token'> {
   readonly restarts: boolean;
+  readonly waiter: Waiter;
   readonly cluster: {
     isKnownToPeers(node: ManifestNode, manifest: MachineManifest, token: string): Promise<boolean>;
     /** Does what `railkv serve --join` does before it serves. @param token The path of an operator's token. */
     join(node: ManifestNode, manifest: MachineManifest, clusterFile: string, token: string): Promise<void>;
-    /** @throws CommandFailed if the node does not become ready */
-    awaitReady(node: ManifestNode): Promise<void>;
   };
 }
 
@@ -57,6 +60,8 @@ export interface InstallReport {
   readonly units: readonly string[];
   readonly removedUnits: readonly string[];
   readonly restarted: readonly string[];
+  /** The units that run, but are not ready yet. */
+  readonly waiting: readonly WaitingUnit[];
   /** Whether a running process uses a changed file only after a restart. */
   readonly needsRestart: boolean;
   readonly hasSystemd: boolean;
@@ -70,6 +75,8 @@ const installedSchema = z.object({
   files: z.array(z.string()),
   units: z.array(z.string()),
   nodes: z.array(z.object({ id: z.string(), clusterId: z.string() })),
+  /** systemd's invocation ids of the processes that started before a change that they do not reload. */
+  outdated: z.array(z.string()).default([]),
 });
 type Installed = z.infer<typeof installedSchema>;
 
@@ -99,6 +106,7 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
         next: `copy the present folder of this machine; or, to install a restored or new cluster, pass --replace-data, which also replaces the keys in ${PLACES.config}`,
       },
     );
+  await checkReachable(manifest.dialled);
   const starting = steps.filter(({ action }) => action !== 'kept').map(({ node }) => node);
   const removedUnits = before.units.filter((unit) => !units.includes(unit));
   for (const unit of removedUnits) target.systemctl('disable', '--now', unit);
@@ -113,7 +121,28 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
   process.umask(0o022); // The user railkv must be able to enter the directories that root creates.
   const installed = installFiles(folder, manifest, target, before.files);
   const changed = [...installed.changed, ...linkProgram(manifest, target)];
-  const record: Installed = { machine, clusterId, files: installed.files, units, nodes: before.nodes };
+  // A unit that was set up by hand is running too, although no record lists it.
+  const wasThere = (unit: string): boolean =>
+    before.units.includes(unit) || installed.present.includes(unit.replace(/@.*\./, '@.'));
+  const running = units.filter(
+    (unit) =>
+      unit.endsWith('.service') &&
+      wasThere(unit) &&
+      !starting.map(unitOf).includes(unit) &&
+      target.stateOf(unit)?.isActive !== false,
+  );
+  const outdates = changed.some((path) => !isReloaded(path, target));
+  const outdated = outdates
+    ? running.flatMap((unit) => target.stateOf(unit)?.invocation ?? [])
+    : before.outdated;
+  const record: Installed = {
+    machine,
+    clusterId,
+    files: installed.files,
+    units,
+    nodes: before.nodes,
+    outdated,
+  };
   const save = (): void => writeDurably(recordPath, `${JSON.stringify(record, undefined, 2)}\n`);
   save();
   for (const directory of manifest.directories) target.makePrivateDirectory(target.at(directory));
@@ -133,20 +162,19 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
   }
 
   target.systemctl('daemon-reload');
-  // A unit that was set up by hand is running too, although no record lists it.
-  const wasThere = (unit: string): boolean =>
-    before.units.includes(unit) || installed.present.includes(unit.replace(/@.*\./, '@.'));
-  const running = units.filter(
-    (unit) => unit.endsWith('.service') && wasThere(unit) && !starting.map(unitOf).includes(unit),
-  );
-  for (const unit of units) target.systemctl('enable', '--now', unit);
   const restarted = options.restarts && target.hasSystemd ? running : [];
-  for (const unit of restarted) {
-    target.systemctl('restart', unit);
-    const node = manifest.nodes.find((each) => unitOf(each) === unit);
-    if (node !== undefined) await cluster.awaitReady(node);
-  }
-  const needsRestart = restarted.length < running.length && changed.some((path) => !isReloaded(path, target));
+  const probes = {
+    ...manifest.probes,
+    ...Object.fromEntries(manifest.nodes.map((node) => [unitOf(node), `http://${node.http}/readyz`])),
+  };
+  const plan = { units, probes, restarted, changesCluster: options.replacesData };
+  const waiting = await new UnitStarter(target, plan, options.waiter).start();
+  const needsRestart = running.some((unit) => {
+    const state = target.stateOf(unit);
+    return state === undefined
+      ? outdates && !restarted.includes(unit)
+      : record.outdated.includes(state.invocation);
+  });
   return {
     machine,
     clusterId,
@@ -155,15 +183,31 @@ export async function installMachine(options: InstallOptions): Promise<InstallRe
     units,
     removedUnits,
     restarted,
+    waiting,
     needsRestart,
     hasSystemd: target.hasSystemd,
     unitDirectory: target.at(PLACES.units),
   };
 }
 
+/** Debian and Ubuntu map a machine's own name to 127.0.1.1. A process that binds such a name is unreachable. */
+async function checkReachable(hosts: readonly string[]): Promise<void> {
+  for (const host of hosts) {
+    const { address } = await lookup(host).catch(() => ({ address: '' })); // The process itself reports an unknown name.
+    if (isLoopback(address))
+      throw new CommandFailed(
+        'PORT_UNUSABLE',
+        `${host} is the loopback address ${address} on this machine, so no other machine would reach a process that listens there, and nothing was installed`,
+        {
+          next: `correct the entry of ${host} in /etc/hosts; or, for a node, add listen: 0.0.0.0 to its entry in the cluster file`,
+        },
+      );
+  }
+}
+
 function readInstalled(path: string, machine: string): Installed {
   const text = readIfThere(path);
-  if (text === undefined) return { machine, files: [], units: [], nodes: [] };
+  if (text === undefined) return { machine, files: [], units: [], nodes: [], outdated: [] };
   let installed: Installed;
   try {
     installed = installedSchema.parse(JSON.parse(text));
@@ -186,7 +230,7 @@ function readInstalled(path: string, machine: string): Installed {
 /** Whether running processes reload the file by themselves. */
 function isReloaded(path: string, target: Target): boolean {
   const name = path.replace(`${target.at(PLACES.config)}/`, '');
-  return /^(certs\/|files\/(services\.(fares|rules)|timetable\.feed|web\.cert)\/|secrets\/web\.key$)/.test(
+  return /^(deployed\.json$|certs\/|files\/(services\.(fares|rules)|timetable\.feed|web\.cert)\/|secrets\/web\.key$)/.test(
     name,
   );
 }

@@ -60,7 +60,7 @@ export async function planData(node: ManifestNode, sources: DataSources): Promis
       'WRONG_CLUSTER',
       `${directory} belongs to cluster ${present}, but this folder to ${manifest.clusterId}, and nothing was installed`,
       {
-        next: 'copy the present folder of this machine; or, to install a restored cluster, pass --replace-data, which keeps the old directory under another name',
+        next: `copy the present folder of this machine; if a restore was only a drill, first run railkv deploy --adopt ${shellWord(present)}; to install a restored cluster, pass --replace-data, which keeps the old directory under another name`,
       },
     );
   if (sources.installed.includes(id))

@@ -20,6 +20,15 @@ export interface TargetOptions {
   readonly systemctl: string | undefined;
 }
 
+const LOG_LINES = 15;
+
+export interface UnitState {
+  /** False also while systemd waits to restart a process that has failed. */
+  readonly isActive: boolean;
+  /** Changes with every start of the unit. */
+  readonly invocation: string;
+}
+
 export class Target {
   /** Empty for the real root directory. */
   readonly #root: string;
@@ -94,10 +103,38 @@ export class Target {
     }
   }
 
+  /** Returns undefined without systemd, or if the program that stands for systemctl cannot show a unit. */
+  stateOf(unit: string): UnitState | undefined {
+    if (this.#systemctl === undefined) return undefined;
+    const shown = outputOf(this.#systemctl, ['show', '--property=ActiveState,InvocationID', unit]);
+    const state = /^ActiveState=(.+)/m.exec(shown)?.[1];
+    if (state === undefined) return undefined;
+    return { isActive: state === 'active', invocation: /^InvocationID=(.*)/m.exec(shown)?.[1] ?? '' };
+  }
+
+  /** Returns the last lines of a unit's log, which `systemctl status` prints after an empty line. */
+  logOf(unit: string): string {
+    if (this.#systemctl === undefined) return '';
+    const status = outputOf(this.#systemctl, [
+      'status',
+      '--full',
+      '--output=cat',
+      `--lines=${LOG_LINES}`,
+      unit,
+    ]);
+    return status.slice(status.indexOf('\n\n') + 1).trim();
+  }
+
   /** Does nothing without systemd. */
   systemctl(...args: string[]): void {
     if (this.#systemctl !== undefined) run(this.#systemctl, args);
   }
+}
+
+/** Ignores the exit code, with which systemctl also reports a unit's state. */
+function outputOf(program: string, args: readonly string[]): string {
+  const { error, stdout } = spawnSync(program, args, { encoding: 'utf8' });
+  return error === undefined ? stdout : '';
 }
 
 function run(program: string, args: readonly string[]): string {

@@ -163,6 +163,7 @@ function openAuthority(directory: string, name: AuthorityName): Authority {
       `${name}.crt in ${directory} has no valid cluster name in its organization (O) field`,
       next,
     );
+  if (key.asymmetricKeyType !== 'ec') throw foreignAuthority(certificate);
   return { certificate, key, cluster };
 }
 
@@ -195,7 +196,17 @@ function issueSigned(
     },
     authority,
   );
+  if (!new X509Certificate(text).checkIssued(authority.certificate))
+    throw foreignAuthority(authority.certificate);
   return files(path, text, keys.privateKey);
+}
+
+/** railkv signs only with ECDSA, and derives the CA's key identifier in its own way. */
+function foreignAuthority({ subject }: X509Certificate): UsageError {
+  return new UsageError(
+    `railkv did not create the CA "${subject.replaceAll('\n', ', ')}", and cannot issue a valid certificate from it`,
+    "use CAs from railkv cert ca, or issue the certificate with that CA's own tools",
+  );
 }
 
 function validityPeriod({ nowMs, lengthMs }: Validity): { notBeforeMs: number; notAfterMs: number } {

@@ -41,6 +41,7 @@ const deploySection = z.strictObject({
     layout: file('a seat layout').optional(),
     options: z.array(z.string(WORD).regex(/^[^\s'"$\\]+$/, WORD), 'must be a list of words').default([]),
   }).optional(),
+  backup: entry({}).optional(),
   snapshots: entry({}).optional(),
   archive: entry({}).optional(),
   acceptDataLoss: z.boolean('must be true or false').default(false),

@@ -2,10 +2,12 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { isLoopback, isWildcardHost } from '../../edge/address.js';
+import { s3PlaceOf } from '../../server/config/backup-section.js';
 import type { Finding, Path } from '../../server/config/config-document.js';
 import { isLoopbackUrl } from '../../server/config/web-section.js';
 import { whyUnreadable } from '../../text/why-unreadable.js';
 import { filesIn } from '../folder-files.js';
+import { BACKUP_DIRECTORY } from '../machine-manifest.js';
 import { MACHINE_NAME, MACHINE_NAME_RULE } from './deploy-section.js';
 import {
   type Deployment,
@@ -42,9 +44,17 @@ export function deploymentChecks(deployment: Deployment, circumstances: Circumst
       `cannot change, because the CAs in ${circumstances.authority} belong to the cluster ${clusterName}: restore the name, or write another cluster to another folder with --out`,
     ),
     ...addressChecks(deployment),
+    ...deployment.config.nodes.flatMap(({ listen = '' }, at) =>
+      when(
+        isLoopback(listen) && machinesOf(deployment).length > 1,
+        ['nodes', at, 'listen'],
+        `${listen} is a loopback address, which the other machines cannot reach: use 0.0.0.0`,
+      ),
+    ),
     ...(deployment.processes.acceptDataLoss ? [] : redundancyChecks(deployment, circumstances)),
     ...serviceChecks(deployment),
     ...gatewayChecks(deployment, circumstances),
+    ...backupChecks(deployment),
     ...fileChecks(deployment, circumstances),
   ];
 }
@@ -129,16 +139,6 @@ function fullestMachine(machines: readonly string[], replicas: number): readonly
   return ranked.sort(([, a], [, b]) => a - b)[replicas - 1] ?? ['', 0];
 }
 
-/** A unit of the services or of the gateway exists once on a machine. */
-const onePerMachine = (list: readonly { readonly host: string }[], key: string): Finding[] =>
-  list.flatMap(({ host }, at) =>
-    when(
-      list.findIndex((other) => other.host === host) < at,
-      ['deploy', key, at, 'host'],
-      `${host} is in this list twice, but a machine runs one such process: use another machine`,
-    ),
-  );
-
 function serviceChecks({ config, processes: { services, gateways, bank } }: Deployment): Finding[] {
   const section = config.services;
   if (services.length === 0)
@@ -161,7 +161,6 @@ function serviceChecks({ config, processes: { services, gateways, bank } }: Depl
     ];
   const isSandbox = (section?.payments?.provider ?? 'sandbox') === 'sandbox';
   return [
-    ...onePerMachine(services, 'services'),
     ...when(
       section?.fares === undefined,
       ['services', 'fares'],
@@ -197,7 +196,6 @@ function gatewayChecks(
       `must be the https URL at which browsers reach the ${site === 'staff' ? 'staff site' : site}`,
     );
   return [
-    ...onePerMachine(gateways, 'gateways'),
     ...gateways.flatMap(({ shop, console, staff }, at) =>
       when(
         (shop ?? console ?? staff) === undefined,
@@ -216,6 +214,17 @@ function gatewayChecks(
       'must name the public keys with which the staff site verifies barcodes, because railkv deploy does not generate the signing key',
     ),
   ];
+}
+
+function backupChecks({ config: { backup }, processes }: Deployment): Finding[] {
+  if (processes.backup === undefined) return [];
+  if (backup === undefined)
+    return when(true, ['deploy', 'backup'], 'needs the section backup, with the keys to and keyFrom');
+  return when(
+    s3PlaceOf(backup.to) === undefined && join(backup.to, sep) !== join(BACKUP_DIRECTORY, sep),
+    ['backup', 'to'],
+    `must be an s3:// URL or ${BACKUP_DIRECTORY}, because the unit can write only there: mount the backup's disk at that path`,
+  );
 }
 
 function fileChecks(deployment: Deployment, { authority }: Circumstances): Finding[] {

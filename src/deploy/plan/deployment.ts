@@ -37,9 +37,15 @@ export const hostOf = (address: string): string => parseAddress(address)?.host ?
 export const isSpecific = (host: string): boolean => !isLoopback(host) && !isWildcardHost(host);
 
 export function machinesOf({ config, processes }: Deployment): string[] {
-  const { services, gateways, bank, timetable, snapshots, archive } = processes;
-  const others = [...services, ...gateways, bank, timetable, snapshots, archive];
+  const { services, gateways, bank, timetable, snapshots, archive, backup } = processes;
+  const others = [...services, ...gateways, bank, timetable, snapshots, archive, backup];
   return [...new Set([...config.nodes.map(machineOf), ...others.flatMap((each) => each?.host ?? [])])];
+}
+
+/** Returns the end of the unit's name for a machine's service process or gateway: nothing for the first, and then `-2`, `-3`. */
+export function suffixOf(list: readonly { readonly host: string }[], at: number): string {
+  const earlier = list.slice(0, at).filter(({ host }) => host === list[at]?.host).length;
+  return earlier === 0 ? '' : `-${earlier + 1}`;
 }
 
 export function listenersOf({ config, processes: { services, gateways, bank } }: Deployment): Listener[] {
@@ -88,7 +94,8 @@ export function listenersOf({ config, processes: { services, gateways, bank } }:
       webhookSender ? `${webhookSender}, monitoring` : 'monitoring',
       hasBank,
     );
-    add(host, ['services', 'payments', 'listen'], payments?.listen, 'webhooks', 'the payment provider');
+    if (services.findIndex((each) => each.host === host) === at)
+      add(host, ['services', 'payments', 'listen'], payments?.listen, 'webhooks', 'the payment provider');
   }
   for (const [at, { host, shop, console, staff, http }] of gateways.entries()) {
     add(host, ['deploy', 'gateways', at, 'shop'], shop, 'shop', 'the internet or its proxy');

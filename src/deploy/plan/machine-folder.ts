@@ -11,6 +11,7 @@ import {
   type MachineManifest,
   type ManifestNode,
 } from '../machine-manifest.js';
+import { machinesOf } from './deployment.js';
 import { findInitialData, firstStartOf } from './first-start.js';
 import type { MachineContents, MachineSources } from './machine-contents.js';
 import { type FolderChanges, updateFolder } from './output-folder.js';
@@ -45,9 +46,9 @@ export function writeMachineFolder(contents: MachineContents, sources: FolderSou
   const { deployment, record, output, program, isDryRun } = sources;
   const folder = join(output, 'machines', contents.name);
   const tokens: FolderFile[] = [];
-  const nodes = contents.nodes.map(({ id, peer, client, http }): ManifestNode => {
+  const nodes = contents.nodes.map(({ id, peer, client, http, listen }): ManifestNode => {
     const recorded = record.nodes.find((node) => node.id === id) ?? fail('a node is missing from the record');
-    const node = { id, peer, client, http, joins: recorded.joins };
+    const node = { id, peer, client, http, listen, joins: recorded.joins };
     const data = findInitialData(output, record.clusterId, id);
     const isPossible = recorded.joins || data !== undefined || sources.createsData;
     if (!isPossible || recorded.firstStartUntilMs <= sources.nowMs) return node;
@@ -63,6 +64,8 @@ export function writeMachineFolder(contents: MachineContents, sources: FolderSou
     files: contents.files.map(({ path, content, secret }) => ({ path, sha256: sha256Of(content), secret })),
     directories: [...contents.directories],
     units: contents.units,
+    probes: contents.probes,
+    dialled: machinesOf(deployment).length > 1 ? [...contents.dialled] : [],
     nodes,
     seeds: deployment.config.nodes.map(({ client }) => client),
   };

@@ -12,7 +12,7 @@ export function notesOf(
   isForeignRestore: boolean,
 ): string[] {
   const { cluster, nodes, services: section } = deployment.config;
-  const { services, snapshots } = deployment.processes;
+  const { services, gateways, snapshots, archive, backup } = deployment.processes;
   const { replicas, ackQuorum, sales } = record.bootstrap;
   const daysLeft = Math.floor((authority.expiresMs() - nowMs) / DAY_MS);
   return [
@@ -32,7 +32,14 @@ export function notesOf(
       'buyers can buy at the nodes without paying until you run railkv sales paid',
     signsOwnHttps(deployment) &&
       "browsers do not trust the gateway's certificate, because the cluster's CA signed it: set web.cert and web.key, or web.trustedProxies",
-    snapshots === undefined && 'no machine saves snapshots: add deploy.snapshots',
+    backup === undefined &&
+      (snapshots === undefined
+        ? 'no machine backs the cluster up: add deploy.backup or deploy.snapshots'
+        : 'a restore would lose the sales since the last snapshot: add deploy.backup'),
+    archive === undefined &&
+      'no machine archives departed runs, so the store grows without limit: add deploy.archive',
+    !gateways.some(({ console }) => console !== undefined) &&
+      "no gateway serves the console, from which the alert rules get the cluster's problems: add console to one of deploy.gateways",
     nodes.some((node) => machineOf(node) === snapshots?.host) &&
       `the snapshots would be lost with the node on ${snapshots?.host}: copy them to another machine`,
     (cluster.replicas !== replicas || cluster.ackQuorum !== ackQuorum || cluster.sales !== sales) &&

@@ -1,11 +1,14 @@
 /** Reads and writes deployment.json, in which `railkv deploy` records the decisions that a later run must not make again. */
 import { join } from 'node:path';
 import { z } from 'zod';
+import { deployedSchema } from '../../proto/jobs.js';
 import { DEPLOYMENT_FORMAT } from '../../proto/versions.js';
 import { readIfThere, writeDurably } from '../../server/main/durable-file.js';
 import { UsageError } from '../../text/usage-error.js';
 
-const FILE = 'deployment.json';
+/** @param former The id of a cluster that is not the present one. Its record is kept, so that `--adopt` can return to it. */
+const fileOf = (former?: string): string =>
+  former === undefined ? 'deployment.json' : `deployment.${former}.json`;
 
 const shape = z.object({
   format: z.literal(DEPLOYMENT_FORMAT),
@@ -22,13 +25,15 @@ const shape = z.object({
   secrets: z.array(z.string()),
   /** The settings, such as `web.nameKey`, that have named a key of the operator's own. No key is ever generated for them. */
   ownSecrets: z.array(z.string()).default([]),
+  /** Absent in a record of release 0.4. */
+  deployed: deployedSchema.optional(),
 });
 
 export type DeploymentRecord = z.infer<typeof shape>;
 
 /** @throws UsageError if the file is invalid */
-export function readRecord(authority: string): DeploymentRecord | undefined {
-  const path = join(authority, FILE);
+export function readRecord(authority: string, former?: string): DeploymentRecord | undefined {
+  const path = join(authority, fileOf(former));
   const text = readIfThere(path);
   try {
     return text === undefined ? undefined : shape.parse(JSON.parse(text));
@@ -40,6 +45,6 @@ export function readRecord(authority: string): DeploymentRecord | undefined {
   }
 }
 
-export function writeRecord(authority: string, record: DeploymentRecord): void {
-  writeDurably(join(authority, FILE), `${JSON.stringify(shape.parse(record), undefined, 2)}\n`);
+export function writeRecord(authority: string, record: DeploymentRecord, former?: string): void {
+  writeDurably(join(authority, fileOf(former)), `${JSON.stringify(shape.parse(record), undefined, 2)}\n`);
 }

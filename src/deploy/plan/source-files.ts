@@ -4,7 +4,7 @@ import { type NamedFile, namedFilesOf } from '../../server/config/named-files.js
 import type { Deployment } from './deployment.js';
 import { isGeneratedName } from './generated-secrets.js';
 
-export type Section = 'services' | 'web' | 'brand' | 'timetable';
+export type Section = 'services' | 'web' | 'brand' | 'backup' | 'timetable';
 
 export interface SourceFile extends NamedFile {
   /** The absolute path of the file or folder. */
@@ -13,11 +13,12 @@ export interface SourceFile extends NamedFile {
 
 /** A section that no process reads has no files. The list includes the secrets that come from environment variables. */
 export function sourceFilesOf({ config, processes, base }: Deployment, section?: Section): SourceFile[] {
-  const { services, gateways, timetable } = processes;
+  const { services, gateways, timetable, backup } = processes;
   const named: Record<Section, readonly NamedFile[]> = {
     services: services.length === 0 ? [] : namedFilesOf(config, 'services'),
     web: gateways.length === 0 ? [] : namedFilesOf(config, 'web'),
     brand: services.length + gateways.length === 0 ? [] : namedFilesOf(config, 'brand'),
+    backup: backup === undefined ? [] : namedFilesOf(config, 'backup'),
     timetable: (['feed', 'layout'] as const).flatMap((key) => {
       const source = timetable?.[key];
       return source === undefined

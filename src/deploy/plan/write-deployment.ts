@@ -5,7 +5,7 @@
  * directory reaches a folder only after its cluster's id is durable.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { BARCODE_PUBLIC_FILE } from '../../local-cluster/barcode-key.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { createNodes } from '../../local-cluster/create-nodes.js';
@@ -18,6 +18,7 @@ import type { FolderFile } from '../folder-files.js';
 import { initialDataOf, MANIFEST_FILE } from '../machine-manifest.js';
 import type { Validity } from '../pki/authority.js';
 import { AuthorityFolder, type CredentialChange } from './authority-folder.js';
+import { deployedProcesses } from './deployed-processes.js';
 import { type Deployment, type Listener, listenersOf, machineOf, machinesOf } from './deployment.js';
 import { readDeployment } from './deployment-file.js';
 import {
@@ -53,7 +54,9 @@ export interface DeployOptions {
   readonly isDryRun: boolean;
   /** Creates the data directories from a snapshot. The restored cluster replaces the recorded one. */
   readonly restore?: CreateData | undefined;
-  /** The id of a running cluster that was created without `railkv deploy`. */
+  /** Is called before a restore replaces the recorded cluster, and throws to prevent that. */
+  readonly confirmReplacing: (clusterId: string) => Promise<void>;
+  /** The id of a running cluster that was created without `railkv deploy`, or that a restore has replaced in the record. */
   readonly adopt?: string | undefined;
   /** Loads the files that the processes will read, such as the fares. @throws UsageError if one is invalid */
   readonly checkContents: (deployment: Deployment) => Promise<void>;
@@ -76,7 +79,8 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   const output = resolve(options.output);
   const authorityPath = join(output, 'authority');
   const earlier = readRecord(authorityPath);
-  checkOutput(output, earlier, adopt);
+  checkOutput(output, earlier);
+  const continued = earlier && recordToContinue(authorityPath, earlier, adopt);
   const isAdopted = earlier?.isAdopted ?? adopt !== undefined;
   const createsData = options.restore !== undefined || (earlier === undefined && !isAdopted);
   const deployment = readDeployment(options.file, {
@@ -89,6 +93,8 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   const ownSecrets = checkOwnSecrets(deployment, earlier, authorityPath);
   checkProviders(deployment, options);
   await options.checkContents(deployment);
+  if (options.restore !== undefined && earlier !== undefined && !isDryRun)
+    await options.confirmReplacing(earlier.clusterId);
 
   const authority = new AuthorityFolder({ ...options, directory: authorityPath });
   authority.open(deployment.config.cluster.name, earlier?.secrets ?? (isAdopted ? [] : undefined));
@@ -99,11 +105,12 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   for (const name of secrets) authority.secret(name);
   const record = withNodesOf(
     deployment,
-    await clusterOf(deployment, options, earlier, createsData),
+    await clusterOf(deployment, options, continued, createsData),
     validity.nowMs,
   );
   record.secrets = [...new Set([...(earlier?.secrets ?? []), ...secrets])];
   record.ownSecrets = ownSecrets;
+  record.deployed = deployedProcesses(deployment, record.deployed, validity.nowMs);
   const sources: FolderSources = {
     ...{ deployment, record, authority, authorityPath, output, program, isDryRun, createsData },
     templates: join(packageRoot, 'deploy'),
@@ -111,6 +118,8 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   };
   const contents = machinesOf(deployment).map((name) => new MachineContents(name, sources));
   if (!isDryRun) {
+    if (earlier !== undefined && earlier.clusterId !== record.clusterId)
+      writeRecord(authorityPath, earlier, earlier.clusterId);
     writeRecord(authorityPath, record);
     placeInitialData(sources);
   }
@@ -128,7 +137,7 @@ export async function writeDeployment(options: DeployOptions): Promise<DeployRep
   };
 }
 
-function checkOutput(output: string, earlier: DeploymentRecord | undefined, adopt: string | undefined): void {
+function checkOutput(output: string, earlier: DeploymentRecord | undefined): void {
   if (earlier === undefined && holdsAnything(join(output, 'machines')))
     throw new CommandFailed(
       'NOT_FOUND',
@@ -137,11 +146,25 @@ function checkOutput(output: string, earlier: DeploymentRecord | undefined, adop
         next: 'restore the folder authority from your backup; for a new cluster, choose an empty folder with --out',
       },
     );
-  if (earlier !== undefined && adopt !== undefined && adopt !== earlier.clusterId)
+}
+
+/** Returns the present record, or that of the former cluster to which `--adopt` returns. */
+function recordToContinue(
+  authority: string,
+  present: DeploymentRecord,
+  adopt = present.clusterId,
+): DeploymentRecord {
+  const kept = adopt === present.clusterId ? present : readRecord(authority, adopt);
+  if (kept !== undefined) return kept;
+  const at = present.formerly.indexOf(adopt);
+  if (at < 0)
     throw new UsageError(
-      `${output} belongs to the cluster ${earlier.clusterId}, so it cannot adopt ${adopt}`,
+      `${dirname(authority)} belongs to the cluster ${present.clusterId}, so it cannot adopt ${adopt}`,
       'choose another folder with --out',
     );
+  // Release 0.4 kept only the id of a replaced cluster.
+  const nodes = present.nodes.map((node) => ({ ...node, firstStartUntilMs: 0 }));
+  return { ...present, clusterId: adopt, formerly: present.formerly.slice(0, at), nodes };
 }
 
 /** A restored cluster has the orders of the old one, which only the old passenger key and name key can find. */

@@ -31,9 +31,15 @@ export async function joinNode(
     version: host.version,
     checkCertificate: (node) => checkCertificate(node, request, file),
     checkPorts: (node) =>
-      checkPortsFree(addressesOf(node, file === undefined ? (use) => `with --${use}` : undefined), {
-        exitCode: EXIT.unavailable,
-      }),
+      checkPortsFree(
+        addressesOf(
+          file?.config.nodes.find(({ id }) => id === node.id) ?? node,
+          file === undefined ? (use) => `with --${use}` : undefined,
+        ),
+        {
+          exitCode: EXIT.unavailable,
+        },
+      ),
     makeStore: (made, directory, peers) => makeStore(request.data, made, directory, peers, host.version),
     say: (text) => host.terminal.err(`${text}\n`),
     wait: (ms) => host.terminal.pause(ms),

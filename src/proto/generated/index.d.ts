@@ -1446,6 +1446,9 @@ export namespace railkv {
             /** NodeStatusResponse certificateUntilMs. */
             certificateUntilMs: number;
 
+            /** NodeStatusResponse deployed. */
+            deployed?: (railkv.v1.DeployedProcesses|null);
+
             /** NodeStatusResponse recoveryEpoch. */
             recoveryEpoch: number;
 
@@ -1568,6 +1571,9 @@ export namespace railkv {
                 /** NodeStatusResponse certificateUntilMs */
                 certificateUntilMs?: (number|null);
 
+                /** NodeStatusResponse deployed */
+                deployed?: (railkv.v1.DeployedProcesses.$Properties|null);
+
                 /** NodeStatusResponse recoveryEpoch */
                 recoveryEpoch?: (number|null);
 
@@ -1595,6 +1601,237 @@ export namespace railkv {
 
             /** Shape of a NodeStatusResponse. */
             type $Shape = railkv.v1.NodeStatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of a DeployedProcesses.
+         * @deprecated Use railkv.v1.DeployedProcesses.$Properties instead.
+         */
+        interface IDeployedProcesses extends railkv.v1.DeployedProcesses.$Properties {
+        }
+
+        /** Represents a DeployedProcesses. */
+        class DeployedProcesses {
+
+            /**
+             * Constructs a new DeployedProcesses.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.DeployedProcesses.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeployedProcesses changedMs. */
+            changedMs: number;
+
+            /** DeployedProcesses jobs. */
+            jobs: railkv.v1.DeployedJob[];
+
+            /** DeployedProcesses services. */
+            services: railkv.v1.DeployedService[];
+
+            /**
+             * Creates a new DeployedProcesses instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeployedProcesses instance
+             */
+            static create(properties: railkv.v1.DeployedProcesses.$Shape): railkv.v1.DeployedProcesses & railkv.v1.DeployedProcesses.$Shape;
+            static create(properties?: railkv.v1.DeployedProcesses.$Properties): railkv.v1.DeployedProcesses;
+
+            /**
+             * Encodes the specified DeployedProcesses message. Does not implicitly {@link railkv.v1.DeployedProcesses.verify|verify} messages.
+             * @param message DeployedProcesses message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.DeployedProcesses.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeployedProcesses message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.DeployedProcesses & railkv.v1.DeployedProcesses.$Shape} DeployedProcesses
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.DeployedProcesses & railkv.v1.DeployedProcesses.$Shape;
+        }
+
+        namespace DeployedProcesses {
+
+            /** Properties of a DeployedProcesses. */
+            interface $Properties {
+
+                /** DeployedProcesses changedMs */
+                changedMs?: (number|null);
+
+                /** DeployedProcesses jobs */
+                jobs?: (railkv.v1.DeployedJob.$Properties[]|null);
+
+                /** DeployedProcesses services */
+                services?: (railkv.v1.DeployedService.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeployedProcesses. */
+            type $Shape = railkv.v1.DeployedProcesses.$Properties;
+        }
+
+        /**
+         * Properties of a DeployedJob.
+         * @deprecated Use railkv.v1.DeployedJob.$Properties instead.
+         */
+        interface IDeployedJob extends railkv.v1.DeployedJob.$Properties {
+        }
+
+        /** Represents a DeployedJob. */
+        class DeployedJob {
+
+            /**
+             * Constructs a new DeployedJob.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.DeployedJob.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeployedJob name. */
+            name: string;
+
+            /** DeployedJob machine. */
+            machine: string;
+
+            /** DeployedJob sinceMs. */
+            sinceMs: number;
+
+            /**
+             * Creates a new DeployedJob instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeployedJob instance
+             */
+            static create(properties: railkv.v1.DeployedJob.$Shape): railkv.v1.DeployedJob & railkv.v1.DeployedJob.$Shape;
+            static create(properties?: railkv.v1.DeployedJob.$Properties): railkv.v1.DeployedJob;
+
+            /**
+             * Encodes the specified DeployedJob message. Does not implicitly {@link railkv.v1.DeployedJob.verify|verify} messages.
+             * @param message DeployedJob message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.DeployedJob.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeployedJob message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.DeployedJob & railkv.v1.DeployedJob.$Shape} DeployedJob
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.DeployedJob & railkv.v1.DeployedJob.$Shape;
+        }
+
+        namespace DeployedJob {
+
+            /** Properties of a DeployedJob. */
+            interface $Properties {
+
+                /** DeployedJob name */
+                name?: (string|null);
+
+                /** DeployedJob machine */
+                machine?: (string|null);
+
+                /** DeployedJob sinceMs */
+                sinceMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeployedJob. */
+            type $Shape = railkv.v1.DeployedJob.$Properties;
+        }
+
+        /**
+         * Properties of a DeployedService.
+         * @deprecated Use railkv.v1.DeployedService.$Properties instead.
+         */
+        interface IDeployedService extends railkv.v1.DeployedService.$Properties {
+        }
+
+        /** Represents a DeployedService. */
+        class DeployedService {
+
+            /**
+             * Constructs a new DeployedService.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.DeployedService.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DeployedService address. */
+            address: string;
+
+            /** DeployedService machine. */
+            machine: string;
+
+            /** DeployedService unit. */
+            unit: string;
+
+            /**
+             * Creates a new DeployedService instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DeployedService instance
+             */
+            static create(properties: railkv.v1.DeployedService.$Shape): railkv.v1.DeployedService & railkv.v1.DeployedService.$Shape;
+            static create(properties?: railkv.v1.DeployedService.$Properties): railkv.v1.DeployedService;
+
+            /**
+             * Encodes the specified DeployedService message. Does not implicitly {@link railkv.v1.DeployedService.verify|verify} messages.
+             * @param message DeployedService message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.DeployedService.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DeployedService message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.DeployedService & railkv.v1.DeployedService.$Shape} DeployedService
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.DeployedService & railkv.v1.DeployedService.$Shape;
+        }
+
+        namespace DeployedService {
+
+            /** Properties of a DeployedService. */
+            interface $Properties {
+
+                /** DeployedService address */
+                address?: (string|null);
+
+                /** DeployedService machine */
+                machine?: (string|null);
+
+                /** DeployedService unit */
+                unit?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DeployedService. */
+            type $Shape = railkv.v1.DeployedService.$Properties;
         }
 
         /**

@@ -20,6 +20,8 @@ export interface ConfiguredNode {
   readonly peer: string;
   readonly client: string;
   readonly http: string;
+  /** The IP address on which the ports of `peer` and `client` are bound, if it is not the advertised one. */
+  readonly listen?: string;
   /** The failure domains (zone and host) over which the replicas of a group are spread. */
   readonly labels: Readonly<Record<string, string>>;
   /** Whether the node hosts a replica of group 0. */
@@ -95,12 +97,13 @@ export function findNode(config: ClusterConfig, id: string): ConfiguredNode | un
 function freeze(raw: RawCluster, ackQuorum: number, limits: Limits, file: string): ClusterConfig {
   const stated = raw.nodes.some((node) => node.placement !== undefined);
   const byDefault = defaultPlacementCount(raw.nodes.length);
-  const nodes = raw.nodes.map(({ id, peer, client, http, zone, host, placement }, index) =>
+  const nodes = raw.nodes.map(({ id, peer, client, http, listen, zone, host, placement }, index) =>
     Object.freeze({
       id,
       peer,
       client,
       http,
+      ...(listen === undefined ? {} : { listen }),
       labels: Object.freeze({
         ...(zone === undefined ? {} : { zone }),
         ...(host === undefined ? {} : { host }),

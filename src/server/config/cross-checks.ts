@@ -2,7 +2,7 @@
  * Validates the relations between keys of cluster.yaml: security, quorums and counts, unique ids and addresses, and related
  * limits.
  */
-import { isLoopback, parseAddress } from '../../edge/address.js';
+import { isLoopback, isWildcardHost, parseAddress } from '../../edge/address.js';
 import type { Limits } from './limits.js';
 import type { RawCluster } from './schema.js';
 
@@ -35,6 +35,11 @@ function securityChecks({ insecure, security, nodes, services }: RawCluster): Cr
   return [
     ...nodes.flatMap((node, index) =>
       (['peer', 'client', 'http'] as const).flatMap((key) => checked(['nodes', index, key], node[key])),
+    ),
+    ...nodes.flatMap(({ listen }, index) =>
+      listen === undefined || isLoopback(listen)
+        ? []
+        : [{ path: ['nodes', index, 'listen'], message: `${listen} ${PLAINTEXT}` }],
     ),
     ...(services === undefined ? [] : checked(['services', 'client'], services.client)),
   ];
@@ -86,17 +91,24 @@ function duplicateChecks({ nodes }: RawCluster): CrossComplaint[] {
       });
     else ids.set(node.id, index);
     for (const key of ['peer', 'client', 'http'] as const) {
-      const owner = addresses.get(node[key]);
+      const place = key === 'http' ? httpPlace(node) : node[key];
+      const owner = addresses.get(place);
       const isAnyPort = node[key].endsWith(':0'); // the operating system picks a free port
       if (owner !== undefined)
         found.push({
           path: ['nodes', index, key],
           message: `${owner} has ${node[key]} too: each listener needs its own`,
         });
-      else if (!isAnyPort) addresses.set(node[key], `nodes.${index}.${key}`);
+      else if (!isAnyPort) addresses.set(place, `nodes.${index}.${key}`);
     }
   }
   return found;
+}
+
+/** A wildcard or loopback `http` address exists once on each machine, which the host of `peer` identifies. */
+function httpPlace({ peer, http }: RawCluster['nodes'][number]): string {
+  const [host = '', machine = ''] = [http, peer].map((address) => parseAddress(address)?.host);
+  return (isWildcardHost(host) || isLoopback(host)) && !isLoopback(machine) ? `${http} on ${machine}` : http;
 }
 
 function placementChecks({ nodes }: RawCluster): CrossComplaint[] {

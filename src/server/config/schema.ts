@@ -37,11 +37,17 @@ const securitySchema = z.strictObject({
   tokens: file('the public keys of tokens').optional(),
 });
 
+const LISTEN = 'must be an IP address without a port, such as 0.0.0.0 or "::"';
+
 const nodeSchema = z.strictObject({
   id: name('the id of a node'),
   peer: address,
   client: address,
   http: address,
+  listen: z
+    .string(LISTEN)
+    .refine((text) => z.union([z.ipv4(), z.ipv6()]).safeParse(text).success, LISTEN)
+    .optional(),
   zone: name('the name of a zone').optional(),
   host: name('the name of a host').optional(),
   placement: z.boolean('must be true or false').optional(),

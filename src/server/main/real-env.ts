@@ -1,6 +1,6 @@
 /** The production Env: the real clock, randomness, logger and process exit. The simulator replaces these with seeded ones. */
 import { randomFillSync } from 'node:crypto';
-import { writeSync } from 'node:fs';
+import { fstatSync, writeSync } from 'node:fs';
 import { pino } from 'pino';
 import type { Clock, Env, Fatal, Logger, Random } from '../../env/env.js';
 import type { ClusterConfig } from '../config/cluster-config.js';
@@ -37,6 +37,19 @@ export function cryptoRandom(): Random {
   };
 }
 
+const SYSLOG_PRIORITIES: Readonly<Record<string, number>> = { fatal: 2, error: 3, warn: 4, info: 6 };
+
+/**
+ * Returns a function that prefixes a log line with its priority if the output is systemd's journal, so that `journalctl -p` works.
+ * The journal removes the prefix. A child with another output inherits JOURNAL_STREAM too, so the variable alone is no proof.
+ */
+function prioritised(output: number): (line: string) => string {
+  const stream = process.env['JOURNAL_STREAM'];
+  const file = stream === undefined ? undefined : fstatSync(output, { bigint: true });
+  if (file === undefined || stream !== `${file.dev}:${file.ino}`) return (line) => line;
+  return (line) => `<${SYSLOG_PRIORITIES[/^\{"level":"(\w+)/.exec(line)?.[1] ?? ''] ?? 7}>${line}`;
+}
+
 /** The maximum size of the log lines that are buffered while the output is blocked. Further lines are dropped. */
 const WAITING_BYTES_MAX = 2 ** 20;
 
@@ -61,6 +74,7 @@ export function jsonLogger(
     {
       level,
       base: fields,
+      hooks: { streamWrite: prioritised(output) },
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
       serializers: { err: pino.stdSerializers.errWithCause, cause: causeText },
@@ -83,7 +97,7 @@ const thisProcess: ProcessEnd = {
   exit: (code) => process.exit(code),
   write(text) {
     try {
-      writeSync(1, text);
+      writeSync(1, prioritised(1)(text));
     } catch {
       // Standard output is closed. The exit code still reports the failure.
     }

@@ -3,15 +3,18 @@
  * checks and metrics. `railkv serve` runs this. The simulator builds the same RailNode from simulated parts.
  */
 
+import { dirname, join } from 'node:path';
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
 import { DAY_MS } from '../../proto/dates.js';
+import { DEPLOYED_FILE, deployedSchema } from '../../proto/jobs.js';
 import { VERSIONS } from '../../proto/versions.js';
 import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
 import { cacheSizeOf } from '../config/cache-size.js';
 import { type ClusterConfig, type ConfiguredNode, findNode } from '../config/cluster-config.js';
+import { listenAddress } from '../config/listen-address.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
 import type { NodeConfig, Vitals } from '../host/node-config.js';
 import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
@@ -24,6 +27,7 @@ import type { Latencies } from '../traffic/traffic.js';
 import { GrpcPeerTransport } from '../transport/grpc-peer-transport.js';
 import { AuditLog } from './audit-log.js';
 import { CredentialFiles, credentialsOfNode } from './credential-files.js';
+import { readIfThere } from './durable-file.js';
 import { hostLimits } from './host-limits.js';
 import { type KnownCluster, readKnownCluster, writeKnownCluster } from './known-cluster.js';
 import { LISTENER_PROGRAM, ListenerThread } from './listener-thread.js';
@@ -156,7 +160,12 @@ class NodeRun {
     this.#scrubNote = new ScrubNote(options.directory);
     const credentials = this.#credentials;
     const peerTls = credentials && { source: credentials.peer, cluster: cluster.name };
-    this.#transport = new GrpcPeerTransport({ env, address: own.peer, limits, tls: peerTls });
+    this.#transport = new GrpcPeerTransport({
+      env,
+      address: listenAddress(own, 'peer'),
+      limits,
+      tls: peerTls,
+    });
     const disk = new LevelDisk(options.directory);
     this.#remembered = readKnownCluster(options.directory, options.clusterId);
     const audit: Audit = (line) => this.#auditLog.record(line);
@@ -170,7 +179,7 @@ class NodeRun {
       ),
       transport: this.#transport,
       onScrub: (group) => this.#scrubNote.write(group),
-      vitals: () => ({ ...processVitals(), ...certificateEnd(credentials) }),
+      vitals: () => ({ ...processVitals(), ...certificateEnd(credentials), ...this.#deployed() }),
       memory: {
         known: (nodes, revision) => {
           this.#remember({ nodes, revision });
@@ -209,7 +218,7 @@ class NodeRun {
     this.#nodeStarted = true;
     await this.#node.start();
     await this.#scrubNote.open(this.env.log);
-    const client = await this.#clients.listen(this.own.client);
+    const client = await this.#clients.listen(listenAddress(this.own, 'client'));
     const peer = this.#transport.address ?? this.own.peer;
     this.#credentials?.start();
     this.#phase = 'running';
@@ -226,6 +235,18 @@ class NodeRun {
       listenerHost: this.#clients.host,
       stop: () => this.stop(),
     };
+  }
+
+  /** Reads the file for each status, so that an installation needs no restart. */
+  #deployed(): Pick<Vitals, 'deployed'> {
+    const path = join(dirname(this.options.config.file), DEPLOYED_FILE);
+    try {
+      const text = readIfThere(path);
+      return text === undefined ? {} : { deployed: deployedSchema.parse(JSON.parse(text)) };
+    } catch {
+      this.#warn(`${path} is unreadable or invalid, and is ignored: install this machine's folder again`);
+      return {};
+    }
   }
 
   /** Logs each distinct warning once. */

@@ -9,6 +9,7 @@ import { formatBytes, plural } from '../../../text/format.js';
 import { formatDuration, parseDuration } from '../../../text/quantities.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
+import { recordSuccess } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions } from '../../options.js';
 import { startProgress } from '../../output/progress.js';
@@ -86,6 +87,7 @@ async function archive(invocation: Invocation, directory: string, values: Archiv
   // this step.
   invocation.note("dropping retired runs from the buyers' order lists\n");
   const lists = await pruneLists(client, beforeMs, nowMs, call);
+  await recordSuccess(invocation, 'archive');
 
   const { runs, orders, files, bytes } = archived;
   const summary =

@@ -7,6 +7,7 @@ import { brandOf, shopUrlOf } from '../../../launch/brand.js';
 import { readClusterFile } from '../../../local-cluster/cluster-file.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { sampleCluster } from '../../testing/samples.js';
 import { TrialSite } from '../../testing/trial-site.js';
 
 const node = (id: string, at: number, port = 1): string =>
@@ -192,6 +193,108 @@ describe('railkv deploy', () => {
     expect(certificate.verify(new X509Certificate(fresh).publicKey)).toBe(true);
   });
 
+  it('gives each further service process and gateway of a machine its own unit, cluster file and certificate', async () => {
+    const site = new TrialSite(FILE);
+    site.edit(
+      "s2, client: '192.0.2.8:7401', http: '192.0.2.8:7402'",
+      "s1, client: '192.0.2.7:7411', http: '192.0.2.7:7412'",
+    );
+    site.edit('  fares: fares\n', "$&  payments: { provider: sandbox, listen: '0.0.0.0:7403' }\n");
+    site.edit('  bank:', "    - { host: w1, shop: '0.0.0.0:7510', http: '192.0.2.11:7512' }\n$&");
+    await site.deploy();
+    const configOf = (path: string) => readClusterFile(site.path(`site/machines/${path}`)).config;
+    expect(
+      ['cluster', 'cluster-2']
+        .map((name) => configOf(`s1/etc/${name}.yaml`).services)
+        .map((each) => [each?.client, each?.payments?.listen]),
+    ).toEqual([
+      ['192.0.2.7:7401', '0.0.0.0:7403'],
+      ['192.0.2.7:7411', undefined],
+    ]);
+    expect(configOf('w1/etc/cluster-2.yaml').web).toMatchObject({
+      shop: '0.0.0.0:7510',
+      shopCert: 'certs/shop2-w1.crt',
+    });
+    expect(site.read('site/machines/w1/units/railkv-web-2.service')).toMatch(
+      /web-2\.env[\s\S]*--config \S+cluster-2\.yaml/,
+    );
+  });
+
+  it('accepts the same wildcard address for the metrics of nodes on different machines', async () => {
+    const site = new TrialSite(FILE.replaceAll(/192\.0\.2\.\d:7301/g, '0.0.0.0:7301'));
+    expect(await site.run()).toMatchObject({ code: EXIT.ok });
+  });
+
+  it("gives the backup's section and secrets only to its machine", async () => {
+    const site = new TrialSite(
+      `${FILE}  backup: { host: b2 }\nbackup: { to: 's3://sales/main', keyFrom: own.key, credentialsFrom: 'env:S3_KEY' }\n`,
+    );
+    writeFileSync(site.path('own.key'), 'the key of the backup');
+    expect((await site.deploy()).notes.join()).toContain('b2 needs S3_KEY');
+    const holders = Object.entries(site.contents('site/machines')).filter(([, text]) =>
+      /the key of the backup|s3:\/\/sales/.test(text),
+    );
+    expect(holders.map(([path]) => path)).toEqual(['b2/etc/cluster.yaml', 'b2/etc/secrets/backup.keyFrom']);
+  });
+
+  it('lists the jobs for the nodes, each with the time of its first deployment', async () => {
+    const site = new TrialSite(FILE);
+    const firstMs = site.nowMs;
+    expect((await site.deploy()).notes.join()).toContain('add deploy.archive');
+    site.nowMs += DAY_MS;
+    site.edit('  snapshots:', '  archive: { host: s1 }\n$&');
+    await site.deploy();
+    expect(JSON.parse(site.read('site/machines/m2/etc/deployed.json'))).toMatchObject({
+      changedMs: site.nowMs,
+      jobs: [
+        { name: 'snapshot', machine: 'b1', sinceMs: firstMs },
+        { name: 'archive', machine: 's1', sinceMs: site.nowMs },
+      ],
+      services: [{ address: '192.0.2.7:7401' }, { address: '192.0.2.8:7401' }],
+    });
+  });
+
+  it('does not replace a running cluster with a restored one without a confirmation', async () => {
+    const site = new TrialSite(FILE);
+    const { clusterId } = await site.deploy();
+    const before = site.contents('site');
+    const ran = await site.railkv(
+      ['deploy', '--config', site.path('cluster.yaml'), '--out', site.path('site'), '--restore', 'backup'],
+      { cluster: { describe: async () => ({ ...sampleCluster, clusterId }) } },
+    );
+    expect(ran.stderr).toMatch(/CONFIRMATION_NEEDED[\s\S]*for a drill/);
+    expect(site.contents('site')).toEqual(before);
+  });
+
+  it('returns to a cluster that a restore of release 0.4 has replaced, and can take that back too', async () => {
+    const site = new TrialSite(FILE);
+    const { clusterId } = await site.deploy();
+    const record = 'site/authority/deployment.json';
+    writeFileSync(
+      site.path(record),
+      JSON.stringify({ ...JSON.parse(site.read(record)), formerly: ['main-live'], deployed: undefined }),
+    );
+    const services = () => readClusterFile(site.path('site/machines/s1/etc/cluster.yaml')).config.services;
+    expect((await site.run('--adopt', 'main-other')).stderr).toContain('cannot adopt main-other');
+    await site.deploy('--adopt', 'main-live');
+    expect(services()).toMatchObject({ clusterId: 'main-live', formerly: [] });
+    expect(filesIn(site.path('site/machines')).filter((path) => /data\/|\.token$/.test(path))).toEqual([]);
+    await site.deploy('--adopt', clusterId);
+    expect(services()).toMatchObject({ clusterId, formerly: ['main-live'] });
+  });
+
+  it('refuses a CA whose key identifier it would not repeat in a certificate', async () => {
+    const site = new TrialSite(FILE);
+    await site.deploy();
+    const raw = Buffer.from(new X509Certificate(site.read('site/authority/client-ca.crt')).raw);
+    const subjectKeyIdentifier = Buffer.from('0603551d0e04160414', 'hex');
+    raw.write('another method', raw.indexOf(subjectKeyIdentifier) + subjectKeyIdentifier.length);
+    writeFileSync(site.path('site/authority/client-ca.crt'), new X509Certificate(raw).toString());
+    const before = site.contents('site');
+    expect((await site.run('--renew')).stderr).toContain('railkv did not create the CA');
+    expect(site.contents('site')).toEqual(before);
+  });
+
   it('never creates a data directory again, and lets a new node join', async () => {
     const site = new TrialSite(FILE);
     await site.deploy();
@@ -247,7 +350,12 @@ describe('railkv deploy', () => {
     [node('n3', 3), node('n3', 2, 2), 'nodes.2.host: m2 would hold 2 of the 3 replicas'],
     [node('n2', 2), `${node('n4', 1, 2)}${node('n2', 2)}`, 'm1 would hold 2 of the 3 replicas of group 0'],
     ['sales: paid', 'ackQuorum: 1', 'cluster.ackQuorum: is 1'],
-    ['host: s2', 'host: s1', 's1 is in this list twice'],
+    ['host: m2, ', 'host: m2, listen: 127.0.0.1, ', 'nodes.1.listen: 127.0.0.1 is a loopback address'],
+    [
+      'host: m2, ',
+      'host: m2, listen: "0.0.0.0:7101", ',
+      'nodes.1.listen: must be an IP address without a port',
+    ],
     ['  fares: fares\n', '', 'services.fares: is missing'],
     ['fares: fares', 'fares: .', 'services.fares: overlaps the output folder'],
     ['mail.password', 'fares/fares.csv', 'services.fares: contains the secret of services.mail.passwordFrom'],
@@ -255,6 +363,12 @@ describe('railkv deploy', () => {
     ["  bank: { host: b1, listen: '192.0.2.9:7600' }\n", '', 'the services need a payment provider'],
     ['  consoleUrl: https://console.example\n', '', 'web.consoleUrl: must be the https URL'],
     ['  staffUrl: https://staff.example\n', '', 'web.staffUrl: must be the https URL'],
+    ['  snapshots:', '  backup:', 'deploy.backup: needs the section backup'],
+    [
+      'deploy:',
+      'backup: { to: here, keyFrom: mail.password }\ndeploy:\n  backup: { host: b1 }',
+      'backup.to: must be an s3:// URL or /var/backups/railkv/continuous',
+    ],
     ['  snapshots:', '  snapshot:', '22:3 deploy.snapshot: is not a key'],
   ])('refuses a file in which %j becomes %j, and writes nothing', async (from, to, complaint) => {
     const site = new TrialSite(FILE.replace(from, to));

@@ -1,14 +1,17 @@
 /** `railkv deploy`: writes a complete folder for each machine from one cluster file. */
 
+import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Command, Option } from 'commander';
+import { RailkvError } from '../../../client/index.js';
 import type { Deployment } from '../../../deploy/plan/deployment.js';
 import type { CreateData } from '../../../deploy/plan/first-start.js';
 import type { FolderChanges } from '../../../deploy/plan/output-folder.js';
 import { type DeployReport, writeDeployment } from '../../../deploy/plan/write-deployment.js';
 import { loadFares } from '../../../fares/fare-folder.js';
 import { packageRoot } from '../../../launch/package-root.js';
+import { findSeeds } from '../../../launch/seeds.js';
 import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
 import { FileError } from '../../../text/file-error.js';
 import { plural } from '../../../text/format.js';
@@ -17,6 +20,7 @@ import { TextFileError } from '../../../text/text-file.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
+import { agree, confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { outputOption } from '../../options.js';
 import { renderTable, right } from '../../output/table.js';
@@ -32,11 +36,12 @@ interface DeployValues {
   readonly adopt?: string;
   readonly program: boolean;
   readonly dryRun?: true;
+  readonly yes?: true;
 }
 
 const NOTES = `It writes FOLDER/machines/HOST for each machine, FOLDER/operator with the credentials for your own commands, and FOLDER/authority
 with the CAs and secrets. Back up authority, and never copy it to a machine. Copy each machine's folder there with any tool, and run its
-install.sh. The command itself contacts no machine.
+install.sh. The command contacts no machine, except that --restore checks whether the cluster is running. Give a drill its own --out.
 Run it again after you change the cluster file or upgrade railkv. It renews a certificate whose address has changed or that has less than
 a third of its validity left, and it never replaces a secret or a data directory. A node that is new in the file joins the running cluster.
 docs/deploy.md has an example of the file, and the steps of each procedure.`;
@@ -51,10 +56,11 @@ export function addDeploy(parent: Command, cli: Cli): void {
     .option('--renew', 'renew all certificates now')
     .option('--days <number>', 'validity of new certificates in days', '365')
     .option('--restore <snapshot>', 'replace the cluster with a new one that has the data of this snapshot')
+    .option('--yes', 'with --restore: replace the cluster without asking, even if it is running')
     .addOption(
       new Option(
         '--adopt <cluster-id>',
-        'take over a cluster that was set up by hand, whose CAs are in FOLDER/authority',
+        'take over a cluster that was set up by hand, whose CAs are in FOLDER/authority; or return to one that --restore replaced',
       ).conflicts('restore'),
     )
     .option('--no-program', 'leave railkv itself out, because the machines have it at /usr/local/bin/railkv');
@@ -90,6 +96,7 @@ export function addDeploy(parent: Command, cli: Cli): void {
           isDryRun: values.dryRun === true,
           restore: values.restore === undefined ? undefined : restoreOf(invocation, values.restore),
           adopt: values.adopt,
+          confirmReplacing: (clusterId) => confirmReplacing(clusterId, values, invocation),
           checkContents: checkFares,
         });
         return resultOf(report, values, invocation);
@@ -99,6 +106,48 @@ export function addDeploy(parent: Command, cli: Cli): void {
 
 function restoreOf(invocation: Invocation, snapshot: string): CreateData {
   return async (config) => String(Object((await restore(invocation, snapshot, { config })).json).clusterId);
+}
+
+/** A script needs --yes only while the cluster runs, because the restore is then probably a drill. */
+async function confirmReplacing(
+  clusterId: string,
+  values: DeployValues,
+  invocation: Invocation,
+): Promise<void> {
+  const effect = `the restore replaces the cluster ${clusterId} in ${values.out}`;
+  if (!values.yes && (await isRunning(clusterId, values.out, invocation)))
+    await confirm(
+      invocation,
+      `${effect}, but that cluster is running`,
+      '; for a drill, write to another folder with --out',
+    );
+  else
+    await agree(
+      `${effect}; until the folders are installed, --adopt ${clusterId} takes that back`,
+      values,
+      invocation,
+    );
+}
+
+/** Asks the nodes of the last deployment, because the file of a drill may list other ones. */
+async function isRunning(clusterId: string, out: string, { host }: Invocation): Promise<boolean> {
+  const place = (name: string): string => resolve(out, 'operator', name);
+  if (!existsSync(place('cluster.yaml'))) return false;
+  try {
+    const client = await host.connect({
+      seeds: findSeeds({ cluster: undefined, config: place('cluster.yaml'), env: {} }),
+      caller: 'deploy',
+      files: {
+        ca: place('certs/client-ca.crt'),
+        certificate: place('certs/operator.crt'),
+        key: place('certs/operator.key'),
+      },
+    });
+    return (await client.cluster.describe().finally(() => client.close())).clusterId === clusterId;
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return error.reason === 'UNAUTHENTICATED';
+  }
 }
 
 async function checkFares({ config, processes, base }: Deployment): Promise<void> {

@@ -1,6 +1,9 @@
 /** Installs the folder of a machine with two nodes under another root directory, with a stand-in for systemctl. */
-import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../../../../test/cluster/node-processes.js';
 import { type Cluster, RailkvError } from '../../../client/index.js';
 import { DAY_MS } from '../../../proto/dates.js';
@@ -20,7 +23,9 @@ async function deployed() {
   const site = new TrialSite(
     `cluster: { name: main, replicas: 2 }\nnodes:\n${node('n1', 0)}${node('n2', 3)}deploy:\n  acceptDataLoss: true\n  archive: { host: m1 }\n`,
   );
-  writeFileSync(site.path('systemctl'), `#!/bin/sh\necho "$*" >> "$0.log"\n`, { mode: 0o755 });
+  writeFileSync(site.path('systemctl'), `#!/bin/sh\n[ "$1" = show ] || echo "$*" >> "$0.log"\n`, {
+    mode: 0o755,
+  });
   const { clusterId } = await site.deploy();
   const copy = (): void => cpSync(site.path('site/machines/m1'), site.path('copy'), { recursive: true });
   const install = (options: readonly string[] = [], apis = NO_NODE_RUNS) => {
@@ -167,5 +172,83 @@ describe('railkv install', () => {
       'n2.client.crt is missing or is not the file that railkv deploy wrote',
     );
     expect(existsSync(site.path('root'))).toBe(false);
+  });
+});
+
+/** Every unit has the state in the file `state`. A restart changes the invocation id, and copies `after` to `readyz`. */
+const SYSTEMCTL = `#!/bin/sh
+cd "$(dirname "$0")"
+case $1 in
+  show) echo "ActiveState=$(cat state)"; echo "InvocationID=$(cat invocation)" ;;
+  status) printf 'the heading\\n\\nthe last words\\n'; exit 3 ;;
+  restart) echo "$*" >> systemctl.log; echo $$ > invocation; cp after readyz ;;
+esac
+`;
+
+/** Installs a machine, and then stands in for its nodes, which respond to /readyz with the file `readyz`. */
+async function running() {
+  const machine = await deployed();
+  const { site, addresses, install } = machine;
+  await install();
+  const set = (files: Record<string, string>): void => {
+    for (const [name, text] of Object.entries(files)) writeFileSync(site.path(name), text);
+  };
+  set({ systemctl: SYSTEMCTL, state: 'active', invocation: '1', readyz: 'ready', after: 'ready' });
+  for (const address of [addresses[2], addresses[5]]) {
+    const server = createServer((_, response) => {
+      const text = site.read('readyz');
+      response.writeHead(text === 'ready' ? 200 : 503, { connection: 'close' }).end(text);
+    }).listen(Number(address?.split(':')[1]), '127.0.0.1');
+    await once(server, 'listening');
+    onTestFinished(() => void server.close());
+  }
+  return { ...machine, set };
+}
+
+describe('railkv install with running units', () => {
+  it('fails with the end of the log if a unit exits', async () => {
+    const { install, set } = await running();
+    set({ state: 'activating' });
+    const { code, stderr } = await install();
+    expect(stderr).toMatch(/railkv@n1.service has exited[\s\S]*the last words/);
+    expect(code).toBe(EXIT.unavailable);
+  });
+
+  it('succeeds if a unit lacks only its peers, and says so', async () => {
+    const { install, set } = await running();
+    set({ readyz: 'no majority' });
+    const { code, stdout } = await install();
+    expect(stdout).toContain('railkv@n2.service runs, but is still waiting: no majority');
+    expect(code).toBe(EXIT.ok);
+  });
+
+  it('restarts nothing further if a unit that was ready does not become ready again', async () => {
+    const { site, install, set } = await running();
+    set({ after: 'no majority' });
+    expect((await install(['--restart'])).stderr).toContain('is not ready after 120 s: no majority');
+    expect(site.read('systemctl.log')).toBe('restart railkv@n1.service\n');
+  }, 60_000);
+
+  it('fails if a job reports a fault of its own', async () => {
+    const { site, copy, install, set } = await running();
+    site.edit('  archive:', '  timetable: { host: m1, feed: fares, days: 1 }\n$&');
+    await site.deploy();
+    copy();
+    mkdirSync(site.path('root/run/railkv-timetable'), { recursive: true });
+    set({ 'root/run/railkv-timetable/state': 'failed the feed has no trips\n' });
+    expect((await install()).stderr).toContain(
+      'railkv-timetable.service does not work: the feed has no trips',
+    );
+  });
+
+  it('asks for a restart until the processes have been restarted', async () => {
+    const { site, copy, install } = await running();
+    site.edit('nodes:', 'logLevel: warn\nnodes:');
+    await site.deploy();
+    copy();
+    const asked: boolean[] = [];
+    for (const options of [[], [], ['--restart'], []])
+      asked.push((await install(options)).stderr.includes('install.sh --restart'));
+    expect(asked).toEqual([true, true, false, false]);
   });
 });

@@ -12,8 +12,6 @@ import type { MachineManifest, ManifestNode } from '../../../deploy/machine-mani
 import { readFileJoin } from '../../../launch/node/file-node.js';
 import { joinNode } from '../../../launch/node/join-node.js';
 import { nodeOf, readClusterFile } from '../../../local-cluster/cluster-file.js';
-import { EXIT } from '../../../proto/exit-codes.js';
-import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import type { CliHost } from '../../host.js';
@@ -30,10 +28,10 @@ interface InstallValues {
 
 /** How long a first installation waits for the other nodes, which are usually not running yet. */
 const ASK_MS = 3_000;
-const READY_MS = 120_000;
 
 const NOTES = `Run it as root, usually through the install.sh of the folder. It creates the user railkv, writes /etc/railkv and the systemd units, puts
 the data of a new node into /var/lib/railkv or joins the node to its cluster, and starts the units that are not running.
+It waits until each unit is ready, or fails with the end of the unit's log. A unit that lacks only other machines is reported as waiting.
 Running it again is safe. It never replaces a node's data, and it refuses to start a node whose data is lost.
 Under --root, the paths in the units start with that directory, no user is created, and the machine's systemd is not called.`;
 
@@ -62,7 +60,7 @@ export function addInstall(parent: Command, cli: Cli): void {
       ),
     )
     .action((path: string, values: InstallValues) =>
-      cli.run(command, 'changes', async ({ host, terminal }) => {
+      cli.run(command, 'changes', async ({ host, terminal, note }) => {
         const folder = resolve(path);
         const report = await installMachine({
           folder,
@@ -72,6 +70,11 @@ export function addInstall(parent: Command, cli: Cli): void {
           restarts: values.restart === true,
           replacesData: values.replaceData === true,
           token: values.token,
+          waiter: {
+            now: () => terminal.now(),
+            pause: (ms) => terminal.pause(ms),
+            progress: (text) => note(`${text}\n`),
+          },
           cluster: clusterOf(host, folder),
         });
         return resultOf(report);
@@ -126,24 +129,6 @@ function clusterOf(host: CliHost, folder: string): InstallOptions['cluster'] {
       );
       await joinNode(request, host, file);
     },
-    async awaitReady({ id, http }) {
-      const { terminal } = host;
-      for (const untilMs = terminal.now() + READY_MS; terminal.now() < untilMs; await terminal.pause(500)) {
-        const response = await fetch(`http://${http}/readyz`, { signal: AbortSignal.timeout(ASK_MS) }).catch(
-          () => undefined,
-        );
-        await response?.body?.cancel();
-        if (response?.ok) return;
-      }
-      throw new CommandFailed(
-        'UNAVAILABLE',
-        `${id} is not ready ${READY_MS / 1_000} s after its restart, so no further process was restarted`,
-        {
-          exitCode: EXIT.unavailable,
-          next: `read its log (journalctl -u railkv@${id}), and restart no other node until railkv status reports no problem`,
-        },
-      );
-    },
   };
 }
 
@@ -166,6 +151,7 @@ function resultOf({ hasSystemd, unitDirectory, ...report }: InstallReport): Resu
     ...listed(hasSystemd ? 'stopped and disabled' : 'to be stopped:', removedUnits),
     ...listed(hasSystemd ? 'enabled and started' : 'to be started:', units),
     ...listed('restarted', restarted),
+    ...report.waiting.map(({ unit, why }) => `  ${unit} runs, but is still waiting: ${why}`),
   ];
   const next = hasSystemd
     ? needsRestart &&
@@ -177,6 +163,7 @@ function resultOf({ hasSystemd, unitDirectory, ...report }: InstallReport): Resu
     json: {
       ...report,
       nodes: nodes.map((node) => ({ ...node, replaced: node.replaced ?? null })),
+      waiting: report.waiting.map((each) => ({ ...each })),
       systemd: hasSystemd,
     },
   };

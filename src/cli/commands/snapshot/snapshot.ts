@@ -3,6 +3,7 @@
 import type { Command } from 'commander';
 import type { RestoreValues } from '../../../backup/restore.js';
 import { type Cli, examples } from '../../cli.js';
+import { recordSuccess } from '../../deployed-job.js';
 import { clusterOptions, outputOption, parseCount } from '../../options.js';
 import * as results from './results.js';
 
@@ -32,11 +33,13 @@ export function addSnapshot(parent: Command, cli: Cli): void {
       ),
     )
     .action((folder: string, { keep }: { readonly keep?: string }) =>
-      cli.run(save, 'reads', (invocation) =>
-        keep === undefined
+      cli.run(save, 'reads', async (invocation) => {
+        const result = await (keep === undefined
           ? results.save(invocation, folder)
-          : results.rotate(invocation, folder, parseCount(keep, '--keep', 1, KEEP_MAX)),
-      ),
+          : results.rotate(invocation, folder, parseCount(keep, '--keep', 1, KEEP_MAX)));
+        await recordSuccess(invocation, 'snapshot');
+        return result;
+      }),
     );
   const verify = snapshot
     .command('verify')

@@ -15,6 +15,7 @@ import { DAYS_MAX } from '../../../timetable/read-timetable.js';
 import { loadBindings } from '../../../timetable/realtime/trip-updates.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
+import { recordSuccess, reportFailure, reportState } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, parseCount } from '../../options.js';
 import { errorReportOf, renderError } from '../../output/errors.js';
@@ -124,7 +125,8 @@ async function follow(path: string, values: FollowValues, invocation: Invocation
     // It is not awaited, so that a slow download does not delay the exit.
     if (location !== undefined)
       void followRealtime({ ...options, location, headers, everyMs, cancelsEarly, signal }, invocation);
-    await follower.run({ everyMs, signal, ...reporter(invocation) });
+    reportState(invocation, 'waiting', 'its first import has not finished');
+    await follower.run({ everyMs, signal, ...reporter(invocation, everyMs) });
   } finally {
     signals.release();
   }
@@ -152,12 +154,15 @@ export function followOptions(path: string, values: FollowValues): Omit<FollowOp
 }
 
 /** Prints one line for each round, or with `-o json` one document on a line. */
-function reporter({ terminal, json, asideColours }: Invocation): Pick<RunOptions, 'onRound' | 'onFailure'> {
+function reporter(invocation: Invocation, everyMs: number): Pick<RunOptions, 'onRound' | 'onFailure'> {
+  const { terminal, json, asideColours } = invocation;
   const now = (): string => new Date(terminal.now()).toISOString();
   const printJson = (fields: object): void => terminal.out(`${JSON.stringify({ at: now(), ...fields })}\n`);
   let shown = '';
   return {
     onRound(round) {
+      reportState(invocation, 'ready');
+      void recordSuccess(invocation, 'timetable', everyMs);
       if (json) return printJson(roundJson(round));
       const findings = renderFindings(round);
       terminal.out(
@@ -168,6 +173,7 @@ function reporter({ terminal, json, asideColours }: Invocation): Pick<RunOptions
       shown = findings;
     },
     onFailure(error, retryInMs) {
+      reportFailure(invocation, error);
       const report = errorReportOf(error, false);
       if (json) return printJson({ error: { reason: report.reason, message: report.message }, retryInMs });
       terminal.err(

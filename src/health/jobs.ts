@@ -1,0 +1,104 @@
+/** Compares a cluster with its deployment, and reports the jobs that are overdue and the service processes that are missing. */
+import { type CallOptions, type NodeStatus, type RailkvClient, RailkvError } from '../client/index.js';
+import { JOB_EVERY_MS, JOB_KEYS, type JobSuccess, parseSuccess } from '../proto/jobs.js';
+import { formatElapsed } from '../text/format.js';
+import { shellWord } from '../text/shell-word.js';
+import { type ClusterView, clusterTimeMs, type NodeView } from './cluster-view.js';
+import type { Problem } from './problem.js';
+import type { ServiceView } from './services.js';
+
+/** A job may be this late, which leaves time for its work and for retries. */
+const GRACE_MS = 2 * 3_600_000;
+
+export interface JobView {
+  readonly name: string;
+  readonly machine: string;
+  /** Undefined if the job has not succeeded since its deployment. */
+  readonly succeededMs: number | undefined;
+  /** The time since its last success, or else since its deployment. */
+  readonly ageMs: number;
+  readonly isOverdue: boolean;
+}
+
+/** Returns the latest list that a node has, because machines get their folders at different times. */
+function deployedOf(nodes: readonly NodeView[]): NodeStatus['deployed'] {
+  return nodes.flatMap(({ status }) => status?.deployed ?? []).sort((a, b) => b.changedMs - a.changedMs)[0];
+}
+
+/** Returns the advice for starting a node. On a deployed machine, `railkv serve` would run it as the wrong user. */
+export function startNode(nodeId: string, nodes: readonly NodeView[]): string {
+  return deployedOf(nodes) === undefined
+    ? `railkv serve --node ${shellWord(nodeId)}`
+    : `run systemctl start railkv@${nodeId} on its machine`;
+}
+
+/** Returns the periodic jobs. Returns none if their records cannot be read, because that fault is reported elsewhere. */
+export async function findJobs(
+  { kv }: RailkvClient,
+  view: ClusterView,
+  call: CallOptions,
+): Promise<JobView[]> {
+  const jobs = deployedOf(view.nodes)?.jobs ?? [];
+  if (jobs.length === 0) return [];
+  const successes = new Map<string, JobSuccess | undefined>();
+  try {
+    for await (const { key, value } of kv.scan({ ...call, ...JOB_KEYS, read: 'session' }))
+      successes.set(key.slice(JOB_KEYS.from.length), parseSuccess(value));
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return [];
+  }
+  return Object.entries(JOB_EVERY_MS).flatMap(([name, everyMs]) => {
+    const job = jobs.find((each) => each.name === name);
+    if (job === undefined) return [];
+    const last = successes.get(name);
+    // An earlier success came with a restore, and belongs to the former cluster.
+    const succeededMs = last !== undefined && last.atMs >= job.sinceMs ? last.atMs : undefined;
+    const ageMs = Math.max(0, clusterTimeMs(view) - (succeededMs ?? job.sinceMs));
+    return {
+      name,
+      machine: job.machine,
+      succeededMs,
+      ageMs,
+      isOverdue: ageMs > (last?.everyMs ?? everyMs) + GRACE_MS,
+    };
+  });
+}
+
+export function describeJob({ name, machine, succeededMs, ageMs }: JobView): string {
+  const state = succeededMs === undefined ? 'has not succeeded since its deployment' : 'last succeeded';
+  return `the ${name} job on ${machine} ${state} ${formatElapsed(ageMs)} ago`;
+}
+
+const repair = (machine: string, unit: string): string =>
+  `on ${machine}, read journalctl -u ${unit}, correct the cause, and run systemctl restart ${unit}; if it was removed from the cluster file, install the nodes' new folders`;
+
+export function jobProblems(jobs: readonly JobView[] = []): Problem[] {
+  return jobs
+    .filter(({ isOverdue }) => isOverdue)
+    .map((job) => ({
+      kind: 'job-overdue',
+      subject: job.name,
+      message: `${describeJob(job)}, so it is overdue`,
+      next: repair(job.machine, `railkv-${job.name}`),
+    }));
+}
+
+/** Once the backup has started, the nodes report its lag instead. */
+export function unstartedBackup(nodes: readonly NodeView[]): Problem[] {
+  const machine = deployedOf(nodes)?.jobs.find(({ name }) => name === 'backup')?.machine;
+  if (machine === undefined || nodes.some(({ status }) => status?.backup !== undefined)) return [];
+  const message = `the backup is deployed on ${machine}, but has never started, or was switched off`;
+  return [{ kind: 'job-overdue', subject: 'backup', message, next: repair(machine, 'railkv-backup') }];
+}
+
+export function missingProcesses(nodes: readonly NodeView[], services: readonly ServiceView[]): Problem[] {
+  return (deployedOf(nodes)?.services ?? [])
+    .filter(({ address }) => !services.some((each) => each.address === address))
+    .map(({ address, machine, unit }) => ({
+      kind: 'service-missing',
+      subject: address,
+      message: `the service process at ${address} is deployed on ${machine}, but is not connected to this cluster`,
+      next: repair(machine, unit),
+    }));
+}
