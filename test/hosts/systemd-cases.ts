@@ -1,5 +1,5 @@
 /** The cases that run under a real systemd, with the units' sandboxing, restarts and journal. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { boot } from './containers.js';
 import { containers, OLDER_CHECKOUT, pathOn, runOn } from './hosts.js';
 import { followUpgrade } from './procedure-cases.js';
@@ -100,6 +100,19 @@ async function runJobs(): Promise<void> {
   await awaitSuccess('snapshot');
 }
 
+/** The backup is missed as soon as one node has its new folder. */
+async function addBackup(): Promise<void> {
+  await railkv('cert backup --dir keys');
+  appendFileSync(
+    pathOn('admin', 'home/cluster.yaml'),
+    '  backup: { host: w1 }\nbackup: { to: /var/backups/railkv/continuous, keyFrom: keys/backup.key }\n',
+  );
+  await redeploy(['m1']);
+  await awaitProblem('job-overdue', 'backup');
+  await redeploy(['w1']);
+  await eventually('a restore point', async () => (await railkv('status')).includes('restorable to'), 1_000);
+}
+
 export const SYSTEMD: Case = {
   name: 'systemd',
   summary:
@@ -107,6 +120,7 @@ export const SYSTEMD: Case = {
   async run(trial) {
     await changeFile(trial);
     await runJobs();
+    await addBackup();
     await runOn('m1', 'systemctl kill --signal=KILL railkv@n1');
     await eventually('a warning in the journal', () =>
       runOn('m2', `journalctl -p warning -o cat -u railkv@n2 | grep '^{"level":"warn"'`),

@@ -10,6 +10,7 @@ import type { Logger } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
 import { jobEnv } from '../../../launch/job-env.js';
 import { onParentGone } from '../../../local-cluster/parent-pipe.js';
+import { reportState } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { withBackup } from './opened-backup.js';
 
@@ -20,11 +21,14 @@ export const run = (invocation: Invocation, values: BackupValues): Promise<Resul
     const env = jobEnv('backup');
     onParentGone(() => process.exit());
     await testTarget(target, `test-${randomBytes(8).toString('hex')}`);
+    reportState(invocation, 'waiting', 'it needs the nodes, and a first restore point');
     const store = new BackupStore(target, keys, await clusterIdOf(invocation, env.log));
     const [signals, stop] = [listenForStop(), new AbortController()];
     void signals.asked.then(() => stop.abort());
-    const onReady = (): void =>
+    const onReady = (): void => {
+      reportState(invocation, 'ready');
       invocation.terminal.err(`ready: backing up ${store.clusterId} to ${target.name}\n`);
+    };
     const shipper = new Shipper({
       client: await invocation.client(),
       env,
