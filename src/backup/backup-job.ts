@@ -1,5 +1,8 @@
 /** The environment of a save, a verification or a restore. The CLI provides it, and shows the progress. */
 
+import type { CallOptions, RailkvClient } from '../client/index.js';
+import type { Clock } from '../env/env.js';
+
 export interface BackupJob {
   /** The version of this program, which a manifest records. */
   readonly version: string;
@@ -8,6 +11,12 @@ export interface BackupJob {
   nowMs(): number;
   /** Begins a phase of `total` steps. */
   progress(label: string, total: number): { update(done: number, note?: string): void; stop(): void };
+}
+
+export interface SaveJob extends BackupJob {
+  client(): Promise<RailkvClient>;
+  readonly call: CallOptions;
+  readonly clock: Clock;
 }
 
 /** Runs a phase with one step for each item, in order. */

@@ -85,7 +85,7 @@ const savedOf = (meta: GroupMeta, rows: number): Omit<SavedGroup, 'file' | 'byte
   recoveryEpoch: meta.recoveryEpoch,
 });
 
-export function readGroup(directory: string, { file }: SavedGroup): AsyncIterable<Chunk> {
+export function readGroup(directory: string, { file }: Pick<SavedGroup, 'file'>): AsyncIterable<Chunk> {
   const path = join(directory, file);
   return decodeFrames(path, createReadStream(path, { highWaterMark: 1 << 20 }));
 }

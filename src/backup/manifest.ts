@@ -12,6 +12,9 @@ const FILE = 'manifest.json';
 /** Only the owner may read a snapshot, because it contains orders and passenger data. */
 export const FOLDER_MODE = 0o700;
 
+/** The subfolder with the temporary data of a save in progress. */
+export const SCRATCH_FOLDER = 'railkv-scratch';
+
 export interface SavedGroup {
   readonly group: number;
   readonly file: string;

@@ -23,7 +23,7 @@ import { NodeStore } from '../store/node-store.js';
 import { CommandFailed } from '../text/command-failed.js';
 import type { BackupJob } from './backup-job.js';
 import type { Manifest } from './manifest.js';
-import { chunksOf, type VerifiedSnapshot, verifyDirectory } from './verify.js';
+import { chunksOf, restoredPoint, type VerifiedSnapshot, verifyDirectory } from './verify.js';
 
 /**
  * How many replicas are restored concurrently. Each spends most of its time waiting for synced writes, which the database can
@@ -36,7 +36,7 @@ export interface RestoreValues {
   readonly data?: string;
 }
 
-export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened'> {
+export interface Restored extends Pick<RestorePlan, 'defaults' | 'weakened' | 'hadPayments'> {
   readonly config: ClusterFile['config'];
   /** The folder that contains the nodes' directories. */
   readonly data: string;
@@ -87,10 +87,12 @@ export async function restoreSnapshot(
       version: job.version,
       environment: job.environment,
     });
-  const plan = planRestore(ofNode(config.nodes[0]?.id ?? ''), snapshot.metas, snapshot.placementRows, {
-    savedMs: Date.parse(snapshot.manifest.savedAt),
-    restoredMs: job.nowMs(),
-  });
+  const plan = planRestore(
+    ofNode(config.nodes[0]?.id ?? ''),
+    snapshot.metas,
+    snapshot.placementRows,
+    restoredPoint(snapshot, job.nowMs()),
+  );
   mkdirSync(data, { recursive: true });
   await markInitialising(data, 'restore', nodes);
   for (const id of halfMade) emptyDirectory(directoryOf(id));
@@ -144,6 +146,7 @@ export async function restoreSnapshot(
     manifest: snapshot.manifest,
     recoveryEpoch: plan.recoveryEpoch,
     groups: plan.groups.length,
+    hadPayments: plan.hadPayments,
     defaults: plan.defaults,
     weakened: plan.weakened,
     nodes: nodesRestored,

@@ -5,12 +5,12 @@
  * deleted. A folder without a suffix is therefore always complete, even if the process was killed.
  *
  * A folder is deleted only if it has such a name with this cluster's id, is not a link, and holds nothing but the files of a
- * snapshot. Nothing is deleted recursively.
+ * snapshot. Only the scratch folder of an unfinished save is deleted recursively.
  */
-import { lstatSync, readdirSync, renameSync, rmdirSync, unlinkSync } from 'node:fs';
+import { lstatSync, readdirSync, renameSync, rmdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { CommandFailed } from '../text/command-failed.js';
-import { isSnapshotFile, readManifest } from './manifest.js';
+import { isSnapshotFile, readManifest, SCRATCH_FOLDER } from './manifest.js';
 
 export const PARTIAL = '.partial';
 const REMOVING = '.removing';
@@ -50,6 +50,7 @@ export function removeSnapshot(path: string): void {
   try {
     renameSync(path, removing);
     for (const file of readdirSync(removing).filter(isSnapshotFile)) unlinkSync(join(removing, file));
+    rmSync(join(removing, SCRATCH_FOLDER), { recursive: true, force: true });
     rmdirSync(removing);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
@@ -58,11 +59,14 @@ export function removeSnapshot(path: string): void {
 
 const hasOnlySnapshotFiles = (path: string): boolean =>
   lstatSync(path).isDirectory() &&
-  readdirSync(path, { withFileTypes: true }).every((file) => file.isFile() && isSnapshotFile(file.name));
+  readdirSync(path, { withFileTypes: true }).every((file) =>
+    file.isFile() ? isSnapshotFile(file.name) : file.name === SCRATCH_FOLDER,
+  );
 
 const lastWriteMs = (path: string): number =>
-  readdirSync(path).reduce(
-    (latestMs, file) => Math.max(latestMs, lstatSync(join(path, file)).mtimeMs),
+  readdirSync(path, { recursive: true, encoding: 'utf8' }).reduce(
+    (latestMs, file) =>
+      Math.max(latestMs, lstatSync(join(path, file), { throwIfNoEntry: false })?.mtimeMs ?? 0),
     lstatSync(path).mtimeMs,
   );
 

@@ -1,29 +1,18 @@
-/**
- * Backs up a cluster while it keeps selling. Each group is saved at its own log index, which includes
- * every write that was acknowledged before the command started.
- */
+/** Saves a snapshot of a cluster while it keeps selling. It includes every write that was acknowledged before the command started. */
 
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CallOptions, Cluster, RailkvClient } from '../client/index.js';
+import type { Cluster } from '../client/index.js';
 import { syncDirectory } from '../store/level/level-disk.js';
 import { CommandFailed } from '../text/command-failed.js';
-import type { BackupJob } from './backup-job.js';
-import { groupFilesIn } from './group-file.js';
-import { FOLDER_MODE, isSnapshotFile, type SavedGroup, writeManifest } from './manifest.js';
+import type { SaveJob } from './backup-job.js';
+import { FOLDER_MODE, isSnapshotFile, writeManifest } from './manifest.js';
 import { findSnapshots, PARTIAL, removeSnapshot, snapshotName } from './rotation.js';
-import { saveGroups } from './save-groups.js';
+import { type SavedFiles, saveAtCut } from './save-at-cut.js';
 import { verifyDirectory } from './verify.js';
 
-export interface SaveJob extends BackupJob {
-  client(): Promise<RailkvClient>;
-  readonly call: CallOptions;
-}
-
-export interface Saved {
+export interface Saved extends SavedFiles {
   readonly directory: string;
-  readonly clusterId: string;
-  readonly groups: readonly SavedGroup[];
 }
 
 /** The paths of the snapshots that a rotation found. */
@@ -41,13 +30,13 @@ export async function saveSnapshot(job: SaveJob, directory: string): Promise<Sav
     });
   const cluster = await (await job.client()).cluster.describe(job.call);
   mkdirSync(directory, { recursive: true, mode: FOLDER_MODE });
-  const groups = await writeSnapshot(job, cluster, directory).catch((error: unknown) => {
+  const saved = await writeSnapshot(job, cluster, directory).catch((error: unknown) => {
     // The folder was empty before. Empty it again, because the partial files would block the next attempt.
     for (const name of readdirSync(directory).filter(isSnapshotFile))
       rmSync(join(directory, name), { force: true });
     throw error;
   });
-  return { directory, clusterId: cluster.clusterId, groups };
+  return { directory, ...saved };
 }
 
 /**
@@ -64,9 +53,9 @@ export async function saveAndRotate(job: SaveJob, parent: string, keep: number):
   const directory = join(parent, snapshotName(cluster.clusterId, nowMs));
   const partial = directory + PARTIAL;
   mkdirSync(partial, { mode: FOLDER_MODE });
-  let groups: readonly SavedGroup[];
+  let saved: SavedFiles;
   try {
-    groups = await writeSnapshot(job, cluster, partial);
+    saved = await writeSnapshot(job, cluster, partial);
     await verifyDirectory(job, partial);
     renameSync(partial, directory);
   } catch (error) {
@@ -77,20 +66,14 @@ export async function saveAndRotate(job: SaveJob, parent: string, keep: number):
   const removed = complete.slice(0, Math.max(0, complete.length + 1 - keep));
   for (const path of removed) removeSnapshot(path);
   const kept = [...complete.slice(removed.length), directory];
-  return { directory, clusterId: cluster.clusterId, groups, kept, removed, unrecognised };
+  return { directory, ...saved, kept, removed, unrecognised };
 }
 
 /** Writes the group files and the manifest into an empty folder, durably. */
-async function writeSnapshot(job: SaveJob, cluster: Cluster, directory: string): Promise<SavedGroup[]> {
-  const groups = await saveGroups(job, await job.client(), new Map(), groupFilesIn(directory));
-  writeManifest(directory, {
-    clusterId: cluster.clusterId,
-    savedAt: new Date(job.nowMs()).toISOString(),
-    version: job.version,
-    replicas: cluster.defaultReplicas,
-    ackQuorum: cluster.defaultAckQuorum,
-    groups,
-  });
+async function writeSnapshot(job: SaveJob, cluster: Cluster, directory: string): Promise<SavedFiles> {
+  const saved = await saveAtCut(job, cluster, directory);
+  await syncDirectory(directory); // the manifest must not be durable before the files' names
+  writeManifest(directory, saved.manifest);
   await syncDirectory(directory);
-  return groups;
+  return saved;
 }

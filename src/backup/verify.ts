@@ -1,10 +1,14 @@
 /** Checks every byte of a snapshot, and that its groups cover the key space without a gap or an overlap. */
 
-import { groupsOfRows, takePlacementRows } from '../server/recovery/restore.js';
+import { isPlainSpace } from '../proto/keys.js';
+import { groupsOfRows, type RestoredPoint, takePlacementRows } from '../server/recovery/restore.js';
+import { ALL_PAGES } from '../services/orders/list-page.js';
 import type { PlacedGroup } from '../shard/descriptor.js';
 import type { GroupMeta } from '../store/state/group-meta.js';
+import { decodeRowKey, KEY_TREE_BUCKET, TABLE_ROWS } from '../store/state/physical-key.js';
+import { KeyNode } from '../store/tickets/keys/key-node.js';
 import type { BackupJob } from './backup-job.js';
-import { readGroup, verifyGroup } from './group-file.js';
+import { type Chunk, readGroup, verifyGroup } from './group-file.js';
 import { corruptSnapshot, type Manifest, readManifest, type SavedGroup } from './manifest.js';
 
 export interface VerifiedSnapshot {
@@ -14,6 +18,8 @@ export interface VerifiedSnapshot {
   /** The metadata of each group, in manifest order. */
   readonly metas: readonly GroupMeta[];
   readonly placementRows: ReadonlyMap<string, Uint8Array>;
+  /** Whether a buyer has an order list, which every order enters before its payment begins. */
+  readonly hasOrderLists: boolean;
 }
 
 export const chunksOf = (directory: string, { savedGroups }: VerifiedSnapshot, group: number) => {
@@ -27,14 +33,15 @@ export async function verifyDirectory(job: BackupJob, directory: string): Promis
   const manifest = readManifest(directory);
   const placementRows = new Map<string, Uint8Array>();
   const metas: GroupMeta[] = [];
+  let hasOrderLists = false;
   const progress = job.progress('verifying groups', manifest.groups.length);
   try {
     for (const [done, saved] of manifest.groups.entries()) {
       progress.update(done, saved.file);
-      const seen =
-        saved.group === 0
-          ? (chunk: Parameters<typeof takePlacementRows>[1]) => takePlacementRows(placementRows, chunk)
-          : () => {};
+      const seen = (chunk: Chunk): void => {
+        if (saved.group === 0) takePlacementRows(placementRows, chunk);
+        else if (isPlainSpace(Buffer.from(saved.rangeStart, 'hex'))) hasOrderLists ||= hasOrderList(chunk);
+      };
       metas.push(await verifyGroup(directory, saved, seen));
     }
     progress.update(manifest.groups.length);
@@ -43,8 +50,28 @@ export async function verifyDirectory(job: BackupJob, directory: string): Promis
   }
   const savedGroups = new Map(manifest.groups.map((saved) => [saved.group, saved]));
   checkRanges(savedGroups, groupsOfRows(placementRows));
-  return { manifest, savedGroups, metas, placementRows };
+  return { manifest, savedGroups, metas, placementRows, hasOrderLists };
 }
+
+const hasOrderList = ({ rows }: Chunk): boolean =>
+  (rows ?? []).some(
+    ({ key, value }) =>
+      key?.[0] === TABLE_ROWS &&
+      value &&
+      decodeRowKey(key)?.bucket === KEY_TREE_BUCKET &&
+      KeyNode.decode('', value).keys.some((each) => each.startsWith(ALL_PAGES.from)),
+  );
+
+export const restoredPoint = (
+  { manifest, hasOrderLists }: VerifiedSnapshot,
+  restoredMs: number,
+): RestoredPoint => ({
+  savedMs: Date.parse(manifest.savedAt),
+  restoredMs,
+  exact: manifest.exact ?? false,
+  pendingErasures: manifest.pendingErasures ?? [],
+  hasOrderLists,
+});
 
 /**
  * Checks that the snapshot has exactly the groups that the saved placement driver lists, each with its assigned key range. That

@@ -25,6 +25,7 @@ export const PROBLEM_KINDS = [
   'leaders-outside-zone',
   'no-order-service',
   'no-payment-service',
+  'restore-stops-sales',
   'service-silent',
   'service-missing',
   'job-overdue',

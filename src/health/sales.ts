@@ -85,7 +85,7 @@ export const isTimetableNote = ({ kind }: Problem): boolean =>
 
 export const salesProblems = (view: SalesView): Problem[] => [
   ...missingServices(view),
-  ...serviceProblems(view.services),
+  ...withSalesStop(view, serviceProblems(view.services)),
   ...missingProcesses(view.nodes, view.services),
   ...jobProblems(view.jobs),
   ...unstartedBackup(view.nodes),
@@ -94,6 +94,16 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...ambiguousProblems(view.ambiguous),
   ...suspensionProblems(view.suspended ?? [], clusterTimeMs(view)),
 ];
+
+/** Adds the nodes' stop of sales after a restore, unless a service already reports it. */
+function withSalesStop({ cluster }: SalesView, problems: readonly Problem[]): readonly Problem[] {
+  const kind = 'restore-stops-sales';
+  if (!cluster.salesStopped || problems.some((problem) => problem.kind === kind)) return problems;
+  const message = 'nothing is sold, because the payments have not been reconciled since the restore';
+  const next =
+    'start the services with services.formerly, and reconcile (docs/backup.md#restoring); to sell before that: railkv payments resume-sales --reason TEXT';
+  return [...problems, { kind, subject: 'orders', message, next }];
+}
 
 /** Whether passengers can buy only through the order and payment services. */
 export const needsServices = ({ cluster, lines = [] }: SalesView): boolean =>

@@ -2,6 +2,7 @@
  * The record that `railkv snapshot restore` leaves in the cluster that it creates. It is a plain key, so it needs no cluster level,
  * and a later snapshot carries it into the next restore. The payment service reads it and adds its progress (services/payments/takeover.ts).
  */
+import { RailkvError } from './errors.js';
 import { SERVICE_KEYS } from './keys.js';
 
 export interface RestoreRecord {
@@ -12,7 +13,24 @@ export interface RestoreRecord {
   readonly restoredMs: number;
   /** The client addresses that the nodes of `from` had. */
   readonly addresses: readonly string[];
+  /** True if the snapshot was consistent across groups. */
+  readonly exact?: boolean;
+  /** True if `from` had taken payments, so that the restore has stopped all sales. */
+  readonly hadPayments?: boolean;
+  /** True until an operator lets the timetable followers cancel runs again. */
+  readonly holdsFollower?: boolean;
 }
+
+/** Followed by the name of a buyer who was erased after the restored point, and has yet to be erased again. */
+export const PENDING_ERASURE_KEYS = `${SERVICE_KEYS.from}pending-erasures/`;
+
+/** The refusal of a purchase or an order while a restore stops the sale. */
+export const salesStopped = (): RailkvError =>
+  new RailkvError(
+    'SALE_CLOSED',
+    'no orders are taken, because the cluster was restored from a snapshot and its payments are not reconciled yet: an operator must run railkv payments reconcile',
+    { metadata: { cause: 'restore' } },
+  );
 
 export const RESTORE_KEYS = `${SERVICE_KEYS.from}restore/`;
 

@@ -264,6 +264,10 @@ export const PLACEMENT_CATALOGUE = {
     work: 'query',
     batched: 'shared',
   }),
+  liftSalesStop: unary('Placement/LiftSalesStop', pb.LiftSalesStopRequest, pb.LiftSalesStopResponse, {
+    roles: SERVICES,
+    audited: true,
+  }),
   recordFares: unary('Placement/RecordFares', pb.RecordFaresRequest, pb.RecordFaresResponse, {
     roles: SERVICES,
     audited: true,

@@ -77,7 +77,7 @@ export const ENTRY_FORMAT_MAX = 17;
  * - 9: preferred zones for leaders.
  * - 10: the wanted state of groups, requests of administrators, and changes of the default replication.
  * - 11: several new lines can share a group.
- * - 12: whether a continuous backup is expected.
+ * - 12: whether a continuous backup is expected, and the end of the stop of sales after a restore.
  */
 export const PLACEMENT_FORMAT = 12;
 
@@ -135,8 +135,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 10: orders may have links or wait for seats, which older versions would lose or take for damage.
  * - 11: plain keys may have the holder and queue of a lock, which older versions would lose.
  * - 12: several lines may share a group, in which older versions would sell unregistered lines and lose the removal marks.
+ * - 13: the manifest may list pending erasures, which older versions would not repeat.
  */
-export const MANIFEST_FORMAT = 12;
+export const MANIFEST_FORMAT = 13;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 /** The format of a file that `railkv archive` writes. There has been only one. */
@@ -216,6 +217,7 @@ export const LEVEL_OF = {
   swapExpiry: 23,
   sharedGroups: 24,
   backup: 25,
+  salesStop: 25,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

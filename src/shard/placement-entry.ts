@@ -20,6 +20,7 @@ export function placementFormatOf(
   if (command.changeGroup != null || command.setReplication != null) return 10;
   if (command.reportGroups?.reports?.some(({ direct, migrate }) => direct != null || migrate === true))
     return 10;
+  if (command.liftSalesStop != null) return 12;
   if (command.setLeaderZone != null) return 9;
   if (command.changeRoom != null) return 7;
   if (command.recordFares != null) return 6;

@@ -131,6 +131,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     if (command.raiseLevel != null) return raiseLevel(state, command.raiseLevel);
     if (command.noteRecoveries != null) return noteRecoveries(state, command.noteRecoveries, entry);
     if (command.recordFares != null) return this.#recordFares(command.recordFares);
+    if (command.liftSalesStop != null) return this.#liftSalesStop();
     if (command.setLeaderZone != null) return setLeaderZone(state, command.setLeaderZone);
     if (command.changeGroup != null) return changeGroup(state, command.changeGroup, entry);
     if (command.setReplication != null) return setReplication(state, command.setReplication, entry);
@@ -210,7 +211,17 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     const { clusterId, revision, defaultReplicas, defaultAckQuorum, level } = this.#state.head;
     const nodes = this.view.nodes().map(nodeToWire);
     const sales = salesToWire(this.settings.sales);
-    return { clusterId, revision, defaultReplicas, defaultAckQuorum, nodes, answeredBy, level, sales };
+    return {
+      clusterId,
+      revision,
+      defaultReplicas,
+      defaultAckQuorum,
+      nodes,
+      answeredBy,
+      level,
+      sales,
+      ...(this.view.salesStopped && { salesStopped: true }),
+    };
   }
 
   /** @throws RailkvError INVALID_REQUEST if the request has more than `STATIONS_PER_QUERY_MAX` stations */
@@ -269,6 +280,12 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
     this.#state.setHead({ clusterId, revision, ...defaults, nextGroup, level, ...never });
     if (asked.sales) this.#state.setSettings({ ...this.settings, sales: salesFromWire(asked.sales) });
     return { kind: 'bootstrapped', clusterId, revision };
+  }
+
+  #liftSalesStop(): PlacementAnswer {
+    const { salesStopped, ...head } = this.#state.head;
+    if (salesStopped) this.#state.setHead({ ...head, revision: head.revision + 1 });
+    return { kind: 'noted', revision: this.#state.head.revision };
   }
 
   #registerLines(

@@ -97,6 +97,8 @@ export interface PlacementHead {
   readonly recoveries: readonly Recovery[];
   /** The latest recovery of group 0 (its recovery epoch) after which all nodes have reported their groups, or 0 if there is none. */
   readonly reconciledEpoch: number;
+  /** Present from a restore until its payments are reconciled. */
+  readonly salesStopped?: true;
 }
 
 export const encodeHead = (head: PlacementHead): Uint8Array =>
@@ -121,5 +123,6 @@ export function decodeHead(bytes: Uint8Array): PlacementHead {
     level: levelFromWire(level),
     recoveries,
     reconciledEpoch,
+    ...(wire.salesStopped && { salesStopped: true }),
   };
 }

@@ -146,6 +146,7 @@ export class PlacementState {
     state.view.putGroups(groups);
     state.view.setRevision(state.#head.revision);
     state.view.setLevel(state.#head.level);
+    state.view.salesStopped = state.#head.salesStopped === true;
     state.view.setRecoveries(state.#head.recoveries);
     state.view.sales = state.#settings.sales;
     state.view.backupExpected = state.#settings.backup !== undefined;
@@ -169,6 +170,7 @@ export class PlacementState {
     this.#head = head;
     this.view.setRevision(head.revision);
     this.view.setLevel(head.level);
+    this.view.salesStopped = head.salesStopped === true;
     this.view.setRecoveries(head.recoveries);
     this.#dirty.add(HEAD_ROW);
   }

@@ -52,6 +52,8 @@ export class PlacementView {
   #revision = 0;
   #level = FIRST_LEVEL;
   #recoveries: readonly Recovery[] = [];
+  /** Whether a restore has stopped all sales. */
+  salesStopped = false;
   /** Whether orders are paid and buyers are notified. */
   sales: SalesMode = 'open';
   /** Whether nodes keep their logs for a continuous backup. */
@@ -172,6 +174,7 @@ export class PlacementView {
       ...(this.backupExpected && { backupExpected: true }),
       ...(this.rooms.length > 0 && { rooms: this.rooms.map(roomSettingsToWire) }),
       ...(this.leaderZones.size > 0 && { leaderZones: leaderZonesToWire(this.leaderZones) }),
+      ...(this.salesStopped && { salesStopped: true }),
       ...(whole && { whole }),
       nodes: this.nodes()
         .filter((node) => node.revision > since)
@@ -200,6 +203,7 @@ export class PlacementView {
     this.sales = salesFromWire(delta.sales);
     this.backupExpected = delta.backupExpected === true;
     this.leaderZones = leaderZonesFromWire(delta.leaderZones);
+    this.salesStopped = delta.salesStopped === true;
     this.rooms = (delta.rooms ?? []).map(roomSettingsFromWire);
     return changed;
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { sampleCluster } from '../../src/cli/testing/samples.js';
-import type { ClusterApi, Route } from '../../src/client/index.js';
+import { type ClusterApi, RailkvError, type Route } from '../../src/client/index.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { pb } from '../../src/proto/index.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -37,6 +37,8 @@ function save(keep: string, beforeGroup: (group: number) => void = () => {}, day
   const route = { replicas: [{ replicaId: 1, nodeId: 'n1', learner: false }] } as unknown as Route;
   const cluster: Partial<ClusterApi> = {
     describe: async () => sampleCluster,
+    nodes: async () => sampleCluster.nodes,
+    mark: () => Promise.reject(new RailkvError('VERSION_TOO_OLD', 'the cluster level is too low')),
     routes: async () => [route],
     async *exportReplica(_node, group) {
       beforeGroup(group);

@@ -5,10 +5,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { followOptions } from '../../src/cli/commands/timetable/follow.js';
 import { FakeTerminal, fakeClient, runWith } from '../../src/cli/testing/fakes.js';
 import { RailkvError, type RunKey, type TicketsApi } from '../../src/client/index.js';
+import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
+import { keysInMemory } from '../../src/services/payments/testing/keys-in-memory.js';
 import { STABLE_FOR_MS } from '../../src/timetable/amend/cancellation-limit.js';
 import { type FollowOptions, TimetableFollower } from '../../src/timetable/follow/follower.js';
+import { releaseFollowers } from '../../src/timetable/follow/restore-hold.js';
 import { stopTimes, writeFeed } from '../../src/timetable/testing/feeds.js';
 import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
@@ -223,7 +226,7 @@ function follower(
 ) {
   return new TimetableFollower({
     ...followOptions(feed, { days: '2', every: '1h', layout: LAYOUT, ...flags }),
-    client: async () => fakeClient({ tickets }),
+    client: async () => fakeClient({ tickets, kv: keysInMemory() }),
     clock: { nowMs: () => nowMs, wait: async () => undefined },
     ...more,
   });
@@ -264,6 +267,27 @@ describe('timetable follow', () => {
     expect(await next({ 1: [] })).toMatchObject({ changes: [], waiting: 3 });
     expect(await next({ 1: [] })).toMatchObject({ changes: { length: 3 }, waiting: 0 });
     expect((await read(1)).cancelled).toBe(true);
+  });
+
+  it('cancels nothing after a restore until it is released', async () => {
+    const kv = keysInMemory();
+    await restoreRecords(kv).put('new', {
+      from: 'old',
+      savedMs: 0,
+      restoredMs: 0,
+      addresses: [],
+      holdsFollower: true,
+    });
+    const following = follower({ amend: true }, { client: async () => fakeClient({ tickets, kv }) });
+    expect((await following.round()).warnings).toEqual([expect.stringContaining('railkv timetable release')]);
+    setTrains({ 1: [] });
+    for (const isReleased of [false, true]) {
+      if (isReleased) await releaseFollowers(kv);
+      await following.round();
+      nowMs += STABLE_FOR_MS;
+      await following.round();
+      expect((await read(1)).cancelled === true).toBe(isReleased);
+    }
   });
 
   it('survives a missing feed, one that is being written, and an unreachable cluster', async () => {

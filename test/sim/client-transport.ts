@@ -12,7 +12,7 @@ import type {
 import { closedError } from '../../src/client/lifetime.js';
 import { abortReason } from '../../src/client/retry/deadline.js';
 import { RailkvError } from '../../src/proto/errors.js';
-import type { Method } from '../../src/proto/services.js';
+import { ADMIN, type Method } from '../../src/proto/services.js';
 import { openStream, type Served, type ServedStream, serve } from './client-services.js';
 import type { Cluster } from './cluster.js';
 import { CLIENTS } from './network.js';
@@ -158,13 +158,22 @@ export class SimClientTransport implements ClientTransport {
   }
 
   /** Not simulated, because only audits use server streams, and the simulator inspects replicas directly. */
-  serverStream<Q, DQ extends Q, R, DR extends R>(
-    _address: string,
+  /** Only the export of a replica is simulated, and it bypasses the network. */
+  async *serverStream<Q, DQ extends Q, R, DR extends R>(
+    address: string,
     method: Method<Q, DQ, R, DR>,
-    _request: Q,
+    request: Q,
     _attempt: Attempt,
   ): AsyncIterable<DR> {
-    throw new RailkvError('NOT_IMPLEMENTED', `${method.path} is not simulated`);
+    const { scanReplica } = ADMIN;
+    if (method.path !== scanReplica.path)
+      throw new RailkvError('NOT_IMPLEMENTED', `${method.path} is not simulated`);
+    const node = this.cluster.live().find((each) => each.address === address);
+    if (node === undefined) throw unreachable(address);
+    for await (const chunk of node.services.admin.scanReplica(
+      scanReplica.requestDeserialize(method.requestSerialize(request)),
+    ))
+      yield method.responseDeserialize(scanReplica.responseSerialize(chunk));
   }
 
   stream<Q, DQ extends Q, R, DR extends R>(

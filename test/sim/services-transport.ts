@@ -64,14 +64,9 @@ export class ServicesTransport extends SimClientTransport {
     request: Q,
     attempt: Attempt,
   ): AsyncIterable<DR> {
-    const node = this.cluster.nodes.find((each) => each.address === address);
-    const responses =
-      node !== undefined && method.path === ADMIN.scanReplica.path
-        ? node.services.admin.scanReplica(
-            ADMIN.scanReplica.requestDeserialize(method.requestSerialize(request)),
-          )
-        : this.#call(method, request, attempt);
-    for await (const response of responses as AsyncIterable<R>)
+    if (method.path === ADMIN.scanReplica.path)
+      return yield* super.serverStream(address, method, request, attempt);
+    for await (const response of this.#call(method, request, attempt) as AsyncIterable<R>)
       yield method.responseDeserialize(method.responseSerialize(response));
   }
 

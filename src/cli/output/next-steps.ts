@@ -149,7 +149,7 @@ export const NEXT_STEPS: Readonly<Record<Reason, string>> = {
 /** Returns the next step for an error's reason, with the cluster id filled in if the error provides it. */
 export function nextStepOf({ reason, metadata }: RailkvError): string {
   const { clusterId, suspended, cause } = metadata;
-  if (cause === 'restore') return 'see the restore procedure in docs/operations.md#restoring';
+  if (cause === 'restore') return 'see the restore procedure in docs/backup.md#restoring';
   if (suspended !== undefined)
     return 'choose another train; if this one does run, staff can resume it: railkv run resume --train TRAIN --date DATE';
   if (reason !== 'SERVICES_AWAY' || clusterId === undefined) return NEXT_STEPS[reason];

@@ -172,6 +172,12 @@ export interface OperationsApi {
   ): Promise<pb.PlacementSettings.$Properties>;
 
   /**
+   * Lets the nodes accept purchases after a restore. `payments.reconcile` and `payments.resumeSales` do this too.
+   * @param reason It is written to the audit log.
+   */
+  liftSalesStop(reason: string, options?: CallOptions): Promise<void>;
+
+  /**
    * Sets the number of replicas and the ack quorum of new groups. It returns once the numbers are stored, and `nodes` reports the
    * progress of the groups in its field `replication`.
    * @param replication.replicas The number of voters, from 1 to 7. Defaults to the current default.

@@ -110,6 +110,10 @@ export class Operations implements OperationsApi {
     return requireSettings((await this.#call(PLACEMENT.getSettings, {}, options)).settings);
   }
 
+  async liftSalesStop(reason: string, options: CallOptions = {}): Promise<void> {
+    await this.#call(PLACEMENT.liftSalesStop, { reason }, options);
+  }
+
   async setSettings(
     settings: pb.PlacementSettings.$Properties,
     options: CallOptions = {},

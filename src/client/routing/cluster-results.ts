@@ -40,6 +40,7 @@ export function clusterFrom(response: pb.GetClusterResponse): Cluster {
     defaultAckQuorum: response.defaultAckQuorum,
     answeredBy: response.answeredBy,
     sales: salesFromWire(response.sales),
+    ...(response.salesStopped && { salesStopped: true }),
     ...(response.leaderZones.length > 0 && {
       leaderZones: response.leaderZones.map(({ line, zone }) => ({ line, zone })),
     }),

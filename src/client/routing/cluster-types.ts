@@ -41,6 +41,8 @@ export interface Cluster {
    * `paid`: as `told`, and buyers must buy through the order service.
    */
   readonly sales: SalesMode;
+  /** Present while a restore stops all sales. */
+  readonly salesStopped?: true;
   /** The preferred zones for leaders, sorted by line. It is absent if there are none. */
   readonly leaderZones?: readonly LeaderZone[];
   /** The addresses (`host:port`) of the service processes that are currently connected. Orders are placed and paid there. */

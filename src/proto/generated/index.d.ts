@@ -5912,6 +5912,9 @@ export namespace railkv {
             /** PlacementDelta sales. */
             sales: railkv.v1.SalesMode;
 
+            /** PlacementDelta salesStopped. */
+            salesStopped: boolean;
+
             /** PlacementDelta rooms. */
             rooms: railkv.v1.RoomSettings[];
 
@@ -5974,6 +5977,9 @@ export namespace railkv {
                 /** PlacementDelta sales */
                 sales?: (railkv.v1.SalesMode|null);
 
+                /** PlacementDelta salesStopped */
+                salesStopped?: (boolean|null);
+
                 /** PlacementDelta rooms */
                 rooms?: (railkv.v1.RoomSettings.$Properties[]|null);
 
@@ -5996,6 +6002,7 @@ export namespace railkv {
               whole?: boolean|null;
               recoveries?: railkv.v1.RecoveryRecord.$Shape[]|null;
               sales?: railkv.v1.SalesMode|null;
+              salesStopped?: boolean|null;
               rooms?: railkv.v1.RoomSettings.$Shape[]|null;
               leaderZones?: railkv.v1.LeaderZone.$Shape[]|null;
               backupExpected?: boolean|null;
@@ -8335,6 +8342,136 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a LiftSalesStopRequest.
+         * @deprecated Use railkv.v1.LiftSalesStopRequest.$Properties instead.
+         */
+        interface ILiftSalesStopRequest extends railkv.v1.LiftSalesStopRequest.$Properties {
+        }
+
+        /** Represents a LiftSalesStopRequest. */
+        class LiftSalesStopRequest {
+
+            /**
+             * Constructs a new LiftSalesStopRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LiftSalesStopRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LiftSalesStopRequest reason. */
+            reason: string;
+
+            /**
+             * Creates a new LiftSalesStopRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LiftSalesStopRequest instance
+             */
+            static create(properties: railkv.v1.LiftSalesStopRequest.$Shape): railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape;
+            static create(properties?: railkv.v1.LiftSalesStopRequest.$Properties): railkv.v1.LiftSalesStopRequest;
+
+            /**
+             * Encodes the specified LiftSalesStopRequest message. Does not implicitly {@link railkv.v1.LiftSalesStopRequest.verify|verify} messages.
+             * @param message LiftSalesStopRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LiftSalesStopRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LiftSalesStopRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape} LiftSalesStopRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LiftSalesStopRequest & railkv.v1.LiftSalesStopRequest.$Shape;
+        }
+
+        namespace LiftSalesStopRequest {
+
+            /** Properties of a LiftSalesStopRequest. */
+            interface $Properties {
+
+                /** LiftSalesStopRequest reason */
+                reason?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LiftSalesStopRequest. */
+            type $Shape = railkv.v1.LiftSalesStopRequest.$Properties;
+        }
+
+        /**
+         * Properties of a LiftSalesStopResponse.
+         * @deprecated Use railkv.v1.LiftSalesStopResponse.$Properties instead.
+         */
+        interface ILiftSalesStopResponse extends railkv.v1.LiftSalesStopResponse.$Properties {
+        }
+
+        /** Represents a LiftSalesStopResponse. */
+        class LiftSalesStopResponse {
+
+            /**
+             * Constructs a new LiftSalesStopResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.LiftSalesStopResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LiftSalesStopResponse revision. */
+            revision: number;
+
+            /**
+             * Creates a new LiftSalesStopResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LiftSalesStopResponse instance
+             */
+            static create(properties: railkv.v1.LiftSalesStopResponse.$Shape): railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape;
+            static create(properties?: railkv.v1.LiftSalesStopResponse.$Properties): railkv.v1.LiftSalesStopResponse;
+
+            /**
+             * Encodes the specified LiftSalesStopResponse message. Does not implicitly {@link railkv.v1.LiftSalesStopResponse.verify|verify} messages.
+             * @param message LiftSalesStopResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.LiftSalesStopResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LiftSalesStopResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape} LiftSalesStopResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.LiftSalesStopResponse & railkv.v1.LiftSalesStopResponse.$Shape;
+        }
+
+        namespace LiftSalesStopResponse {
+
+            /** Properties of a LiftSalesStopResponse. */
+            interface $Properties {
+
+                /** LiftSalesStopResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LiftSalesStopResponse. */
+            type $Shape = railkv.v1.LiftSalesStopResponse.$Properties;
+        }
+
+        /**
          * Properties of a RecordFaresRequest.
          * @deprecated Use railkv.v1.RecordFaresRequest.$Properties instead.
          */
@@ -8661,6 +8798,9 @@ export namespace railkv {
             /** GetClusterResponse nextOpeningMs. */
             nextOpeningMs: number;
 
+            /** GetClusterResponse salesStopped. */
+            salesStopped: boolean;
+
             /**
              * Creates a new GetClusterResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -8728,6 +8868,9 @@ export namespace railkv {
 
                 /** GetClusterResponse nextOpeningMs */
                 nextOpeningMs?: (number|null);
+
+                /** GetClusterResponse salesStopped */
+                salesStopped?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9524,6 +9667,9 @@ export namespace railkv {
             /** PlacementCommand setLeaderZone. */
             setLeaderZone?: (railkv.v1.SetLeaderZoneRequest|null);
 
+            /** PlacementCommand liftSalesStop. */
+            liftSalesStop?: (railkv.v1.LiftSalesStopRequest|null);
+
             /** PlacementCommand changeGroup. */
             changeGroup?: (railkv.v1.GroupRequest|null);
 
@@ -9531,7 +9677,7 @@ export namespace railkv {
             setReplication?: (railkv.v1.SetReplicationRequest|null);
 
             /** PlacementCommand body. */
-            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"changeGroup"|"setReplication");
+            body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"liftSalesStop"|"changeGroup"|"setReplication");
 
             /**
              * Creates a new PlacementCommand instance using the specified properties.
@@ -9616,6 +9762,9 @@ export namespace railkv {
                 /** PlacementCommand setLeaderZone */
                 setLeaderZone?: (railkv.v1.SetLeaderZoneRequest.$Properties|null);
 
+                /** PlacementCommand liftSalesStop */
+                liftSalesStop?: (railkv.v1.LiftSalesStopRequest.$Properties|null);
+
                 /** PlacementCommand changeGroup */
                 changeGroup?: (railkv.v1.GroupRequest.$Properties|null);
 
@@ -9623,7 +9772,7 @@ export namespace railkv {
                 setReplication?: (railkv.v1.SetReplicationRequest.$Properties|null);
 
                 /** PlacementCommand body */
-                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"changeGroup"|"setReplication");
+                body?: ("bootstrap"|"registerLines"|"reportGroups"|"joinNode"|"setNodeLabels"|"setNodeState"|"removeNode"|"markNodes"|"setSettings"|"startOperators"|"updateOperators"|"endOperators"|"raiseLevel"|"noteRecoveries"|"recordFares"|"changeRoom"|"setLeaderZone"|"liftSalesStop"|"changeGroup"|"setReplication");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9648,11 +9797,12 @@ export namespace railkv {
               recordFares?: railkv.v1.RecordFaresRequest.$Shape|null;
               changeRoom?: railkv.v1.ChangeRoomRequest.$Shape|null;
               setLeaderZone?: railkv.v1.SetLeaderZoneRequest.$Shape|null;
+              liftSalesStop?: railkv.v1.LiftSalesStopRequest.$Shape|null;
               changeGroup?: railkv.v1.GroupRequest.$Shape|null;
               setReplication?: railkv.v1.SetReplicationRequest.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape; setLeaderZone?: null; changeGroup?: null; setReplication?: null }|{ body?: "setLeaderZone"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone: railkv.v1.SetLeaderZoneRequest.$Shape; changeGroup?: null; setReplication?: null }|{ body?: "changeGroup"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup: railkv.v1.GroupRequest.$Shape; setReplication?: null }|{ body?: "setReplication"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; changeGroup?: null; setReplication: railkv.v1.SetReplicationRequest.$Shape })
+              ({ body?: undefined; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "bootstrap"; bootstrap: railkv.v1.BootstrapCluster.$Shape; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "registerLines"; bootstrap?: null; registerLines: railkv.v1.RegisterLinesRequest.$Shape; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "reportGroups"; bootstrap?: null; registerLines?: null; reportGroups: railkv.v1.ReportGroups.$Shape; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "joinNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode: railkv.v1.JoinNode.$Shape; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeLabels"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels: railkv.v1.SetNodeLabelsRequest.$Shape; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setNodeState"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState: railkv.v1.SetNodeState.$Shape; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "removeNode"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode: railkv.v1.RemoveNode.$Shape; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "markNodes"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes: railkv.v1.MarkNodes.$Shape; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setSettings"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings: railkv.v1.SetSettingsRequest.$Shape; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "startOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators: railkv.v1.StartOperators.$Shape; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "updateOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators: railkv.v1.UpdateOperators.$Shape; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "endOperators"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators: railkv.v1.EndOperators.$Shape; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "raiseLevel"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel: railkv.v1.RaiseLevel.$Shape; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "noteRecoveries"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries: railkv.v1.NoteRecoveries.$Shape; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "recordFares"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares: railkv.v1.RecordFaresRequest.$Shape; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "changeRoom"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom: railkv.v1.ChangeRoomRequest.$Shape; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "setLeaderZone"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone: railkv.v1.SetLeaderZoneRequest.$Shape; liftSalesStop?: null; changeGroup?: null; setReplication?: null }|{ body?: "liftSalesStop"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop: railkv.v1.LiftSalesStopRequest.$Shape; changeGroup?: null; setReplication?: null }|{ body?: "changeGroup"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup: railkv.v1.GroupRequest.$Shape; setReplication?: null }|{ body?: "setReplication"; bootstrap?: null; registerLines?: null; reportGroups?: null; joinNode?: null; setNodeLabels?: null; setNodeState?: null; removeNode?: null; markNodes?: null; setSettings?: null; startOperators?: null; updateOperators?: null; endOperators?: null; raiseLevel?: null; noteRecoveries?: null; recordFares?: null; changeRoom?: null; setLeaderZone?: null; liftSalesStop?: null; changeGroup?: null; setReplication: railkv.v1.SetReplicationRequest.$Shape })
             );
         }
 
@@ -11045,6 +11195,9 @@ export namespace railkv {
             /** PlacementHead reconciledEpoch. */
             reconciledEpoch: number;
 
+            /** PlacementHead salesStopped. */
+            salesStopped: boolean;
+
             /**
              * Creates a new PlacementHead instance using the specified properties.
              * @param [properties] Properties to set
@@ -11100,6 +11253,9 @@ export namespace railkv {
 
                 /** PlacementHead reconciledEpoch */
                 reconciledEpoch?: (number|null);
+
+                /** PlacementHead salesStopped */
+                salesStopped?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -110,6 +110,21 @@ export class NodePlacementService implements PlacementService {
     return { revision };
   }
 
+  async liftSalesStop(
+    caller: Caller,
+    _: pb.LiftSalesStopRequest.$Properties,
+    deadlineMs: number,
+  ): Promise<pb.LiftSalesStopResponse.$Properties> {
+    const { revision } = await changePlacement(
+      this.node.core,
+      'noted',
+      caller,
+      { liftSalesStop: {} },
+      deadlineMs,
+    );
+    return { revision };
+  }
+
   async changeRoom(
     caller: Caller,
     changeRoom: pb.ChangeRoomRequest.$Properties,

@@ -7,7 +7,7 @@ import { fail } from '../../env/invariant.js';
 import { compareText } from '../../env/sorted.js';
 import { pb } from '../../proto/index.js';
 import { inRange, PLACEMENT_GROUP, plainKey } from '../../proto/keys.js';
-import { type RestoreRecord, restoreKey } from '../../proto/restore-record.js';
+import { PENDING_ERASURE_KEYS, type RestoreRecord, restoreKey } from '../../proto/restore-record.js';
 import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../proto/versions.js';
 import { type GroupId, replicaId } from '../../raft/ids.js';
 import {
@@ -59,11 +59,17 @@ export interface RestorePlan {
   readonly defaults: Replication;
   readonly weakened: readonly WeakenedGroup[];
   readonly placementRows: Rows;
-  /** The log entry that writes the restore record, and the group that owns its key. */
-  readonly record: { readonly group: number; readonly data: Uint8Array };
+  /** Whether the nodes refuse purchases until the payments are reconciled. */
+  readonly hadPayments: boolean;
+  /** The log entries that write the restore record and the pending erasures, by the group that owns their keys. */
+  readonly entries: ReadonlyMap<number, readonly Uint8Array[]>;
 }
 
-export type RestoreTimes = Pick<RestoreRecord, 'savedMs' | 'restoredMs'>;
+export interface RestoredPoint extends Pick<RestoreRecord, 'savedMs' | 'restoredMs' | 'exact'> {
+  readonly pendingErasures?: readonly string[];
+  /** Whether a buyer has placed an order with the order service. */
+  readonly hasOrderLists?: boolean;
+}
 
 type Chunk = pb.SnapshotChunk.$Properties;
 
@@ -109,7 +115,7 @@ export function planRestore(
   config: Pick<NodeConfig, 'clusterId' | 'nodes' | 'defaultReplicas' | 'defaultAckQuorum'>,
   metas: readonly GroupMeta[],
   rows: Rows,
-  times: RestoreTimes,
+  { pendingErasures = [], hasOrderLists = false, ...point }: RestoredPoint,
 ): RestorePlan {
   const recoveryEpoch = 1 + metas.reduce((highest, meta) => Math.max(highest, meta.recoveryEpoch), 0);
   const headRow = rows.get(HEAD_ROW);
@@ -157,6 +163,9 @@ export function planRestore(
     return withIntent(group, { ...intent, adoptedConfVersion: confVersion });
   });
   const { clusterId } = config;
+  const hadPayments =
+    head.level >= LEVEL_OF.salesStop &&
+    (hasOrderLists || PlacementState.fromRows(rows).settings.sales === 'paid');
   const placementRows = new Map<string, Uint8Array>();
   for (const [key, value] of rows) if (IS_COPIED[parseRow(key).kind]) placementRows.set(key, value);
   placementRows.set(
@@ -170,13 +179,20 @@ export function planRestore(
       // The new cluster has its own nodes, so none of them is lost, and placement already knows every group.
       recoveries: [],
       reconciledEpoch: recoveryEpoch,
+      ...(hadPayments && { salesStopped: true }),
     }),
   );
   for (const node of nodes) placementRows.set(nodeRow(node.node), encodeNode(node));
   for (const group of groups) placementRows.set(groupRow(group.group), encodeGroup(group));
   PlacementState.fromRows(placementRows); // throws now if the rows are inconsistent
   const groupsById = new Map(groups.map((placed) => [placed.group, placed]));
-  const record = { from: head.clusterId, ...times, addresses: addressesOf(rows) };
+  const record = {
+    from: head.clusterId,
+    ...point,
+    addresses: addressesOf(rows),
+    hadPayments,
+    holdsFollower: true,
+  };
   return {
     recoveryEpoch,
     groups,
@@ -184,7 +200,8 @@ export function planRestore(
     defaults,
     weakened,
     placementRows,
-    record: recordEntry(clusterId, record, groups, head.level),
+    hadPayments,
+    entries: firstEntries(clusterId, record, pendingErasures, groups, head.level),
   };
 }
 
@@ -201,32 +218,39 @@ function addressesOf(rows: Rows): string[] {
 }
 
 /**
- * Encodes the command that writes the restore record. It goes into the log and not into the rows, so that the restored rows can be
- * audited against the snapshot. Every replica gets the same entry, so the group's first leader commits it before it serves a read.
+ * Encodes the commands that write the restore's keys. They go into the log and not into the rows, so that the restored rows can be
+ * audited against the snapshot. Every replica gets the same entries, so the group's first leader commits them before it serves a read.
  */
-function recordEntry(
+function firstEntries(
   clusterId: string,
   record: RestoreRecord,
+  pendingErasures: readonly string[],
   groups: readonly PlacedGroup[],
   level: number,
-): RestorePlan['record'] {
-  const key = restoreKey(clusterId);
-  const { group, epoch } =
-    groups.find(
-      (each) => each.group !== PLACEMENT_GROUP && inRange(plainKey(key), each.range.start, each.range.end),
-    ) ?? fail('no group owns the plain keys');
+): RestorePlan['entries'] {
+  const puts = [
+    { key: restoreKey(clusterId), value: Buffer.from(JSON.stringify(record)) },
+    ...pendingErasures.map((buyer) => ({ key: PENDING_ERASURE_KEYS + buyer, value: Buffer.from('{}') })),
+  ];
   // The group's time may be that of the save, and a command that has expired by then would not run.
   const timeMs = Math.max(record.savedMs, record.restoredMs);
-  const kvPut = { key, value: Buffer.from(JSON.stringify(record)) };
-  const command = pb.Command.encode({
-    requestId: clusterId.slice(-64),
-    notAfterMs: timeMs + NOT_AFTER_AHEAD_MS_MAX,
-    kvPut,
-  });
   const { entry: format } = formatsOf(level);
-  const entry = new CommandEntry(format === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : format, epoch.rangeVersion);
-  entry.add({ caller: 'restore', seller: '' }, command.finish(), false, undefined);
-  return { group, data: entry.encode({ timeMs, latestMs: 0, nameDigest: false }) };
+  const entries = new Map<number, Uint8Array[]>();
+  for (const [at, kvPut] of puts.entries()) {
+    const key = plainKey(kvPut.key);
+    const { group, epoch } =
+      groups.find(
+        (each) => each.group !== PLACEMENT_GROUP && inRange(key, each.range.start, each.range.end),
+      ) ?? fail('no group owns the plain keys');
+    const requestId = `${clusterId}-${at}`.slice(-64);
+    const command = pb.Command.encode({ requestId, notAfterMs: timeMs + NOT_AFTER_AHEAD_MS_MAX, kvPut });
+    const entry = new CommandEntry(format === SPLIT_ENTRY_FORMAT ? ENTRY_FORMAT : format, epoch.rangeVersion);
+    entry.add({ caller: 'restore', seller: '' }, command.finish(), false, undefined);
+    const ofGroup = entries.get(group) ?? [];
+    ofGroup.push(entry.encode({ timeMs, latestMs: 0, nameDigest: false }));
+    entries.set(group, ofGroup);
+  }
+  return entries;
 }
 
 /**
@@ -254,9 +278,11 @@ export async function restoreReplica(
     return;
   }
   await install(store, seed, chunks());
-  if (meta.group !== plan.record.group) return;
   const { index, term } = meta.applied;
-  const entries = [{ index: index + 1, term, type: 'normal', data: plan.record.data } as const];
+  const entries = plan.entries
+    .get(meta.group)
+    ?.map((data, at) => ({ index: index + 1 + at, term, type: 'normal', data }) as const);
+  if (entries === undefined) return;
   const { hardState } = store.log.group(meta.group);
   store.log.submit({ group: meta.group, replica: seed.replica, hardState, entries });
   await store.log.settled();

@@ -1,5 +1,6 @@
 /** Wires the order, payment and notification services to their dependencies according to the configuration. */
 import { connect } from 'node:net';
+import { liftSalesStop } from '../../client/admin/sales-stop.js';
 import type { RailkvClient } from '../../client/index.js';
 import { parseAddress } from '../../edge/address.js';
 import { fail } from '../../env/invariant.js';
@@ -11,6 +12,7 @@ import { BuyerOrders } from '../orders/buyer-orders.js';
 import { FareRecorder } from '../orders/fare-recorder.js';
 import { Orders } from '../orders/orders.js';
 import { PassengerIds } from '../orders/passenger-ids.js';
+import { PendingErasures } from '../orders/pending-erasures.js';
 import type { Tariff } from '../orders/tariff.js';
 import { ProviderPayments } from '../payments/payments-service.js';
 import type { PaymentProvider } from '../payments/provider.js';
@@ -66,13 +68,19 @@ export function factoriesOf({
         ? [...providers, new SandboxProvider({ ...bank, notify }, httpSend, env.clock)]
         : providers;
       const contacts = new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks));
+      const clusters = { own: clusterId, formerly };
       return new ProviderPayments({
         store: railkv,
         allOrders: railkv,
         provider:
           all.find(({ name }) => name === provider) ?? fail(`the provider ${provider} has no settings`),
         others: all.filter(({ name }) => name !== provider),
-        clusters: { own: clusterId, formerly },
+        clusters,
+        afterRestore: {
+          liftSalesStop: (reason) =>
+            liftSalesStop(railkv, reason, (ms) => new Promise((resolve) => env.clock.after(ms, resolve))),
+          erasures: new PendingErasures(railkv, clusters, env),
+        },
         probeNode: nodeProbe(railkv),
         hasContact: (buyer) => contacts.isReachable(buyer),
         lists: new BuyerOrders(railkv.kv),

@@ -2,13 +2,15 @@
  * Reports what needs an operator's attention about money: an unreconciled restore, open differences, chargebacks, and a
  * reconciliation that does not run. All of it is read from the store, so every process reports the same, also after a restart.
  */
+
+import type { Restore } from '../../client/kv/restore-records.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { Fault, HasFaults, HasMetrics, MetricSample, Worker } from '../services.js';
 import type { DifferenceBook } from './difference-book.js';
 import { CHARGEBACK } from './differences.js';
 import type { ReconciliationShares, ReconciliationStatus } from './reconciliation-shares.js';
-import type { Restore, Takeover } from './takeover.js';
+import type { Takeover } from './takeover.js';
 
 const PERIOD_MS = 5_000;
 /** An operator checks the status right after reconciling a restore, which only one of the processes has seen. */

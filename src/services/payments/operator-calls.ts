@@ -20,7 +20,15 @@ import type { Takeover } from './takeover.js';
 const LISTED = 100;
 const LISTED_MAX = 1_000;
 
+export interface AfterRestore {
+  /** Lets the nodes accept purchases. @returns false if they already did */
+  liftSalesStop(reason: string): Promise<boolean>;
+  /** The erasures of buyers that the restore has undone. */
+  readonly erasures: { start(): void; stop(): void; repeatDue(): Promise<boolean> };
+}
+
 export interface OperatorParts {
+  readonly afterRestore: AfterRestore | undefined;
   readonly payments: Payments;
   readonly allOrders: AllOrders | undefined;
   readonly reconciliations: readonly Reconciliation[];
@@ -90,7 +98,12 @@ export class OperatorCalls {
       const message = `the provider's payments could not be listed: ${describe(cause)}: check the credentials and their permissions`;
       throw new RailkvError('INVALID_REQUEST', message, { cause });
     }
-    if (unreconciled && isComplete) await takeover.noteReconciled();
+    if (unreconciled && isComplete) {
+      // The record is written second, so that a repeat after an interruption lifts the stop too.
+      await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
+      await takeover.noteReconciled();
+      await this.parts.afterRestore?.erasures.repeatDue();
+    }
     await watch.refresh();
     const restore = unreconciled && { restoredFrom: unreconciled.from, restoreReconciled: isComplete };
     const lostPeriod = await takeover.lostPeriod();
@@ -106,7 +119,9 @@ export class OperatorCalls {
   async #orphans(): Promise<readonly ListedOrder[]> {
     const { payments, allOrders, takeover } = this.parts;
     const lostPeriod = await takeover.lostPeriod();
-    return allOrders && lostPeriod ? await findOrphans(payments.store, allOrders, lostPeriod.sinceMs) : [];
+    return allOrders && lostPeriod?.isExact === false
+      ? await findOrphans(payments.store, allOrders, lostPeriod.sinceMs)
+      : [];
   }
 
   /**
@@ -172,8 +187,9 @@ export class OperatorCalls {
   async resumeSales({
     reason,
   }: pb.ResumeSalesRequest.$Properties): Promise<pb.ResumeSalesResponse.$Properties> {
-    checkNote(reason, 'reason');
-    const unreconciled = await this.parts.takeover.resumeSales();
+    const note = checkNote(reason, 'reason');
+    const wasStopped = (await this.parts.afterRestore?.liftSalesStop(note)) === true;
+    const unreconciled = (await this.parts.takeover.resumeSales()) || wasStopped;
     await this.parts.watch.refresh();
     return { unreconciled };
   }

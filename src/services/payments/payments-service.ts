@@ -27,7 +27,7 @@ import type {
 } from '../services.js';
 import { DifferenceBook } from './difference-book.js';
 import { MoneyWatch } from './money-watch.js';
-import { checkNote, OperatorCalls } from './operator-calls.js';
+import { type AfterRestore, checkNote, OperatorCalls } from './operator-calls.js';
 import type { AllOrders } from './orphans.js';
 import { isTransient, type PaymentStore } from './payment-store.js';
 import { noSuchPayment, type OrderLists, type PaymentClusters, Payments } from './payments.js';
@@ -57,6 +57,8 @@ export interface PaymentParts {
   readonly lists?: OrderLists;
   /** Lists the orders of every run after a restore. Absent if the store has no linked orders. */
   readonly allOrders?: AllOrders;
+  /** Absent if the store is not a cluster. */
+  readonly afterRestore?: AfterRestore;
   /** If it is absent, only an operator can declare a former cluster gone. */
   readonly probeNode?: ProbeNode;
   /** Whether a buyer has an address for notifications. If it is absent, no buyer has. */
@@ -134,6 +136,7 @@ export class ProviderPayments
     this.#operator = new OperatorCalls({
       ...common,
       payments,
+      afterRestore: parts.afterRestore,
       allOrders: parts.allOrders,
       reconciliations,
       watch: this.watch,
@@ -271,6 +274,7 @@ export class ProviderPayments
     this.#subscribe();
     for (const periodic of this.#periodic) periodic.start();
     this.watch.start();
+    this.parts.afterRestore?.erasures.start();
   }
 
   /**
@@ -298,6 +302,7 @@ export class ProviderPayments
 
   async stop(): Promise<void> {
     this.#retries.stop();
+    this.parts.afterRestore?.erasures.stop();
     await Promise.all([
       ...this.#periodic.map((periodic) => periodic.stop()),
       this.watch.stop(),

@@ -10,28 +10,15 @@
  *
  * A cluster without a restore record of its own, or without `services.formerly`, has no takeover.
  */
-import { z } from 'zod';
-import { type RecordStore, StoredRecords } from '../../client/kv/stored-records.js';
+import { type Restore, restoreRecords } from '../../client/kv/restore-records.js';
+import type { RecordStore, StoredRecords } from '../../client/kv/stored-records.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
-import { RESTORE_KEYS, restoreKey } from '../../proto/restore-record.js';
+import { restoreKey, salesStopped } from '../../proto/restore-record.js';
 import { SEAL_AFTER_MS } from '../../proto/run-limits.js';
 import type { PaymentClusters } from './payments.js';
 import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './provider.js';
-
-const recordSchema = z.object({
-  from: z.string(),
-  savedMs: z.number(),
-  restoredMs: z.number(),
-  addresses: z.array(z.string()),
-  /** When the former cluster was found to be gone. */
-  goneMs: z.number().optional(),
-  reconciledMs: z.number().optional(),
-  /** When an operator resumed the sale without waiting for reconciliation. */
-  resumedMs: z.number().optional(),
-});
-export type Restore = z.output<typeof recordSchema>;
 
 /**
  * Checks the address of a former node. `gone` means that nothing listens there, or that a node of this cluster does. A timeout is
@@ -56,6 +43,11 @@ export class LostPeriod {
     private readonly formerly: readonly string[],
     private readonly nowMs: number,
   ) {}
+
+  /** True if every snapshot was consistent across groups, and so has no order without the one that paid for it. */
+  get isExact(): boolean {
+    return [this.restore, ...this.earlier].every(({ exact }) => exact);
+  }
 
   get sinceMs(): number {
     return Math.min(...[this.restore, ...this.earlier].map(({ savedMs }) => savedMs - SAVE_MS_MAX));
@@ -90,7 +82,7 @@ export class Takeover {
     private readonly clock: Clock,
     private readonly probeNode: ProbeNode = async () => 'unknown',
   ) {
-    this.#records = new StoredRecords(kv, RESTORE_KEYS, recordSchema);
+    this.#records = restoreRecords(kv);
     this.#mayBeUnlisted = clusters.formerly.length === 0;
     if (this.#mayBeUnlisted) this.#known = null;
   }
@@ -121,11 +113,7 @@ export class Takeover {
   /** @throws RailkvError SALE_CLOSED until reconciliation has run or an operator has resumed the sale */
   async checkSalesOpen(): Promise<void> {
     if (await this.#unless(({ reconciledMs, resumedMs }) => (reconciledMs ?? resumedMs) !== undefined))
-      throw new RailkvError(
-        'SALE_CLOSED',
-        'no orders are taken, because the cluster was restored from a snapshot and its payments are not reconciled yet: an operator must run railkv payments reconcile',
-        { metadata: { cause: 'restore' } },
-      );
+      throw salesStopped();
   }
 
   /** @throws RailkvError SERVER_BUSY if the payment belongs to a former cluster that may still be running */

@@ -14,6 +14,7 @@ import { readSource, type SourceOptions } from '../publish/source.js';
 import type { Tally } from '../publish/tally.js';
 import type { TimetablePlan } from '../timetable-plan.js';
 import { feedStamp } from './feed-stamp.js';
+import { isHeldByRestore, RELEASE_ADVICE } from './restore-hold.js';
 
 /** The delay after a failed round. It doubles with each further failure, up to the normal interval. */
 const RETRY_AFTER_MS = 10_000;
@@ -112,6 +113,10 @@ export class TimetableFollower {
         'UNREACHABLE',
         `the cluster stopped responding: ${tally.leftBecause ?? 'it is unavailable'}`,
       );
+    if (amends && (await isHeldByRestore(client.kv))) {
+      const held = `no run is cancelled or amended, because the cluster was restored. ${RELEASE_ADVICE}`;
+      return { plan, tally, warnings: [...warnings, held], amending: undefined };
+    }
     const amending = amends ? await this.#amend(client, tally, seenBefore) : undefined;
     return { plan, tally, warnings, amending };
   }

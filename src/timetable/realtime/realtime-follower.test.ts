@@ -64,6 +64,7 @@ class Railway {
   follower: RealtimeFollower;
 
   isTooOld = false;
+  isHeld = false;
 
   constructor(private readonly cancelsEarly = false) {
     this.follower = this.start();
@@ -117,6 +118,7 @@ class Railway {
         decodeFeed(FeedMessage.encode({ header, entity }).finish()),
         index,
         this.tickets,
+this.isHeld,
       );
     } finally {
       this.nowMs += MINUTE;
@@ -327,6 +329,16 @@ describe('a cancellation', () => {
     railway.nowMs = CONFIRMED_MS - MINUTE;
     expect(await railway.poll([])).toMatchObject({ waiting: 1, applied: [] });
     expect([changes(await railway.poll([])), railway.sinceMs]).toEqual([['cancelled'], DEPARTURE_MS - 1]);
+  });
+
+  it('is not confirmed after a restore until an operator releases the follower', async () => {
+    const railway = new Railway();
+    railway.isHeld = true;
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
+    railway.nowMs = CONFIRMED_MS;
+    expect(await railway.poll([])).toMatchObject({ applied: [], heldByRestore: [railway.first.run] });
+    railway.isHeld = false;
+    expect(changes(await railway.poll([]))).toEqual(['cancelled']);
   });
 
   it('spares the journeys that had ended when the feed last showed the train running', async () => {

@@ -47,6 +47,8 @@ export interface RealtimeRound {
   readonly notSuspended: { readonly run: RunKey; readonly message: string }[];
   /** The dates on which nothing is cancelled or dropped, because a person has to decide, with the runs that are affected. */
   readonly heldDays: (DayLosses & { readonly runs: readonly RunKey[] })[];
+  /** The runs that would be cancelled or lose stops. It is present from a restore until `railkv timetable release`. */
+  readonly heldByRestore?: RunKey[];
   /** The runs that could not be updated. They are tried again with the next snapshot. */
   readonly failed: { readonly run: RunKey; readonly message: string }[];
 }
@@ -71,8 +73,16 @@ export class RealtimeFollower {
     private readonly cancelsEarly = false,
   ) {}
 
-  /** @throws TimetableError if the snapshot is stale, or RailkvError if the cluster is not usable */
-  async apply(snapshot: FeedSnapshot, index: TripIndex, tickets: Tickets): Promise<RealtimeRound> {
+  /**
+   * @param isHeld whether a restore forbids the changes that refund passengers
+   * @throws TimetableError if the snapshot is stale, or RailkvError if the cluster is not usable
+   */
+  async apply(
+    snapshot: FeedSnapshot,
+    index: TripIndex,
+    tickets: Tickets,
+    isHeld = false,
+  ): Promise<RealtimeRound> {
     const { atMs, trips } = snapshot;
     const nowMs = this.clock.wallMs();
     this.#checkAge(atMs, nowMs);
@@ -87,6 +97,7 @@ export class RealtimeFollower {
       applied: [],
       notSuspended: [],
       heldDays: [],
+      ...(isHeld && { heldByRestore: [] }),
       failed: [],
     };
     await this.#sendDelays(states, atMs, tickets, round);
@@ -170,7 +181,8 @@ export class RealtimeFollower {
     await inParallel(day.runs, CONCURRENCY, (run) =>
       this.#onRun(run, round, async () => {
         const change = await this.#prepare(run, day, tickets, round);
-        if (change) changes.push({ ...change, run });
+        if (change && change.change !== 'suspended' && round.heldByRestore) round.heldByRestore.push(run);
+        else if (change) changes.push({ ...change, run });
       }),
     );
     if (changes.length === 0) return;

@@ -6,6 +6,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { dateIn } from '../../text/time-zones.js';
 import { feedStamp } from '../follow/feed-stamp.js';
 import type { FollowOptions } from '../follow/follower.js';
+import { isHeldByRestore } from '../follow/restore-hold.js';
 import { ANY_LAYOUT } from '../layout/seat-layouts.js';
 import { type MatchOptions, matchFeed, publishedIds } from '../match/match-feed.js';
 import { readSource } from '../publish/source.js';
@@ -43,7 +44,7 @@ export class RealtimePoller {
    */
   async poll(snapshot: () => FeedSnapshot | Promise<FeedSnapshot>): Promise<RealtimeRound> {
     const { clock, options } = this;
-    const { tickets } = await this.client();
+    const { tickets, kv } = await this.client();
     const source = options.source(clock.wallMs());
     // A new static feed is read immediately, because the realtime feed may already use its ids for other trains.
     const stamp = await feedStamp(source.path);
@@ -61,6 +62,7 @@ export class RealtimePoller {
       );
       this.#read = { index, stamp, atMs: clock.monotonicMs() };
     }
-    return await this.#follower.apply(await snapshot(), this.#read.index, tickets);
+    const isHeld = options.amends === true && (await isHeldByRestore(kv));
+    return await this.#follower.apply(await snapshot(), this.#read.index, tickets, isHeld);
   }
 }

@@ -322,7 +322,7 @@ export class Installation {
       node.config,
       groups.map(({ meta }) => meta),
       rows,
-      { savedMs: Date.parse(manifest.savedAt), restoredMs: this.nowMs },
+      { savedMs: Date.parse(manifest.savedAt), restoredMs: this.nowMs, exact: manifest.exact ?? false },
     );
     const identity = { cluster: node.config.clusterId, node: node.id };
     const { driver } = this;

@@ -136,7 +136,7 @@ export class Operator {
     this.#shortened = [];
   }
 
-  /** Loses the cluster, and follows the procedure of docs/operations.md with the latest snapshot. */
+  /** Loses the cluster, and follows the procedure of docs/backup.md with the latest snapshot. */
   async restore(importFeed: () => Promise<void>): Promise<void> {
     const { site, diary } = this;
     if (this.#snapshot === undefined) return;
@@ -170,6 +170,7 @@ export class Operator {
     const archive = this.#hasArchive ? ['--archive', this.paths.archive] : ['--no-archive'];
     const { code, json } = await site.cli(['payments', 'reconcile', ...archive], [0, 5]);
     if (code !== 0) diary.note(JSON.stringify(json));
+    await site.cli(['timetable', 'release']);
     await importFeed();
     for (const journey of this.#shortened.splice(0))
       if (journey.plannedDepartureMs(0) > site.nowMs && !journey.isWithdrawn)

@@ -1,7 +1,10 @@
 /** `railkv payments differences`, `close` and `resume-sales`: what an operator does about money that railkv cannot settle by itself. */
 import type { Command } from 'commander';
+import { liftSalesStop } from '../../../client/admin/sales-stop.js';
 import { formatAmount } from '../../../client/currency.js';
-import { type OpenDifferences, parseOrderReference } from '../../../client/index.js';
+import { type OpenDifferences, parseOrderReference, RailkvError } from '../../../client/index.js';
+import { restoreRecords } from '../../../client/kv/restore-records.js';
+import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { isoIn } from '../../../text/time-zones.js';
@@ -124,7 +127,30 @@ export function addClose(parent: Command, cli: Cli): void {
 }
 
 const RESUME_NOTES = `Use it only if reconciliation cannot finish, for example while a provider cannot list its payments. The buyers of lost
-orders still hold genuine tickets and have not been notified, and their seats may be sold again.`;
+orders still hold genuine tickets and have not been notified, and their seats may be sold again. It needs no running service.`;
+
+/** Uses the nodes alone if no payment service responds. @returns false if no restore was waiting */
+async function resumeSales(reason: string, { client, call, terminal }: Invocation): Promise<boolean> {
+  if (reason.trim() === '' || reason.length > NOTE_LENGTH_MAX)
+    throw new RailkvError(
+      'INVALID_REQUEST',
+      `nothing was changed: give a reason of 1 to ${NOTE_LENGTH_MAX} characters for the audit record`,
+      { metadata: { field: 'reason' } },
+    );
+  const railkv = await client();
+  const { clusterId, services } = await railkv.cluster.describe(call);
+  if (services.length > 0)
+    try {
+      return await railkv.payments.resumeSales(reason, call);
+    } catch (error) {
+      if (!(error instanceof RailkvError) || error.reason === 'PERMISSION_DENIED') throw error;
+    }
+  const wasStopped = await liftSalesStop(railkv, reason, (ms) => terminal.pause(ms));
+  const resumed = await restoreRecords(railkv.kv).update(clusterId, (restore) =>
+    restore.reconciledMs === undefined ? { resumedMs: terminal.now(), ...restore } : undefined,
+  );
+  return wasStopped || resumed !== undefined;
+}
 
 export function addResumeSales(parent: Command, cli: Cli): void {
   const command = parent
@@ -137,8 +163,8 @@ export function addResumeSales(parent: Command, cli: Cli): void {
       examples(["railkv payments resume-sales --reason 'the provider is down'"], RESUME_NOTES),
     )
     .action(({ reason }: { readonly reason: string }) =>
-      cli.run(command, 'changes', async ({ client, call }) => {
-        const unreconciled = await (await client()).payments.resumeSales(reason, call);
+      cli.run(command, 'changes', async (invocation) => {
+        const unreconciled = await resumeSales(reason, invocation);
         return {
           human: unreconciled
             ? 'orders are taken again\n'

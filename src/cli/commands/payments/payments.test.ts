@@ -154,7 +154,7 @@ describe('railkv payments reconcile', () => {
       throw new RailkvError('INVALID_REQUEST', 'it may be running', { metadata: { cause: 'restore' } });
     };
     const { stderr } = await runWith(['payments', 'reconcile'], { payments: { reconcile } });
-    expect(stderr).toContain('docs/operations.md#restoring');
+    expect(stderr).toContain('docs/backup.md#restoring');
   });
 
   it('exits 0 when all differences were repaired, and 5 when some remain', async () => {

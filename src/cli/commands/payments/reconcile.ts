@@ -24,7 +24,7 @@ ends tickets whose refund the store has lost. Both remain after a restore, or af
 command first shows what it would do and asks for confirmation. In a script it does not ask.
 
 After a restore, the command reaches back to the snapshot whatever --last says, and the sale resumes when it has finished. It changes
-nothing while the former cluster may be running, and it is safe to repeat. docs/operations.md#restoring has the whole procedure.`;
+nothing while the former cluster may be running, and it is safe to repeat. docs/backup.md#restoring has the whole procedure.`;
 
 const PROGRESS_EVERY_MS = 2_000;
 

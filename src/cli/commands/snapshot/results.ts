@@ -1,14 +1,18 @@
 /** Runs the work of the `railkv snapshot` commands with progress bars, and presents its results. */
+
+import type { SaveJob } from '../../../backup/backup-job.js';
 import { type Restored, type RestoreValues, restoreSnapshot } from '../../../backup/restore.js';
-import { type Saved, type SaveJob, saveAndRotate, saveSnapshot } from '../../../backup/save.js';
+import { type Saved, saveAndRotate, saveSnapshot } from '../../../backup/save.js';
 import { verifyDirectory } from '../../../backup/verify.js';
+import type { Clock } from '../../../env/env.js';
 import { formatBytes, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { startProgress } from '../../output/progress.js';
 import { renderTable, right } from '../../output/table.js';
+import type { Terminal } from '../../terminal.js';
 
-/** The steps have the numbers that they have in docs/operations.md, where the restore itself is the second. */
+/** The steps have the numbers that they have in docs/backup.md, where the restore itself is the second. */
 const FIRST_REMAINING_STEP = 3;
 const GROUPS_NAMED_MAX = 20;
 
@@ -16,9 +20,25 @@ export const jobOf = (invocation: Invocation): SaveJob => ({
   version: invocation.host.version,
   environment: invocation.terminal.env,
   call: invocation.call,
+  clock: clockOf(invocation.terminal),
   client: () => invocation.client(),
   nowMs: () => invocation.terminal.now(),
   progress: (label, total) => startProgress(invocation.terminal, label, total),
+});
+
+const clockOf = (terminal: Terminal): Clock => ({
+  wallMs: () => terminal.now(),
+  monotonicMs: () => terminal.now(),
+  soon: queueMicrotask,
+  after(delayMs, callback) {
+    let isCancelled = false;
+    void terminal.pause(delayMs).then(() => isCancelled || callback());
+    return {
+      cancel: () => {
+        isCancelled = true;
+      },
+    };
+  },
 });
 
 export async function save(invocation: Invocation, directory: string): Promise<Result> {
@@ -48,7 +68,12 @@ export async function rotate(invocation: Invocation, parent: string, keep: numbe
   };
 }
 
-function present(invocation: Invocation, { directory, clusterId, groups }: Saved) {
+function present(invocation: Invocation, { directory, manifest, whyInexact }: Saved) {
+  const { clusterId, groups, exact = false } = manifest;
+  if (whyInexact !== undefined)
+    invocation.terminal.err(
+      `warning: the snapshot is not consistent across groups (${whyInexact}). It can be restored, and the reconciliation repairs linked orders\n`,
+    );
   const bytes = groups.reduce((sum, group) => sum + group.bytes, 0);
   const rows = groups.reduce((sum, group) => sum + group.rows, 0);
   return {
@@ -56,6 +81,7 @@ function present(invocation: Invocation, { directory, clusterId, groups }: Saved
     json: {
       directory,
       clusterId,
+      exact,
       bytes,
       rows,
       groups: groups.map((group) => ({ ...group })),
@@ -78,7 +104,7 @@ export async function verify(invocation: Invocation, directory: string): Promise
     colours,
   );
   return {
-    human: `cluster ${manifest.clusterId}, saved at ${manifest.savedAt} by railkv ${manifest.version}\n${table}${colours.green('ok')} ${plural(manifest.groups.length, 'group')}, all checksums match, and the key ranges have no gap and no overlap\n`,
+    human: `cluster ${manifest.clusterId}, saved at ${manifest.savedAt} by railkv ${manifest.version}${manifest.exact ? ', consistent across groups' : ''}\n${table}${colours.green('ok')} ${plural(manifest.groups.length, 'group')}, all checksums match, and the key ranges have no gap and no overlap\n`,
     json: { directory, ...manifest, groups: manifest.groups.map((group) => ({ ...group })) },
   };
 }
@@ -90,6 +116,8 @@ export async function restore(
 ): Promise<Result> {
   const restored = await restoreSnapshot(jobOf(invocation), directory, values);
   const { config, data, clusterId, manifest, recoveryEpoch, groups, nodes, defaults, weakened } = restored;
+  const { hadPayments } = restored;
+  const erasures = manifest.pendingErasures?.length ?? 0;
   const steps = remainingSteps(config, clusterId, manifest.clusterId);
   return {
     human: [
@@ -98,7 +126,11 @@ export async function restore(
       `new groups get ${describeNumbers(defaults)}\n`,
       ...describeWeakened(weakened).map((line) => `${invocation.colours.yellow('weakened')} ${line}\n`),
       'audited: every replica matches the snapshot\n',
-      'the remaining steps (docs/operations.md#restoring):\n',
+      hadPayments ? 'nothing is sold until step 7, because the cluster had taken payments\n' : '',
+      erasures > 0
+        ? `the payment service repeats ${plural(erasures, 'later erasure')} after the reconciliation\n`
+        : '',
+      'the remaining steps (docs/backup.md#restoring):\n',
       ...steps.map((step, at) => `  ${at + FIRST_REMAINING_STEP}. ${step}\n`),
     ].join(''),
     next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start`,
@@ -106,6 +138,7 @@ export async function restore(
       clusterId,
       from: manifest.clusterId,
       recoveryEpoch,
+      salesStopped: hadPayments,
       groups,
       data,
       defaults: { ...defaults },
@@ -147,8 +180,8 @@ function remainingSteps({ file, services }: Restored['config'], clusterId: strin
     'start the services; they take no orders until step 7; repeat the cancellations of trains since the snapshot now',
     'list the losses: railkv payments reconcile --dry-run',
     'refund the lost orders, notify their buyers and resume the sale: railkv payments reconcile',
-    'restart the gateways and every other client, because a client stays with the cluster id that it first saw; before a timetable follower, resume the suspended trains that have run (railkv status lists them)',
-    'repeat the timetable imports, amendments, erasures and closing notes since the snapshot',
+    'restart the gateways and every other client, because a client stays with the cluster id that it first saw; start the continuous backup if you have one',
+    'repeat the timetable imports, amendments, closing notes and unrecorded erasures since the snapshot; resume the suspended trains that have run, and then let the followers cancel again: railkv timetable release',
     'check the result: railkv status',
   ];
 }

@@ -30,6 +30,8 @@ describe('railkv snapshot save', () => {
     const ran = await runWith(['snapshot', 'save', directory], {
       cluster: {
         describe: () => Promise.resolve(sampleCluster),
+        nodes: async () => sampleCluster.nodes,
+        mark: () => Promise.reject(new RailkvError('VERSION_TOO_OLD', 'the cluster level is too low')),
         routes: () => Promise.resolve([placement]),
         exportReplica: () => ({
           [Symbol.asyncIterator]: () => ({

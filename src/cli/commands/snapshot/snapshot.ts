@@ -17,7 +17,7 @@ export function addSnapshot(parent: Command, cli: Cli): void {
   const save = snapshot
     .command('save')
     .description(
-      'Save every group. Each is saved at its own log index and includes all writes acknowledged before the command started.',
+      'Save all groups at one consistent point, which includes all writes acknowledged before the command started.',
     )
     .argument('<folder>', 'a new or empty folder; with --keep, the folder in which the snapshots are kept')
     .option(
@@ -29,7 +29,7 @@ export function addSnapshot(parent: Command, cli: Cli): void {
       'after',
       examples(
         ['railkv snapshot save backup-2026-12-01', 'railkv snapshot save /var/backups/railkv --keep 7'],
-        '--keep deletes only snapshots of the same cluster that it made itself. The disk needs space for one more than the count.',
+        '--keep deletes only snapshots of the same cluster that it made itself. The disk needs space for three more than the count.',
       ),
     )
     .action((folder: string, { keep }: { readonly keep?: string }) =>

@@ -5,6 +5,7 @@ import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { CANCELLED_SHARE_MAX } from '../../../timetable/amend/cancellation-limit.js';
 import { TimetableError } from '../../../timetable/finding.js';
+import { RELEASE_ADVICE } from '../../../timetable/follow/restore-hold.js';
 import { type FeedHeaders, readFeedBytes } from '../../../timetable/realtime/feed-bytes.js';
 import type { RealtimeRound } from '../../../timetable/realtime/realtime-follower.js';
 import { type PollerOptions, RealtimePoller } from '../../../timetable/realtime/realtime-poller.js';
@@ -71,6 +72,7 @@ function describe(
     applied,
     notSuspended,
     heldDays,
+    heldByRestore = [],
     failed,
   }: RealtimeRound,
   amends: boolean,
@@ -93,6 +95,11 @@ function describe(
         : '--amend was not given';
       return `not cancelled or amended, because ${why}: ${named(runs)}. Check them, then use railkv run cancel or railkv run amend --drop`;
     }),
+    ...(heldByRestore.length > 0
+      ? [
+          `not cancelled or amended, because the cluster was restored: ${named(heldByRestore)}. ${RELEASE_ADVICE}`,
+        ]
+      : []),
     ...failed
       .slice(0, 1)
       .map(

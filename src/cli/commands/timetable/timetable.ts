@@ -4,6 +4,7 @@ import type { Cli } from '../../cli.js';
 import { addFollow } from './follow.js';
 import { addImport } from './import.js';
 import { addList } from './list.js';
+import { addRelease } from './release.js';
 import { addShow } from './show.js';
 
 export function addTimetable(parent: Command, cli: Cli): void {
@@ -12,6 +13,7 @@ export function addTimetable(parent: Command, cli: Cli): void {
     .description('Publish or follow a timetable (GTFS), list lines and trains, show one train.');
   addImport(timetable, cli);
   addFollow(timetable, cli);
+  addRelease(timetable, cli);
   addList(timetable, cli);
   addShow(timetable, cli);
 }

@@ -9,6 +9,7 @@ import { leaderHintMetadata } from '../../../proto/leader-hint.js';
 import { usesLinks } from '../../../proto/order-links.js';
 import { passengerIdRefusal } from '../../../proto/passenger-id.js';
 import type { CallerRole } from '../../../proto/principal.js';
+import { salesStopped } from '../../../proto/restore-record.js';
 import { roomOfRun } from '../../../proto/rooms.js';
 import { ENTRY_FORMAT, formatsOf, LEVEL_OF, SPLIT_ENTRY_FORMAT } from '../../../proto/versions.js';
 import type { GroupId } from '../../../raft/ids.js';
@@ -197,6 +198,7 @@ export class Gates {
     if (!purchase) return undefined;
     if (notes && this.node.view.revision === 0)
       throw this.#placementUnknown('determine whether the run has a waiting room');
+    if (this.node.view.salesStopped) return salesStopped();
     // An old service could receive the payment's webhook or the buyer's next request, and could complete neither.
     const tooOld =
       usesLinks(purchase) && this.#oldServiceBlocker(LEVEL_OF.links, 'linked and waiting orders');

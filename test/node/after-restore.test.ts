@@ -1,0 +1,139 @@
+/** Tests what a restored cluster holds back: its sales, the erasures that it must repeat, and the follower's cancellations. */
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { type Manifest, writeManifest } from '../../src/backup/manifest.js';
+import { liftSalesStop } from '../../src/client/admin/sales-stop.js';
+import { restoreRecords } from '../../src/client/kv/restore-records.js';
+import { silentLogger } from '../../src/env/env.js';
+import { salesToWire } from '../../src/proto/placement-names.js';
+import { contactKey } from '../../src/services/contacts.js';
+import { lossNotices } from '../../src/services/loss-notices.js';
+import { PendingErasures } from '../../src/services/orders/pending-erasures.js';
+import { ProviderPayments } from '../../src/services/payments/payments-service.js';
+import { RIGS } from '../../src/services/payments/testing/fakes/provider-rigs.js';
+import { OPERATOR } from '../../src/services/payments/testing/restorable-shop.js';
+import { isHeldByRestore } from '../../src/timetable/follow/restore-hold.js';
+import { ALICE, OrderServices } from '../sim/order-services.js';
+import { connect } from '../sim/split-world.js';
+import { trainOnSale } from '../sim/train-on-sale.js';
+import { NodeClock } from '../sim/virtual-clock.js';
+import { runOn } from './simulated-cli.js';
+import { restoreFiles, saveFiles } from './snapshot-files.js';
+
+const RUN = { line: 'jinghu', train: 'G1', date: '2026-12-02' };
+const STOPPED = { reason: 'SALE_CLOSED', metadata: { cause: 'restore' } };
+
+/** Restores a cluster in which bob and carol have contact details. */
+async function restored(
+  history: 'an order' | 'the mode paid' | 'no payments',
+  change: Partial<Manifest> = {},
+) {
+  const former = (await trainOnSale({})).cluster;
+  onTestFinished(() => former.shutDown());
+  const shop = await OrderServices.start(former);
+  const operator = await connect(former, 'operator');
+  for (const id of ['bob', 'carol'])
+    await shop.finish(shop.orders.setContact({ ...ALICE, id }, { email: 'a@example.com' }));
+  if (history === 'an order') await shop.finish(shop.place('first'));
+  if (history === 'the mode paid')
+    await former.finish(operator.operations.setSettings({ sales: salesToWire('paid') }));
+  const { directory, manifest } = await saveFiles(former, operator);
+  writeManifest(directory, { ...manifest, ...change });
+  const cluster = await restoreFiles(former, directory, 5);
+  await cluster.run(2_000);
+  const railkv = await connect(cluster, 'counter');
+  const offer = { run: RUN, from: { station: 'VNP', stop: 0 }, to: { station: 'AOH', stop: 3 } };
+  const buy = () =>
+    cluster.finish(railkv.tickets.buy({ offer, class: 'second', passengers: ['p'], noPrice: true }));
+  return { cluster, railkv, buy, clusterId: manifest.clusterId };
+}
+
+it('a cluster without payments sells at once, and its followers are held until they are released', async () => {
+  const { cluster, railkv, buy } = await restored('no payments');
+  expect((await buy()).state).toBe('sold');
+  expect(await cluster.finish(isHeldByRestore(railkv.kv))).toBe(true);
+  for (const released of [true, false])
+    expect(JSON.parse((await runOn(cluster, 'timetable release -o json')).out)).toEqual({ released });
+  expect(await cluster.finish(isHeldByRestore(railkv.kv))).toBe(false);
+});
+
+it.each(['an order', 'the mode paid'] as const)(
+  'a cluster with %s refuses direct purchases until an operator resumes the sale without a service',
+  async (history) => {
+    const { cluster, buy } = await restored(history);
+    expect((await runOn(cluster, 'payments resume-sales --reason _')).err).toContain('give a reason');
+    await expect(buy()).rejects.toMatchObject(STOPPED);
+    expect((await runOn(cluster, 'status -o json')).out).toContain('restore-stops-sales');
+    expect((await runOn(cluster, 'payments resume-sales --reason outage')).out).toContain(
+      'orders are taken again',
+    );
+    expect((await buy()).state).toBe('sold');
+  },
+);
+
+it.each([true, false])(
+  'reconciliation lifts the stop, and the erasures follow the notices (exact: %s)',
+  async (exact) => {
+    const { cluster, railkv, buy, clusterId } = await restored('an order', {
+      exact,
+      pendingErasures: ['bob', 'carol'],
+    });
+    const clock = new NodeClock(cluster.time);
+    const bank = await RIGS.find(([name]) => name === 'sandbox')![1](clock);
+    const env = { clock, random: cluster.random.fork(), log: silentLogger };
+    const clusters = { own: clusterId, formerly: [clusterId] }; // all simulated clusters have one id
+    const erasures = new PendingErasures(railkv, clusters, env);
+    const pause = (ms: number) => new Promise<void>((resolve) => clock.after(ms, resolve));
+    const afterRestore = {
+      erasures,
+      liftSalesStop: (reason: string) => liftSalesStop(railkv, reason, pause),
+    };
+    const service = new ProviderPayments({
+      store: railkv,
+      allOrders: railkv,
+      provider: bank.provider,
+      clusters,
+      afterRestore,
+      hasContact: async () => true,
+      env,
+    });
+    const order = {
+      cluster: clusterId,
+      reference: `${RUN.line}/${RUN.train}/${RUN.date}/lost`,
+      buyer: 'bob',
+    };
+    const lost = await cluster.finish(
+      bank.provider.create(
+        { order, amount: 100, currency: 'CNY', title: 'G1', payByMs: clock.wallMs() + 60_000 },
+        'key',
+      ),
+    );
+    await cluster.finish(bank.pay(lost));
+    await cluster.finish(
+      restoreRecords(railkv.kv).update(clusterId, (record) => ({ ...record, goneMs: clock.wallMs() })),
+    );
+    const hasContacts = async (): Promise<boolean[]> => {
+      await cluster.run(6_000);
+      return await cluster.finish(
+        Promise.all(
+          ['bob', 'carol'].map(async (buyer) => (await railkv.kv.get(contactKey(buyer))) !== undefined),
+        ),
+      );
+    };
+    erasures.start();
+    expect(await hasContacts()).toEqual([true, true]);
+    await expect(buy()).rejects.toMatchObject(STOPPED);
+
+    const searched = vi.spyOn(railkv.staff, 'orders');
+    const reconcile = async (): Promise<void> => {
+      for await (const { done, restoreReconciled } of service.reconcile(OPERATOR, {}))
+        if (done) expect(restoreReconciled).toBe(true);
+    };
+    await cluster.finish(reconcile());
+    expect(searched.mock.calls.length > 0, 'the search for orphans').toBe(!exact);
+    expect((await buy()).state).toBe('sold');
+    expect(await hasContacts()).toEqual([true, false]);
+    await cluster.finish(lossNotices(railkv.kv).delete(lost.id));
+    expect(await hasContacts()).toEqual([false, false]);
+    expect(await cluster.finish(erasures.repeatDue())).toBe(true);
+  },
+);
