@@ -112,17 +112,12 @@ export class Target {
     return { isActive: state === 'active', invocation: /^InvocationID=(.*)/m.exec(shown)?.[1] ?? '' };
   }
 
-  /** Returns the last lines of a unit's log, which `systemctl status` prints after an empty line. */
+  /** Returns the last lines of a unit's log, from the journalctl beside systemctl. */
   logOf(unit: string): string {
     if (this.#systemctl === undefined) return '';
-    const status = outputOf(this.#systemctl, [
-      'status',
-      '--full',
-      '--output=cat',
-      `--lines=${LOG_LINES}`,
-      unit,
-    ]);
-    return status.slice(status.indexOf('\n\n') + 1).trim();
+    const journalctl = join(dirname(this.#systemctl), 'journalctl');
+    outputOf(journalctl, ['--sync']);
+    return outputOf(journalctl, ['--output=cat', `--lines=${LOG_LINES}`, '--unit', unit]).trim();
   }
 
   /** Does nothing without systemd. */
@@ -131,7 +126,7 @@ export class Target {
   }
 }
 
-/** Ignores the exit code, with which systemctl also reports a unit's state. */
+/** Returns what a query prints, even if it fails. */
 function outputOf(program: string, args: readonly string[]): string {
   const { error, stdout } = spawnSync(program, args, { encoding: 'utf8' });
   return error === undefined ? stdout : '';

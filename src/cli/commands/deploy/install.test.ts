@@ -180,7 +180,6 @@ const SYSTEMCTL = `#!/bin/sh
 cd "$(dirname "$0")"
 case $1 in
   show) echo "ActiveState=$(cat state)"; echo "InvocationID=$(cat invocation)" ;;
-  status) printf 'the heading\\n\\nthe last words\\n'; exit 3 ;;
   restart) echo "$*" >> systemctl.log; echo $$ > invocation; cp after readyz ;;
 esac
 `;
@@ -193,6 +192,7 @@ async function running() {
   const set = (files: Record<string, string>): void => {
     for (const [name, text] of Object.entries(files)) writeFileSync(site.path(name), text);
   };
+  writeFileSync(site.path('journalctl'), '#!/bin/sh\necho the last words\n', { mode: 0o755 });
   set({ systemctl: SYSTEMCTL, state: 'active', invocation: '1', readyz: 'ready', after: 'ready' });
   for (const address of [addresses[2], addresses[5]]) {
     const server = createServer((_, response) => {
