@@ -128,7 +128,9 @@ export class BenchCluster {
   private async counters(runs: readonly RunKey[]): Promise<Counters> {
     const client = await this.connect();
     const positions = await Promise.all(
-      runs.map((run) => client.tickets.run(run, { read: 'linearizable' }).then(({ asOf }) => asOf.index)),
+      runs.map((run) =>
+        client.tickets.run(run, { read: 'linearizable', timeoutMs: 60_000 }).then(({ asOf }) => asOf.index),
+      ),
     );
     await client.close();
     const metrics = await Promise.all(

@@ -28,6 +28,7 @@ interface Flags {
   readonly links?: boolean;
   readonly typed?: boolean;
   readonly shared?: boolean;
+  readonly backup?: boolean;
   readonly twice: number;
   readonly jobs: number;
   readonly shrink?: true;
@@ -84,6 +85,7 @@ const program = developmentCommand('sim')
     yesOrNo,
   )
   .option('--typed <which>', 'typed gRPC calls: "yes", "no"; default: drawn from each seed', yesOrNo)
+  .option('--backup <which>', 'a continuous backup: "yes", "no"; default: drawn from each seed', yesOrNo)
   .option('--shared <which>', 'lines that share a group: "yes", "no"; default: drawn from each seed', yesOrNo)
   .option('--twice <n>', 'one seed in n runs twice, and must come to the same; 0: none', whole, 10)
   .option('--jobs <n>', 'worker processes', count, 2)
@@ -122,6 +124,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.keys !== undefined && { keys: flags.keys }),
     ...(flags.links !== undefined && { links: flags.links }),
     ...(flags.typed !== undefined && { typed: flags.typed }),
+    ...(flags.backup !== undefined && { backup: flags.backup }),
     ...(flags.shared !== undefined && { shared: flags.shared }),
     ...(flags.duration !== undefined && { durationMs: flags.duration }),
     ...(flags.core && { core: true as const }),

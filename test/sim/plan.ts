@@ -107,6 +107,8 @@ export interface Plan {
   readonly typed: boolean;
   /** Whether the lines share a group. They cannot if the nodes start with an older version. */
   readonly shared: boolean;
+  /** Whether a continuous backup runs. */
+  readonly backup: boolean;
 }
 
 export interface PlanOptions {
@@ -126,6 +128,8 @@ export interface PlanOptions {
   readonly typed?: boolean;
   /** Whether the lines share a group. By default each seed decides. */
   readonly shared?: boolean;
+  /** Whether a continuous backup runs. By default each seed decides. */
+  readonly backup?: boolean;
 }
 
 /** The minimum and maximum duration of each kind of fault, in ms. */
@@ -193,10 +197,13 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   // These draws have their own stream, so that they change no other part of a regression seed.
   const forKeys = new SeededRandom(seed ^ 0xfeed);
   const changesPageItems = forKeys.pick([2, 8, 256]);
+  const forBackup = new SeededRandom(seed ^ 0xbac0);
+  const backupLogBytes = forBackup.pick([0, 2 ** 29]);
+  const backup = options.backup ?? forBackup.chance(0.4);
   return {
     seed,
     shape,
-    limits: { ...drawLimits(forLimits), changesPageItems },
+    limits: { ...drawLimits(forLimits), changesPageItems, ...(backup && { backupLogBytes }) },
     storeLimits: drawStoreLimits(forStoreLimits),
     durationMs,
     faults,
@@ -209,6 +216,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     links: options.links ?? new SeededRandom(seed ^ 0x11ed).chance(0.3),
     typed: options.typed ?? new SeededRandom(seed ^ 0x79ed).chance(0.3),
     shared: !possible.includes('upgrade') && (options.shared ?? new SeededRandom(seed ^ 0x54a2).chance(0.6)),
+    backup,
   };
 }
 

@@ -4,8 +4,15 @@ import type { Outcome } from './simulation.js';
 
 /** The timeout for one seed. A seed needs one or two seconds of CPU time, which can take much longer on a busy machine. */
 export const PATIENCE_MS = 300_000;
-/** No services, no linked orders, no typed calls, and no users of transactions, locks and the change feed. */
-export const ALONE: PlanOptions = { services: false, keys: false, links: false, typed: false, shared: false };
+/** No services, no backup, no linked orders, no typed calls, and no users of transactions, locks and the change feed. */
+export const ALONE: PlanOptions = {
+  services: false,
+  keys: false,
+  links: false,
+  typed: false,
+  shared: false,
+  backup: false,
+};
 
 /** Returns the report of a failed seed with the command that replays it, or undefined if the seed passed. */
 export function complaint({ seed, failure }: Outcome, options: PlanOptions = {}): string | undefined {

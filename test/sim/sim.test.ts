@@ -91,11 +91,21 @@ describe('a simulated cluster', () => {
   );
 
   it(
+    'restores the points of a backup of shared groups and linked orders under splits and crashes',
+    async () => {
+      const kinds: FaultKind[] = ['splitGroup', 'crashLeader'];
+      const options = { ...ALONE, backup: true, shared: true, links: true, kinds, durationMs: 6_000 };
+      expect(complaint(await simulate(first, options), options)).toBeUndefined();
+    },
+    PATIENCE_MS,
+  );
+
+  it(
     'does exactly the same again from the same seed',
     async () => {
       const [once, again] = [
-        await simulate(first, { durationMs: 2_000, ...ALONE, keys: true }),
-        await simulate(first, { durationMs: 2_000, ...ALONE, keys: true }),
+        await simulate(first, { durationMs: 2_000, ...ALONE, keys: true, backup: true }),
+        await simulate(first, { durationMs: 2_000, ...ALONE, keys: true, backup: true }),
       ];
       expect(again.hash).toBe(once.hash);
       expect(again.figures.events).toBe(once.figures.events);

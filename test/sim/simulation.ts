@@ -6,6 +6,7 @@
 import type { RailkvClient } from '../../src/client/api.js';
 import { silentLogger } from '../../src/env/env.js';
 import { notAsRequested, weakened } from './as-requested.js';
+import { SimBackup } from './backup/backup.js';
 import { ChangedReplicas } from './changed-replicas.js';
 import { createCheckers } from './checkers/index.js';
 import { SimClientTransport } from './client-transport.js';
@@ -106,6 +107,7 @@ class Simulation implements World {
   readonly #record: RequestRecord;
   readonly #operator: Operator;
   readonly #machines: Machines;
+  readonly #backup: SimBackup | undefined;
   #violation: PropertyViolation | undefined;
   #over = false;
   /**
@@ -138,7 +140,8 @@ class Simulation implements World {
     this.#operator = new Operator(this, this.#record);
     this.#machines = new Machines(this.cluster, this.#keeper, this, this.#record);
     const checkers = options.checkers ?? (() => createCheckers(excuses));
-    this.#checkers = [...checkers(), this.#record];
+    this.#backup = plan.backup ? new SimBackup(this, this.cluster, this.#eventually.bind(this)) : undefined;
+    this.#checkers = [...checkers(), this.#record, ...(this.#backup ? [this.#backup.history] : [])];
     this.#stepping = this.#checkers.filter(({ step }) => step !== undefined);
     this.#seeing = this.#checkers.filter(({ see }) => see !== undefined);
   }
@@ -276,6 +279,7 @@ class Simulation implements World {
     await this.cluster.bootstrap();
     if (this.#failed()) return;
     this.#workload.start(this);
+    this.#backup?.start();
     const startMs = this.nowMs;
     for (const fault of this.plan.faults) this.after(fault.atMs, () => this.#begin(fault));
     await this.#until(() => false, startMs + this.plan.durationMs - this.nowMs);
@@ -337,10 +341,12 @@ class Simulation implements World {
     for (const checker of this.#checkers) await checker.finish?.();
     if (this.#failed()) return;
     this.#checkNotVacuous(this.#workload.sales - salesBefore);
+    await this.#backup?.audit();
     await this.#steadyFaults();
     if (this.#failed()) return;
     if (this.plan.faults.some(({ kind }) => kind === 'lostQuorum')) await this.#loseQuorum();
     for (const client of this.#clients) await client.close();
+    await this.#backup?.checkSleep();
     if (this.#disaster === undefined && this.#figures.byKind.deadNode === undefined && !this.#failed())
       await preferZones(this.cluster, this.#record, this.random(), (withinMs, missing) =>
         this.#eventually('LeadersInPreferredZone', withinMs, missing),
@@ -405,6 +411,7 @@ class Simulation implements World {
     await this.#eventually('Convergence', TOGETHER_WITHIN_MS, () => apart(cluster));
     const difference = this.#failed() ? undefined : differing(cluster);
     if (difference !== undefined) this.fail('SameState', difference);
+    await this.#backup?.auditAfterRecovery();
   }
 
   /**

@@ -1,4 +1,6 @@
 /** Lists the checks of `railkv doctor`, most important first, and runs them. */
+
+import { backupProblems } from '../backup.js';
 import { outboxProblems } from '../outbox.js';
 import { nodeProblems } from '../problems.js';
 import { stalledProblems } from '../replication.js';
@@ -22,7 +24,7 @@ const CHECKS: readonly Check[] = [
     claim: 'nodes answer, have leaders, room, clocks and versions that fit',
     title:
       'nodes respond and reach each other, groups have leaders, and disk space, clocks and versions are fine',
-    run: ({ view }) => nodeProblems(view),
+    run: ({ view }) => [...nodeProblems(view), ...backupProblems(view)],
   },
   {
     claim: 'every key on sale has one group, and placement agrees with the groups',

@@ -26,6 +26,7 @@ export function replayCommand(seed: number, run: RunFlags): string {
   if (run.keep !== undefined) parts.push(`--keep '${run.keep.join(',')}'`);
   if (run.services !== undefined) parts.push(`--services ${run.services ? 'yes' : 'no'}`);
   if (run.typed !== undefined) parts.push(`--typed ${run.typed ? 'yes' : 'no'}`);
+  if (run.backup !== undefined) parts.push(`--backup ${run.backup ? 'yes' : 'no'}`);
   if (run.shared !== undefined) parts.push(`--shared ${run.shared ? 'yes' : 'no'}`);
   if (run.links !== undefined) parts.push(`--links ${run.links ? 'yes' : 'no'}`);
   if (run.keys !== undefined) parts.push(`--keys ${run.keys ? 'yes' : 'no'}`);

@@ -10,7 +10,7 @@ import { type FilePatch, parsePatch } from './patch.js';
 
 /**
  * The kinds of cluster in which a bug can show: any, those with an ack quorum above or below a majority, those with services,
- * those with linked orders, typed calls or shared groups, or those with transactions, locks and the change feed.
+ * those with linked orders, typed calls, shared groups or a backup, or those with transactions, locks and the change feed.
  * Seeds that draw another kind are skipped.
  */
 const PLACES = [
@@ -22,6 +22,7 @@ const PLACES = [
   'links',
   'typed',
   'shared',
+  'backup',
 ] as const;
 export type Where = (typeof PLACES)[number];
 

@@ -23,6 +23,7 @@ const options: SimulationOptions = {
   links: where === 'links',
   typed: where === 'typed',
   shared: where === 'shared',
+  backup: where === 'backup',
   ...(faults !== 'all' && { kinds: FAULT_KINDS.filter((kind) => faults.split(',').includes(kind)) }),
 };
 
