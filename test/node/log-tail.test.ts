@@ -8,6 +8,7 @@ import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup } from '../sim/change-group.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
+import { OrderServices } from '../sim/order-services.js';
 import { apply, planned } from '../sim/recover.js';
 import { lineEntry, purchase } from '../sim/sample-commands.js';
 import { at, Crowd, connect, onSale } from '../sim/split-world.js';
@@ -202,6 +203,33 @@ it('C5: a split that group 0 has not recorded gives no point', async () => {
   await cluster.run(2_000);
   expect((await round()).point).toBe('exact');
   expect(positions.size).toBe(4);
+});
+
+it("an exact point has every paid order in its buyer's list, although the plain keys are marked first", async () => {
+  await start();
+  const services = await OrderServices.start(cluster);
+  const paid = new Map<string, number>();
+  const buy = async (): Promise<void> => {
+    for (let turn = 0; turn < 40; turn += 1) {
+      const reference = (await services.place(`order-${turn}-x`)).order?.reference ?? '';
+      await services.pay(reference);
+      paid.set(reference, cluster.node('n1').replica(group)!.applied.index);
+    }
+  };
+  const buying = buy();
+  interceptMarks(async (node, isFirstPass, send) => {
+    if (isFirstPass && node === 'n1') await new Promise<void>((resolve) => services.clock.after(60, resolve));
+    return send();
+  });
+  expect((await round()).point).toBe('exact');
+  await cluster.finish(buying);
+  const keys = Buffer.concat(
+    logs.flatMap((log) => (log.group === 1 ? log.entries.map(({ data }) => data!) : [])),
+  );
+  const inPoint = [...paid].filter(([, index]) => index <= positions.get(group)!.index);
+  expect(inPoint.length).toBeGreaterThan(0);
+  expect(inPoint.length).toBeLessThan(paid.size);
+  expect(inPoint.filter(([reference]) => !keys.includes(reference))).toEqual([]);
 });
 
 it('a node ends a pause itself if the reader never returns', async () => {
