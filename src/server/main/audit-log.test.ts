@@ -165,3 +165,15 @@ describe('the audit log', () => {
     rmSync(blocked, { recursive: true });
   });
 });
+
+it("records a backup's reads once a minute for each caller and result", async () => {
+  const env = testEnv();
+  let nowMs = 0;
+  const log = new AuditLog({ ...env, clock: { ...env.clock, monotonicMs: () => nowMs } }, directory, 'n1');
+  const read = { ...LINE, act: 'Admin/ReadLog' };
+  for (; nowMs <= 60_000; nowMs += 1_000)
+    for (const line of [read, { ...read, caller: 'other' }, { ...read, result: 'PERMISSION_DENIED' }])
+      log.record(line);
+  await log.close();
+  expect(readFileSync(join(directory, 'audit/audit.log'), 'utf8').trim().split('\n')).toHaveLength(6);
+});
