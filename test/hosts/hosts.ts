@@ -15,7 +15,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { watch } from '../cluster/faults/command-line.js';
 import { projectRoot } from '../cluster/project-root.js';
@@ -59,7 +59,10 @@ export const ip = (options: readonly string[], commands: string): unknown =>
 /** @param folder The folder for the hosts' files and logs. */
 export async function createHosts(folder: string, older: string | undefined): Promise<void> {
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'mode=755', 'lab', '/run']);
+  // Node.js may load libraries from its installation, so the hosts get all of it.
+  const runtime = join(process.execPath, '../..');
   const mounts = {
+    [`${LAB}/runtime`]: runtime,
     [CHECKOUT]: projectRoot,
     [`${LAB}/hosts`]: folder,
     ...(older && { [OLDER_CHECKOUT]: older }),
@@ -68,8 +71,7 @@ export async function createHosts(folder: string, older: string | undefined): Pr
     mkdirSync(to, { recursive: true });
     bind(from, to);
   }
-  writeFileSync(`${LAB}/node`, '');
-  bind(process.execPath, `${LAB}/node`);
+  symlinkSync(join(LAB, 'runtime', relative(runtime, process.execPath)), `${LAB}/node`);
   // A bridge without a hardware address of its own borrows a port's, which changes when a case moves that port.
   ip(
     [],
