@@ -1,8 +1,9 @@
 /** Runs `railkv snapshot save --keep` on real files, with the groups of a simulated cluster. */
-import { mkdtempSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { SCRATCH_FOLDER } from '../../src/backup/manifest.js';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { sampleCluster } from '../../src/cli/testing/samples.js';
 import { type ClusterApi, RailkvError, type Route } from '../../src/client/index.js';
@@ -61,6 +62,15 @@ it('keeps the newest snapshots, and always the one that it has just saved', asyn
   expect((await runWith(['snapshot', 'verify', third.directory])).code).toBe(EXIT.ok);
   const clockSetBack = await saved('1', undefined, -9);
   expect(folders()).toEqual([clockSetBack.directory]);
+});
+
+it('deletes the scratch data of a save that was killed', async () => {
+  const partial = `${(await saved('1')).directory}.partial`;
+  const database = join(partial, SCRATCH_FOLDER, 'replay');
+  mkdirSync(database, { recursive: true });
+  for (const path of [database, join(partial, SCRATCH_FOLDER), partial]) utimesSync(path, 0, 0);
+  const { directory } = await saved('1');
+  expect(folders()).toEqual([directory]);
 });
 
 it('saves the plain keys after the lines, so that the buyers’ lists contain every saved order', async () => {
