@@ -167,9 +167,12 @@ describe('the audit log', () => {
 });
 
 it("records a backup's reads once a minute for each caller and result", async () => {
-  const env = testEnv();
   let nowMs = 0;
-  const log = new AuditLog({ ...env, clock: { ...env.clock, monotonicMs: () => nowMs } }, directory, 'n1');
+  const log = new AuditLog(
+    { ...testEnv, clock: { ...testEnv.clock, monotonicMs: () => nowMs } },
+    directory,
+    'n1',
+  );
   const read = { ...LINE, act: 'Admin/ReadLog' };
   for (; nowMs <= 60_000; nowMs += 1_000)
     for (const line of [read, { ...read, caller: 'other' }, { ...read, result: 'PERMISSION_DENIED' }])
