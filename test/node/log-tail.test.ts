@@ -91,11 +91,11 @@ it('delivers each entry once and in order, through two splits, a new line and a 
   await crowd.end();
   expect((await round()).point).toBe('exact');
   for (const log of logs)
-    for (const { index, data } of log.entries as pb.Entry[]) {
+    for (const { index, data } of log.entries) {
       expect(index).toBe(next.get(log.group));
       next.set(log.group, index + 1);
       const split = log.group === group && pb.CommandEntry.decode(data).split;
-      if (split) next.set(split.child!, index + 1);
+      if (split) next.set(split.child, index + 1);
     }
   expect(next.size).toBe(6);
   for (const [each, index] of next)
@@ -224,7 +224,7 @@ it("an exact point has every paid order in its buyer's list, although the plain 
   expect((await round()).point).toBe('exact');
   await cluster.finish(buying);
   const keys = Buffer.concat(
-    logs.flatMap((log) => (log.group === 1 ? log.entries.map(({ data }) => data!) : [])),
+    logs.flatMap((log) => (log.group === 1 ? log.entries.map(({ data }) => data) : [])),
   );
   const inPoint = [...paid].filter(([, index]) => index <= positions.get(group)!.index);
   expect(inPoint.length).toBeGreaterThan(0);

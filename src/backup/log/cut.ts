@@ -45,7 +45,7 @@ export class Pass {
 
   add(node: string, response: pb.MarkResponse): void {
     this.nodes.add(node);
-    for (const mark of response.replicas as pb.ReplicaMark[]) {
+    for (const mark of response.replicas) {
       const others = this.replicasOf(mark.group);
       // A replica from before a recovery belongs to an abandoned history.
       const newer = mark.recoveryEpoch - (others[0]?.mark.recoveryEpoch ?? 0);
@@ -59,7 +59,7 @@ export class Pass {
       )
         this.table = new Map<number, Row>([
           [PLACEMENT_GROUP, { rangeVersion: mark.rangeVersion, plainKeys: false }],
-          ...(response.table as pb.TableRow[]).map((row) => [row.group, row] as const),
+          ...response.table.map((row) => [row.group, row] as const),
         ]);
     }
   }
@@ -86,7 +86,7 @@ export class Pass {
     const leader = this.leaderOf(group);
     if (leader === undefined) return false;
     const replicas = this.replicasOf(group);
-    const quorum = new Quorum(decodeConfiguration(leader.leads as pb.Configuration), (id) => ({
+    const quorum = new Quorum(decodeConfiguration(leader.leads), (id) => ({
       id,
       match: 0,
       readAck: 0,

@@ -102,7 +102,7 @@ export class LogReading {
         unfinished.push(task);
       }
       let goesOn = response.more;
-      for (const log of response.logs as pb.GroupLog[]) {
+      for (const log of response.logs) {
         const task = open.get(log.group)!;
         const isCurrent = log.recoveryEpoch >= (this.positions.get(log.group)?.recoveryEpoch ?? 0);
         if (isCurrent && (await this.#take(log)) >= task.until) open.delete(log.group);
