@@ -13,6 +13,7 @@ const READY_MS = 120_000;
 /** How long a process that has started gets to find the other machines, before it is reported as waiting. */
 const PEERS_MS = 8_000;
 const PROBE_MS = 3_000;
+/** The shortest pause between two checks. It grows to a tenth of the time that has passed. */
 const POLL_MS = 250;
 const NEXT =
   'correct the cause and install again; restart no other machine until railkv status reports no problem';
@@ -89,7 +90,7 @@ export class UnitStarter {
       if (unready.length === 0 || waiter.now() - startingMs >= PEERS_MS)
         return unready.map(({ unit, why }) => ({ unit, why }));
       if (round === 0) waiter.progress(`waiting for ${unready.map(({ unit }) => unit).join(', ')}`);
-      await waiter.pause(POLL_MS);
+      await waiter.pause(Math.max(POLL_MS, (waiter.now() - beganMs) / 10));
     }
   }
 
