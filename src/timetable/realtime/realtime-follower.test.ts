@@ -118,7 +118,7 @@ class Railway {
         decodeFeed(FeedMessage.encode({ header, entity }).finish()),
         index,
         this.tickets,
-this.isHeld,
+        this.isHeld,
       );
     } finally {
       this.nowMs += MINUTE;
