@@ -267,6 +267,18 @@ const FAILURES: readonly Scenario[] = [
     'a leg that a restore has lost is refunded when its link is settled',
     'sold none sold: 80000',
     async (sale) => {
+      const payment = await buy(sale);
+      sale.loseStore();
+      await sale.book(['a', 'c']);
+      await recordPaid(sale, payment, TOTAL);
+      await sale.settled();
+      await sale.reconcile();
+    },
+  ],
+  [
+    'an itinerary that was restored between the holds of its legs is refunded whole',
+    'cancelled none expired: 0',
+    async (sale) => {
       await buy(sale);
       sale.loseStore();
       await sale.book(['a', 'c']);

@@ -3,9 +3,17 @@
  * They are stateless and idempotent. Each step reads the current state first, so any process can repeat it after a crash at any
  * point (testing/crash-table.ts).
  */
+
 import { type Order, type OutboxTask, RailkvError, type RefundRecord } from '../../client/index.js';
 import { payerLink } from '../../proto/order-links.js';
-import { type Booking, possibleRefundKeys, readBooking, refundKeys, withOrder } from './booking.js';
+import {
+  type Booking,
+  findSecondary,
+  possibleRefundKeys,
+  readBooking,
+  refundKeys,
+  withOrder,
+} from './booking.js';
 import { keyOfOrder, type OrderUpdate, paidMoney, resultOf, updatesFor } from './differences.js';
 import { awaitsMoney, awaitsPrimary, isPaidWaiter, LinkSettlement } from './link-settlement.js';
 import { checkPayable, termsOf } from './payable.js';
@@ -310,15 +318,27 @@ export class Payments {
         (await this.guard?.mayBeArchived(payment))
       )
         return withOrder(updated, await this.store.ledger.unpaid(order.reference, payment.id, { buyer }));
-      if (news.kind === 'paid' && returnedBy(current.payment) > 0)
+      if (
+        news.kind === 'paid' &&
+        (returnedBy(current.payment) > 0 || (await this.#lacksLeg(updated, payment)))
+      )
         return withOrder(updated, await this.#recordRefunded(updated, current.payment));
       updated = withOrder(updated, await this.#record(order.reference, buyer, news));
     }
     return updated;
   }
 
+  /** A restore point can lie between the holds of an itinerary's legs, which must still be sold together or not at all. */
+  async #lacksLeg({ order, buyer }: Booking, payment: ProviderPayment): Promise<boolean> {
+    if (order.state !== 'held' || !this.#isFormer(payment)) return false;
+    const legs = (order.links ?? []).filter(({ kind, role }) => kind === 'leg' && role === 'primary');
+    return (await Promise.all(legs.map((link) => findSecondary(this.store, order, link, buyer)))).includes(
+      'missing',
+    );
+  }
+
   /**
-   * Records a payment that the store does not know, although money has been returned from it. It must not buy tickets, so the hold
+   * Records an unknown payment that must not buy tickets, because money has been returned from it or a leg is lost. The hold
    * is cancelled first. The store then makes a refund record for the whole amount, of which only the remainder is paid out.
    */
   async #recordRefunded({ order, buyer }: Booking, payment: ProviderPayment): Promise<Order> {
