@@ -184,6 +184,33 @@ it('starts a new base after a gap, and names the nearest points for a time in it
   expect([await restored({ number: last }), await restored()]).toEqual([['one'], ['one', 'two']]);
 });
 
+it('saves a new base if a segment has vanished from the target', async () => {
+  await buy('one');
+  const vanished = await newest();
+  await buy('two');
+  target.objects.delete(store.pathOf(segmentName(vanished)));
+  running.stop();
+  running = start();
+  await sim.sleep(8_000);
+  expect(await restored()).toEqual(['one', 'two']);
+  expect((await readContents(store)).bases).toHaveLength(2);
+});
+
+it('lists the periods around a corrupt segment that has ended a series', async () => {
+  await buy('one');
+  const corrupt = await newest();
+  running.stop();
+  target.objects.get(store.pathOf(segmentName(corrupt)))!.fill(7, 60, 64);
+  running = start();
+  await sim.sleep(5_000);
+  const onFault = vi.fn();
+  expect(await periodsOf(await readContents(store), onFault)).toMatchObject([
+    { to: { number: corrupt - 1 } },
+    { to: { number: await newest() } },
+  ]);
+  expect(onFault.mock.calls).toMatchObject([[{ reason: 'SNAPSHOT_DAMAGED' }]]);
+});
+
 describe.each<[string, (path: string) => unknown]>([
   ['changed', (path) => target.objects.get(path)?.fill(7, 60, 64)],
   ['missing', (path) => target.objects.delete(path)],

@@ -73,12 +73,26 @@ export async function* segmentsFrom(
   }
 }
 
-/** Reads only the last segment of each series. Oldest first. @throws UnreadableObject */
-export async function periodsOf({ store, bases, last }: Contents): Promise<Period[]> {
+/**
+ * Reads only the last readable segment of each series. Oldest first.
+ * @param onFault Receives the unreadable segments that follow it.
+ */
+export async function periodsOf(
+  { store, bases, last }: Contents,
+  onFault?: (fault: UnreadableObject) => void,
+): Promise<Period[]> {
   const periods: Period[] = [];
   for (let number = last; number >= (bases[0]?.number ?? Infinity); ) {
-    const { series, lastExact } = (await readSegment(store, number)).header;
-    const own = bases.filter((base) => base.series === series);
+    const segment = await readSegment(store, number).catch(asFault);
+    if (segment instanceof UnreadableObject) {
+      onFault?.(segment);
+      // A missing key can affect the segments of many days.
+      if (segment.reason === 'BACKUP_KEY_WRONG') break;
+      number -= 1;
+      continue;
+    }
+    const { series, lastExact } = segment.header;
+    const own = bases.filter((base) => base.series === series && base.first.number <= number);
     const from = own[0]?.first;
     if (from !== undefined)
       periods.unshift({

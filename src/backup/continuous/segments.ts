@@ -86,6 +86,13 @@ export async function lastSegment(store: BackupStore, from: number): Promise<num
   return last;
 }
 
+/** Checks with a listing that the segments `first` to `last` exist. */
+export async function hasSegments(store: BackupStore, first: number, last: number): Promise<boolean> {
+  let count = 0;
+  for await (const number of store.numbers(LOG_FOLDER, first)) if (number <= last) count += 1;
+  return count > last - first;
+}
+
 /** Reads the segments `first` to `last` in order, several ahead, and checks their chain of hashes. It continues after a fault. */
 export async function* readSegments(
   store: BackupStore,

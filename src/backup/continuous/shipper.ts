@@ -13,7 +13,7 @@ import { asFault, type BackupStore, OBJECT_BYTES, type Retry } from './backup-st
 import { type Base, readBases, writeBaseManifest, writePieces } from './bases.js';
 import { applyRetention } from './retention.js';
 import { SegmentWriter, type WriterParts } from './segment-writer.js';
-import { lastSegment, type Point } from './segments.js';
+import { hasSegments, lastSegment, type Point } from './segments.js';
 
 const ROUND_MS = 1_000;
 /** An idle cluster gets a point this often, which shows that nothing is missing. */
@@ -59,6 +59,8 @@ export class Shipper {
   #writer: SegmentWriter | undefined;
   #lastNumber = 0;
   #bases: readonly Base[] = [];
+  /** The bases up to this number serve no new point, because a segment after them has vanished. */
+  #brokenBase = 0;
   /** Receives the writer after the next round, which ends with a keyframe. */
   #onKeyframe: ((writer: SegmentWriter) => void) | undefined;
   /** Monotonic times: the start of the last round, of the last written one, and of the last exact one that can be restored. */
@@ -106,9 +108,11 @@ export class Shipper {
     };
   }
 
-  /** The newest base of the present series. */
+  /** The newest base that serves new points. */
   get #base(): Base | undefined {
-    return this.#bases.findLast(({ series }) => series === this.#writer?.last.series);
+    return this.#bases.findLast(
+      ({ series, number }) => series === this.#writer?.last.series && number > this.#brokenBase,
+    );
   }
 
   async #resume(): Promise<void> {
@@ -200,6 +204,7 @@ export class Shipper {
         retentionMs = env.clock.monotonicMs();
         await this.#attempt('retention', async () => {
           this.#bases = await applyRetention(store, env.clock.wallMs() - keepMs);
+          await this.#checkSegments();
         });
       }
       // No base can begin while shipping fails, and waiting for one would keep the retention from running.
@@ -210,6 +215,15 @@ export class Shipper {
         ? ROUND_MS
         : Math.min(2 * pauseMs, this.#base === undefined ? RETRY_MS_MAX : BASE_RETRY_MS_MAX);
     }
+  }
+
+  /** A lost segment makes all later points of its base unusable, as after writes to a directory whose volume was not mounted. */
+  async #checkSegments(): Promise<void> {
+    const { store, env } = this.parts;
+    const [base, writer] = [this.#base, this.#writer];
+    if (!base || !writer || (await hasSegments(store, base.number, writer.last.number))) return;
+    env.log.warn({ why: 'the target has lost a segment' }, 'backup has a gap, so a new base is needed');
+    this.#brokenBase = base.number;
   }
 
   async #saveBase(): Promise<void> {

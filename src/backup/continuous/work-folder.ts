@@ -1,8 +1,10 @@
 /** The temporary folders of a restore and of a drill. They hold unencrypted passenger data, so they are private and are always removed. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodeOfSignal, listenForStop } from '../../env/stop-signals.js';
+import { syncDirectory } from '../../store/level/level-disk.js';
 import type { BackupJob } from '../backup-job.js';
+import { readManifest, writeManifest } from '../manifest.js';
 import { type Restored, restoreSnapshot } from '../restore.js';
 import type { Contents } from './backup-contents.js';
 import { snapshotOfPoint } from './point-snapshot.js';
@@ -26,6 +28,14 @@ export async function inWorkFolder<Result>(
     signals.release();
     remove();
   }
+}
+
+/** Moves the files one by one, because a rename cannot replace a directory that is a mount point or a link. */
+export async function moveSnapshot(folder: string, directory: string): Promise<void> {
+  const manifest = readManifest(folder);
+  for (const { file } of manifest.groups) renameSync(join(folder, file), join(directory, file));
+  writeManifest(directory, manifest);
+  await syncDirectory(directory);
 }
 
 /** Restores a point with the cluster's number of replicas, audits the result and deletes it. No node starts, so no address is used. */

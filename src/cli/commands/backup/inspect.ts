@@ -4,7 +4,6 @@ import {
   changesSince,
   describePoint,
   type ListedChange,
-  type Period,
   periodsOf,
   readContents,
 } from '../../../backup/continuous/backup-contents.js';
@@ -63,10 +62,7 @@ async function listCluster(
   const { colours } = invocation;
   const contents = await readContents(store);
   const faults = [...contents.faults];
-  const periods = await periodsOf(contents).catch((error: unknown): Period[] => {
-    faults.push(asFault(error));
-    return [];
-  });
+  const periods = await periodsOf(contents, (fault) => faults.push(fault));
   const changes =
     sinceMs === undefined ? undefined : await changesSince(jobOf(invocation), contents, sinceMs);
   const periodRows = periods.flatMap(({ from, to, bases }, at) => [
@@ -150,6 +146,14 @@ export const prune = (
 ): Promise<Result> =>
   withContents(invocation, { ...values, from }, async ({ store, last }) => {
     const newest = await readSegment(store, last).catch(asFault);
+    if (!('header' in newest) && newest.reason === 'BACKUP_KEY_WRONG')
+      throw new CommandFailed(
+        newest.reason,
+        `${newest.message}, so prune cannot check that the backup is unused`,
+        {
+          next: `check the id, and pass its key with --key-from; if the key is lost, delete ${from}/ in ${store.target.name} yourself`,
+        },
+      );
     if ('header' in newest && invocation.terminal.now() - newest.header.writtenMs < 2 * IDLE_POINT_MS)
       throw new CommandFailed(
         'ALREADY_EXISTS',

@@ -1,10 +1,10 @@
 /** `railkv backup restore`. Nothing is created in the nodes' directories until the whole point has been replayed and checked. */
-import { existsSync, readdirSync, renameSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { describePoint } from '../../../backup/continuous/backup-contents.js';
 import { snapshotOfPoint } from '../../../backup/continuous/point-snapshot.js';
 import { changesAfter, choosePoint } from '../../../backup/continuous/restore-point.js';
-import { inWorkFolder } from '../../../backup/continuous/work-folder.js';
+import { inWorkFolder, moveSnapshot } from '../../../backup/continuous/work-folder.js';
+import { FOLDER_MODE } from '../../../backup/manifest.js';
 import { type RestoreValues, restorePlace } from '../../../backup/restore.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { isCalendarDate } from '../../../text/dates.js';
@@ -35,7 +35,7 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
     throw new CommandFailed('ALREADY_EXISTS', `${snapshot} is not empty`, {
       next: 'pass a new or empty folder',
     });
-  const parent = snapshot === undefined ? (await restorePlace(values)).data : dirname(resolve(snapshot));
+  const parent = snapshot ?? (await restorePlace(values)).data;
   return await withContents(invocation, values, async (contents) => {
     const job = jobOf(invocation);
     const chosen = await choosePoint(job, contents, wanted);
@@ -45,11 +45,12 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
     if ((values.to ?? values.point) !== undefined && (purchases > 0 || !isWhole) && !values.yes)
       await confirm(invocation, `${loss}; the restore discards them, and recalls no refund`);
     const pendingErasures = values.skipErasures ? [] : [...erased];
+    if (snapshot !== undefined) mkdirSync(snapshot, { recursive: true, mode: FOLDER_MODE });
     const result = await inWorkFolder(parent, async (work) => {
       const folder = await snapshotOfPoint(job, contents, chosen, pendingErasures, work);
       return snapshot === undefined
         ? await restoreSnapshot(invocation, folder, values)
-        : keep(folder, snapshot);
+        : await keep(folder, snapshot);
     });
     const erasures =
       erased.size === 0
@@ -68,8 +69,8 @@ export async function restore(invocation: Invocation, values: PointValues): Prom
   });
 }
 
-function keep(folder: string, directory: string): Result {
-  renameSync(folder, directory);
+async function keep(folder: string, directory: string): Promise<Result> {
+  await moveSnapshot(folder, directory);
   return {
     human: `wrote the point as a snapshot in ${directory}\n`,
     next: `pass --restore ${shellWord(directory)} to railkv deploy (docs/backup.md#restoring)`,

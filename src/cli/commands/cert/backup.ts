@@ -33,7 +33,7 @@ export function addCertBackup(parent: Command, cli: Cli): void {
         writeNewFiles([{ path: key, text, secret: true }], true);
         return {
           human: `  ${key}  encrypts the backup with the key ${id}; secret, 0600\n`,
-          next: 'copy it to a safe place away from the cluster, and name it in backup.keyFrom of the cluster file',
+          next: `copy it to a safe place away from the cluster, and ${rotate ? 'restart railkv backup run' : 'name it in backup.keyFrom of the cluster file'}`,
           json: { key, id },
         };
       }),
