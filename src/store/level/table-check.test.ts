@@ -1,6 +1,7 @@
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ClassicLevel } from 'classic-level';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LevelDisk } from './level-disk.js';
 import { openLevelEngine } from './level-engine.js';
@@ -50,7 +51,27 @@ it('reports an incomplete table only once its database is closed', async () => {
   const disk = new LevelDisk(directory);
   const engine = await disk.openEngine('log', { create: true });
   await writeFile(join(directory, 'log', '000099.ldb'), 'still being written');
+  await writeFile(join(directory, 'log', 'CURRENT'), 'MANIFEST-lost'); // Every table then counts.
   await expect(disk.damagedFiles('log')).rejects.toMatchObject({ code: 'LOCKED' });
   await engine.close();
   expect(await disk.damagedFiles('log')).toEqual(['table 000099.ldb: its footer is corrupt']);
+});
+
+it('ignores the unfinished table of an interrupted compaction, unless the manifest is corrupt', async () => {
+  const folder = join(directory, 'compacted');
+  const database = new ClassicLevel(folder);
+  // The keys are so long that the manifest has several blocks.
+  for (const letter of 'abc') {
+    await database.put(letter.repeat(20_000), 'value');
+    await database.compactRange('', 'z');
+  }
+  await database.close();
+  const names = (await readdir(folder)).sort();
+  await writeFile(join(folder, '000999.ldb'), 'unfinished');
+  expect(await damagedTables(folder)).toEqual([]);
+  const table = names.findLast((name) => name.endsWith('.ldb'))!;
+  await writeFile(join(folder, table), 'truncated');
+  expect(await damagedTables(folder)).toEqual([`table ${table}: its footer is corrupt`]);
+  await writeFile(join(folder, names.find((name) => name.startsWith('MANIFEST'))!), 'not a manifest');
+  expect(await damagedTables(folder)).toHaveLength(2);
 });

@@ -13,6 +13,20 @@ const MAGIC = 0xdb4775248b80fb57n;
 const TRAILER_BYTES = 5;
 const SNAPPY = 1;
 const MASK_DELTA = 0xa282ead8;
+const LOG_BLOCK_BYTES = 32_768;
+const LOG_HEADER_BYTES = 7;
+
+/** The fields that follow each tag of a manifest's version edits. */
+const EDIT_FIELDS: Readonly<Record<number, readonly ('number' | 'bytes' | 'table')[]>> = {
+  1: ['bytes'],
+  2: ['number'],
+  3: ['number'],
+  4: ['number'],
+  5: ['number', 'bytes'],
+  6: ['number', 'number'],
+  7: ['number', 'table', 'number', 'bytes', 'bytes'],
+  9: ['number'],
+};
 
 interface Handle {
   readonly offset: number;
@@ -26,7 +40,10 @@ interface Handle {
 export async function damagedTables(directory: string): Promise<string[]> {
   const names = (await readdir(directory).catch(() => [])).filter((name) => /\.(ldb|sst)$/.test(name)).sort();
   const problems: string[] = [];
+  const listed = await listedTables(directory).catch(() => undefined);
   for (const name of names) {
+    // A compaction that a stop has interrupted leaves an unfinished table, which LevelDB never reads.
+    if (listed?.has(Number.parseInt(name, 10)) === false) continue;
     const table = await readFile(join(directory, name)).catch(() => undefined); // a running node deletes some
     const problem = table && tableProblem(table);
     if (problem !== undefined) problems.push(`table ${name}: ${problem}`);
@@ -53,15 +70,51 @@ export function tableProblem(table: Buffer): string | undefined {
 
 class BadBlock extends Error {}
 
+function maskedCrc(bytes: Buffer): number {
+  const crc = crc32c(bytes);
+  return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
+}
+
+/** Returns the numbers of the tables that the manifest has added. It throws if the manifest is unreadable or corrupt. */
+async function listedTables(directory: string): Promise<ReadonlySet<number>> {
+  const current = (await readFile(join(directory, 'CURRENT'), 'latin1')).trim();
+  const edits = Buffer.concat([...recordsIn(await readFile(join(directory, current)))]);
+  const reader = new Reader(edits);
+  const tables = new Set<number>();
+  while (reader.at < edits.length) {
+    const fields = EDIT_FIELDS[reader.varint()];
+    if (fields === undefined) throw new BadBlock('the manifest has an unknown tag');
+    for (const field of fields) {
+      const value = reader.varint();
+      if (field === 'bytes') reader.at += value;
+      if (field === 'table') tables.add(value);
+    }
+  }
+  return tables;
+}
+
+/** Yields the payloads of a file in the format of LevelDB's doc/log_format.md. */
+function* recordsIn(log: Buffer): Generator<Buffer> {
+  for (let start = 0; start < log.length; start += LOG_BLOCK_BYTES) {
+    let rest = log.subarray(start, start + LOG_BLOCK_BYTES);
+    while (rest.length >= LOG_HEADER_BYTES) {
+      const end = LOG_HEADER_BYTES + rest.readUInt16LE(4);
+      if (maskedCrc(rest.subarray(LOG_HEADER_BYTES - 1, end)) !== rest.readUInt32LE(0))
+        throw new BadBlock('a record of the manifest is corrupt');
+      yield rest.subarray(LOG_HEADER_BYTES, end);
+      rest = rest.subarray(end);
+    }
+  }
+}
+
 /** @throws BadBlock */
 function verifiedBlock(table: Buffer, { offset, size }: Handle): Buffer {
   const end = offset + size;
   if (end + TRAILER_BYTES > table.length)
     throw new BadBlock(`a block at ${offset} would end after the table`);
   const stored = table.readUInt32LE(end + 1);
-  const crc = crc32c(table.subarray(offset, end + 1));
-  const masked = (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
-  if (masked !== stored) throw new BadBlock(`the block at ${offset} (${size} bytes) is corrupt`);
+  if (maskedCrc(table.subarray(offset, end + 1)) !== stored)
+    throw new BadBlock(`the block at ${offset} (${size} bytes) is corrupt`);
   const block = table.subarray(offset, end);
   return table[end] === SNAPPY ? uncompressed(block) : block;
 }
