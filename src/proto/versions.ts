@@ -43,6 +43,7 @@ export const FORWARDED_READS_PROTOCOL = 4;
  * - 16: a plain key has a queue of waiters, and passes to the first of them when it is deleted or expires. A compare-and-set
  *   can keep or set a TTL.
  * - 17: a group that several lines share stores the removal mark of orders by line.
+ * - 18: recorded facts: every order with a price has a history, refund records have their tickets, and tickets have waivers.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;
@@ -60,8 +61,9 @@ export const CORRECTIONS_ENTRY_FORMAT = 13;
 export const REVISIONS_ENTRY_FORMAT = 14;
 export const LINKS_ENTRY_FORMAT = 15;
 export const SHARED_GROUPS_ENTRY_FORMAT = 17;
+export const FACTS_ENTRY_FORMAT = 18;
 /** The newest entry format that this program can apply. */
-export const ENTRY_FORMAT_MAX = 17;
+export const ENTRY_FORMAT_MAX = 18;
 
 /**
  * The newest entry format of group 0 (PlacementEntry.format).
@@ -78,8 +80,9 @@ export const ENTRY_FORMAT_MAX = 17;
  * - 10: the wanted state of groups, requests of administrators, and changes of the default replication.
  * - 11: several new lines can share a group.
  * - 12: whether a continuous backup is expected, and the end of the stop of sales after a restore.
+ * - 13: the transfers of stations.
  */
-export const PLACEMENT_FORMAT = 12;
+export const PLACEMENT_FORMAT = 13;
 
 // --- stored data ---
 
@@ -102,6 +105,7 @@ export const STATE_FORMAT = 1;
  * - 10: linked orders and waitlists.
  * - 11: the holders and queues of locks.
  * - 12: groups that several lines share.
+ * - 13: runs and orders with the fields of entry format 18.
  */
 export const FIRST_DIRECTORY_FORMAT = 1;
 export const RECOVERIES_DIRECTORY_FORMAT = 2;
@@ -115,7 +119,8 @@ export const REVISIONS_DIRECTORY_FORMAT = 9;
 export const LINKS_DIRECTORY_FORMAT = 10;
 export const LOCKS_DIRECTORY_FORMAT = 11;
 export const SHARED_GROUPS_DIRECTORY_FORMAT = 12;
-export const DIRECTORY_FORMAT = 12;
+export const FACTS_DIRECTORY_FORMAT = 13;
+export const DIRECTORY_FORMAT = 13;
 /**
  * The format of a node's local index of each run (one train on one date). Changing it needs no new cluster level, because a node
  * rebuilds an index that has any other format.
@@ -136,8 +141,9 @@ export const RUN_INDEX_FORMAT = 1;
  * - 11: plain keys may have the holder and queue of a lock, which older versions would lose.
  * - 12: several lines may share a group, in which older versions would sell unregistered lines and lose the removal marks.
  * - 13: the manifest may list pending erasures, which older versions would not repeat.
+ * - 14: runs and orders may have the fields of entry format 18, such as waivers, which older versions would lose.
  */
-export const MANIFEST_FORMAT = 13;
+export const MANIFEST_FORMAT = 14;
 /** The format of a recovery plan file. There has been only one. */
 export const RECOVERY_PLAN_FORMAT = 1;
 /** The format of a file that `railkv archive` writes. There has been only one. */
@@ -185,6 +191,7 @@ const LEVELS: readonly { readonly entry: number; readonly placement: number }[] 
   { entry: 16, placement: 10 },
   { entry: 17, placement: 11 },
   { entry: 17, placement: 12 },
+  { entry: 18, placement: 13 },
 ];
 
 /** The cluster level that introduced each feature. A feature may be used once the cluster has reached that level. */
@@ -218,6 +225,7 @@ export const LEVEL_OF = {
   sharedGroups: 24,
   backup: 25,
   salesStop: 25,
+  facts: 26,
 } as const;
 
 /** The peer protocol versions and cluster level that one program supports. */

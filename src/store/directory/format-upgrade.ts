@@ -5,6 +5,7 @@
  */
 import {
   CORRECTIONS_DIRECTORY_FORMAT,
+  FACTS_DIRECTORY_FORMAT,
   KEY_TREE_DIRECTORY_FORMAT,
   LEDGER_DIRECTORY_FORMAT,
   LIFE_CYCLE_DIRECTORY_FORMAT,
@@ -18,6 +19,7 @@ import {
 import type { Engine } from '../engine.js';
 import {
   isCorrectionsRow,
+  isFactsRow,
   isKeysRow,
   isLedgerRow,
   isLifeCycleRow,
@@ -32,6 +34,7 @@ import type { OpenIdentity } from './identity.js';
 
 /** Newest format first. Each format includes all older ones. */
 const NEEDS = [
+  { format: FACTS_DIRECTORY_FORMAT, isRow: isFactsRow },
   { format: SHARED_GROUPS_DIRECTORY_FORMAT, isRow: isSharedGroupRow },
   { format: LOCKS_DIRECTORY_FORMAT, isRow: isLocksRow },
   { format: LINKS_DIRECTORY_FORMAT, isRow: isLinksRow },

@@ -225,6 +225,9 @@ export const isLocksRow = (key: Uint8Array): boolean => isGroupRow(key, 0x71);
 /** Whether the key is that of the row that marks a group as shared by several lines. */
 export const isSharedGroupRow = (key: Uint8Array): boolean => isGroupRow(key, 0x73);
 
+/** Whether the key is that of the row that marks a group as recording the facts of bookings. */
+export const isFactsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x66);
+
 /** Whether the key is that of the row in which a group counts revisions. */
 export const isRevisionsRow = (key: Uint8Array): boolean => isGroupRow(key, 0x76);
 

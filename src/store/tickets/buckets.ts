@@ -120,6 +120,8 @@ export const ROW_LINKS: RowKey = 'n';
 export const ROW_LOCKS: RowKey = 'q';
 /** The key of an empty marker row. It exists if the group is shared by several lines, or was before a split (`TicketState.wasShared`). */
 export const ROW_SHARED: RowKey = 's';
+/** The key of an empty marker row. It exists once the group records the facts of bookings (`TicketState.recordsFacts`). */
+export const ROW_FACTS: RowKey = 'f';
 export const ROW_REVISIONS: RowKey = 'v';
 export const ROW_KEYS: RowKey = 'k';
 export const groupLineRow = (line: string): RowKey => `l${component(line)}`;

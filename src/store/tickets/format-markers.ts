@@ -3,8 +3,17 @@
  * its marker and never on the format of the current entry, because entries that only process deadlines always have format 1.
  * Writing a marker also raises the format of the data directory (see `format-upgrade.ts`).
  */
+
 import type { RowKey } from '../state/bucket.js';
-import { ROW_CORRECTIONS, ROW_LIFE_CYCLE, ROW_LINKS, ROW_LOCKS, ROW_SHARED, ROW_TERMS } from './buckets.js';
+import {
+  ROW_CORRECTIONS,
+  ROW_FACTS,
+  ROW_LIFE_CYCLE,
+  ROW_LINKS,
+  ROW_LOCKS,
+  ROW_SHARED,
+  ROW_TERMS,
+} from './buckets.js';
 
 const MARKERS: readonly RowKey[] = [
   ROW_TERMS,
@@ -13,6 +22,7 @@ const MARKERS: readonly RowKey[] = [
   ROW_LINKS,
   ROW_LOCKS,
   ROW_SHARED,
+  ROW_FACTS,
 ];
 
 export class FormatMarkers {

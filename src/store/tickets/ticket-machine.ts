@@ -14,6 +14,7 @@ import {
   CORRECTIONS_ENTRY_FORMAT,
   ENTRY_FORMAT,
   ENTRY_FORMAT_MAX,
+  FACTS_ENTRY_FORMAT,
   KEY_RANGES_ENTRY_FORMAT,
   LEDGER_ENTRY_FORMAT,
   LIFE_CYCLE_ENTRY_FORMAT,
@@ -31,6 +32,7 @@ import {
   lineBucket,
   plainRouteKey,
   ROW_CORRECTIONS,
+  ROW_FACTS,
   ROW_LIFE_CYCLE,
   ROW_SHARED,
   requestRow,
@@ -135,6 +137,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
     if (entry.format >= TERMS_ENTRY_FORMAT) state.useTerms();
     if (entry.format >= LIFE_CYCLE_ENTRY_FORMAT) state.markers.add(ROW_LIFE_CYCLE);
     if (entry.format >= CORRECTIONS_ENTRY_FORMAT) state.markers.add(ROW_CORRECTIONS);
+    if (entry.format >= FACTS_ENTRY_FORMAT) state.markers.add(ROW_FACTS);
     if (entry.format >= REVISIONS_ENTRY_FORMAT && (state.keys.isMigrated || !state.ownsHashBuckets))
       state.revisions.begin();
     if (entry.format >= SHARED_GROUPS_ENTRY_FORMAT && state.isShared && !state.wasShared) {

@@ -25,6 +25,7 @@ import {
   overlaps,
   ROW_CLOCK,
   ROW_CORRECTIONS,
+  ROW_FACTS,
   ROW_KEYS,
   ROW_LEDGER,
   ROW_LIFE_CYCLE,
@@ -401,6 +402,11 @@ export class TicketState {
   /** Whether the group has applied an entry of `CORRECTIONS_ENTRY_FORMAT`. Until then, it must write the rows of older formats. */
   get usesCorrections(): boolean {
     return this.markers.has(ROW_CORRECTIONS);
+  }
+
+  /** Whether the group has applied an entry of `FACTS_ENTRY_FORMAT`. */
+  get recordsFacts(): boolean {
+    return this.markers.has(ROW_FACTS);
   }
 
   /** Whether the group, or the group that it was split from, has applied an entry of `SHARED_GROUPS_ENTRY_FORMAT` while shared. */
