@@ -105,6 +105,7 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
   unpaid: { ...BY_SERVICE, does: 'close payments' },
   moneyBack: { ...BY_SERVICE, does: 'record refund results' },
   transfer: { ...BY_SERVICE, does: 'transfer tickets', level: LEVEL_OF.links },
+  review: { ...BY_SERVICE, does: 'store waivers', level: LEVEL_OF.facts },
   linked: { ...BY_SERVICE, does: 'settle links', level: LEVEL_OF.links },
   getOutcome: {
     roles: SENDERS,

@@ -59,6 +59,9 @@ const ORDER: Complete<Order> = {
         refund: 're_1',
         failure: 'card closed',
         note: 'bank transfer',
+        passengers: ['P1'],
+        fee: 1,
+        waiver: 'none',
       },
     ],
     refundTerms: {
@@ -90,10 +93,13 @@ const ORDER: Complete<Order> = {
       refund: 1,
       untilMs: NOW,
       departureMs: DEPARTURE,
+      transferTimes: { beforeMs: 1, afterMs: 1 },
       returning: true,
       lost: 1,
     },
   ],
+  waivers: [{ passengerId: 'P1', brokenAt: 'jinghu/G5/2026-12-01/o1' }],
+  reviewMs: NOW,
   waiting: { untilMs: DEPARTURE - HOUR, place: 3 },
   waitUntilMs: DEPARTURE - HOUR,
 };
@@ -157,9 +163,11 @@ async function droppedBy(project: (view: OrderView) => unknown, omitted: string)
 
 /** The provider's ids, the notifier's progress and the inputs of later decisions are of no use to a buyer. */
 const INTERNAL = `tickets.chosenSeat money.payment money.debts.number money.debts.payment money.debts.refund money.refundTerms
+  reviewMs links.transferTimes
   told untold planVersion suspension.sinceMs waitUntilMs links.share links.refund links.untilMs links.departureMs links.returning links.lost`;
 /** Only the CLI's JSON has these details. */
-const DETAILS = `${INTERNAL} orderId from.stop to.stop tickets.checked.by suspension.atMs`;
+const DETAILS = `${INTERNAL} orderId from.stop to.stop tickets.checked.by suspension.atMs
+  waivers money.debts.passengers money.debts.fee money.debts.waiver`;
 
 describe('every field of an order is shown, or omitted on purpose', () => {
   it("in the CLI's JSON", async () => {

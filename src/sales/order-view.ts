@@ -4,10 +4,12 @@
  *
  * Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch.
  */
+
 import { currencyOfChange } from '../client/currency.js';
 import type { Order, OrderChange, OrderLink, PlacedOrder, RefundRecord, Ticket } from '../client/index.js';
 import { hasDeparted } from '../proto/expected-times.js';
 import { legShares, payerLink } from '../proto/order-links.js';
+import { type OrderStatus, statusOf } from './booking/status.js';
 import { type PromisedRefund, promisedRefund } from './rules/free-refund.js';
 import { sum } from './rules/refund-quote.js';
 
@@ -39,6 +41,7 @@ export interface LinkView extends OrderLink {
 export type ReadOrder = Pick<PlacedOrder, 'order' | 'barcodes' | 'booking' | 'confirming'>;
 
 export interface OrderView extends PlacedOrder {
+  readonly status: OrderStatus;
   /** Absent if the order has no price. */
   readonly currency?: string;
   /** The amount that was received in the order's currency. */
@@ -74,12 +77,13 @@ export function viewOrder(
   const links = order.links?.map((link) => ({ ...link, relation: relationOf(link) })) ?? [];
   const isStranded =
     order.suspension !== undefined || booking?.broken?.free.includes(order.reference) === true;
-  const mayReturn = hasUnusedTicket && (isStranded || !hasDeparted(order, nowMs));
+  const mayReturn = hasUnusedTicket && (isStranded || freeRefund !== undefined || !hasDeparted(order, nowMs));
   const mayChange =
     isStranded || freeRefund !== undefined || !links.some(({ relation }) => relation === 'replaces');
   const isUnsettled = confirming ?? isConfirming(order);
   return {
     order,
+    status: statusOf(order),
     links,
     ...(booking && { booking }),
     ...(isUnsettled && { confirming: true }),

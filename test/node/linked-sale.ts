@@ -9,10 +9,10 @@ import {
   type RunKey,
 } from '../../src/client/index.js';
 import type { Clock } from '../../src/env/env.js';
+import { findOrder } from '../../src/sales/booking/read.js';
 import { lossNotices } from '../../src/services/loss-notices.js';
 import type { Finding } from '../../src/services/payments/comparison.js';
 import { DifferenceBook } from '../../src/services/payments/difference-book.js';
-import { findOrder } from '../../src/services/payments/payment-store.js';
 import { Payments } from '../../src/services/payments/payments.js';
 import type { ProviderPayment } from '../../src/services/payments/provider.js';
 import { Reconciliation } from '../../src/services/payments/reconciliation.js';

@@ -51,12 +51,13 @@ export function historyJson({ order, refunds, changes, fromZone }: OrderView): {
         fares: money.fares,
         state: money.state,
         paid: money.paid,
-        debts: refunds.map(({ amount, currency, state, failure, note }) => ({
+        debts: refunds.map(({ amount, currency, state, failure, note, passengers, fee, waiver }) => ({
           amount,
           currency,
           state,
           failure: failure ?? null,
           ...(note && { note }),
+          ...(passengers && { passengers, fee: fee ?? 0, waiver: waiver ?? null }),
         })),
       },
     }),

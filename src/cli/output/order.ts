@@ -3,6 +3,7 @@
 import { formatAmount, type Order } from '../../client/index.js';
 import { daysBetween } from '../../proto/dates.js';
 import { payerLink } from '../../proto/order-links.js';
+import { statusOf } from '../../sales/booking/status.js';
 import type { OrderView } from '../../sales/order-view.js';
 import { formatElapsed } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
@@ -20,6 +21,7 @@ export function orderJson(view: OrderView): Json {
     reference: order.reference,
     orderId: order.orderId,
     state: order.state,
+    status: view.status,
     line: order.run.line,
     train: order.run.train,
     date: order.run.date,
@@ -49,6 +51,9 @@ export function orderJson(view: OrderView): Json {
     ...(order.suspension && { suspension: suspensionJson(order.suspension, fromZone) }),
     ...(order.waiting && {
       waiting: { until: isoIn(fromZone, order.waiting.untilMs), place: order.waiting.place ?? null },
+    }),
+    ...(order.waivers && {
+      waivers: order.waivers.map(({ passengerId, brokenAt }) => ({ passenger: passengerId, brokenAt })),
     }),
     ...(view.confirming && { confirming: true }),
     ...(order.links && {
@@ -107,6 +112,8 @@ function amendments({
     const arrival = timeOfDay(toZone, dateIn(fromZone, departureMs), arrivalMs);
     add('retimed', `booked for ${dateAndTime(fromZone, departureMs)} - ${arrival}`);
   }
+  if (freeRefund?.waiver === 'connection')
+    lines.push(['connection broken', 'refundable without a fee until departure']);
   const reseated = changes?.findLast(({ kind }) => kind === 'reseated');
   if (reseated !== undefined) lines.push(['reseated', reseated.reason ?? '']);
   return lines;
@@ -178,9 +185,9 @@ export function renderOrder(view: OrderView, colours: Colours): string {
 
 /** Returns the order's state for a table cell. */
 export function stateOf(order: Order, colours: Colours): string {
-  if (order.state !== 'held' || order.money === undefined) return stateText(order.state, colours);
-  if (!needsNoPayment(order)) return colours.yellow('to pay');
-  return colours.yellow(order.waiting ? 'waiting' : 'held');
+  const status = statusOf(order);
+  if (status === 'held' && order.money !== undefined) return colours.yellow('to pay');
+  return stateText(order.state, colours).replace(order.state, status);
 }
 
 /** Whether a held order is prepaid, or is paid through another order. */

@@ -4,9 +4,10 @@
  * The commands that record a payment, a refund result or a notification are idempotent and never expire, because the order records
  * whether each was applied. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch.
  */
+
 import type { RailkvError } from '../../proto/errors.js';
 import type { BuyerOption, CallOptions, CommandOptions, HoldOptions } from '../call-options.js';
-import type { LinkOptions, LinkResult, TransferRequest } from '../types/link-types.js';
+import type { LinkOptions, LinkResult, ReviewResult, TransferRequest } from '../types/link-types.js';
 import type { RefundTerms } from '../types/money-types.js';
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 
@@ -50,6 +51,12 @@ export interface LedgerApi {
 
   /** Records that the order's outcome has reached a linked order, so that the link is no longer pending. */
   linked(reference: string, result: LinkResult, options?: OrderOptions): Promise<Order>;
+
+  /**
+   * Records a result of the review of an itinerary in one of its legs. Repeating it succeeds.
+   * @throws RailkvError VERSION_TOO_OLD below cluster level 26.
+   */
+  review(reference: string, result: ReviewResult, options?: OrderOptions): Promise<Order>;
 
   /** Records whether the provider paid out a refund. A failed refund waits for an operator (see `payments.retryRefunds`). */
   recordRefund(reference: string, result: RefundResult, options?: OrderOptions): Promise<Order>;
@@ -111,6 +118,8 @@ export interface RefundRequest {
   readonly passengers?: readonly string[];
   /** Also refunds tickets that staff have checked, which are otherwise rejected with ALREADY_CHECKED. */
   readonly evenIfChecked?: boolean;
+  /** The `waiver` of the refund record. */
+  readonly waiver?: string;
   /** Why staff waive the fee. The node writes it to its audit log. */
   readonly reason?: string;
 }

@@ -1,4 +1,5 @@
 /** Implements `LedgerApi`: commands that record payments, refunds and notifications on an order, and access to the outbox. */
+
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { usesLinks } from '../../proto/order-links.js';
@@ -11,7 +12,13 @@ import { amountOf, numberOf } from '../tickets/money-results.js';
 import type { OrderCommands, OrderOptions } from '../tickets/order-commands.js';
 import { selectedPassengers } from '../tickets/refund-selection.js';
 import { encodeRefundTerms } from '../tickets/refund-terms.js';
-import type { LinkOptions, LinkRequest, LinkResult, TransferRequest } from '../types/link-types.js';
+import type {
+  LinkOptions,
+  LinkRequest,
+  LinkResult,
+  ReviewResult,
+  TransferRequest,
+} from '../types/link-types.js';
 import type { HoldRequest, Order } from '../types/ticket-types.js';
 import type {
   FollowOptions,
@@ -101,6 +108,7 @@ export class Ledger implements LedgerApi {
           passengerIds: selectedPassengers(refund),
           owed: amountOf(refund.owed, 'owed'),
           ...(refund.evenIfChecked && { evenIfChecked: true }),
+          ...(refund.waiver && { waiver: refund.waiver }),
         },
       }),
       audited,
@@ -139,6 +147,15 @@ export class Ledger implements LedgerApi {
       (order) => ({ linked: { order, reference: other, amount: amountOf(amount, 'amount'), missing } }),
       options,
     );
+  }
+
+  async review(reference: string, result: ReviewResult, options: OrderOptions = {}): Promise<Order> {
+    await this.placement.requireLevel(
+      LEVEL_OF.facts,
+      'a waiver is stored',
+      this.context.readDeadline(options),
+    );
+    return await this.orders.change(reference, (order) => ({ review: { order, ...result } }), options);
   }
 
   async recordRefund(

@@ -9,7 +9,7 @@ import { decodeRefundTerms } from './refund-terms.js';
 
 type LedgerFields = Pick<
   Order,
-  'money' | 'changes' | 'told' | 'untold' | 'links' | 'waiting' | 'waitUntilMs'
+  'money' | 'changes' | 'told' | 'untold' | 'links' | 'waiting' | 'waitUntilMs' | 'waivers' | 'reviewMs'
 >;
 
 export function ledgerFieldsFrom({
@@ -20,6 +20,8 @@ export function ledgerFieldsFrom({
   links,
   waiting,
   waitUntilMs,
+  waivers,
+  reviewMs,
 }: pb.Order): LedgerFields {
   return {
     ...(money && { money: moneyFrom(money) }),
@@ -28,6 +30,10 @@ export function ledgerFieldsFrom({
     ...(links.length > 0 && { links: links.map(linkFrom) }),
     ...(waiting && { waiting: { untilMs: waiting.untilMs, ...(waiting.place && { place: waiting.place }) } }),
     ...(waitUntilMs && { waitUntilMs }),
+    ...(waivers.length > 0 && {
+      waivers: waivers.map(({ passengerId, brokenAt }) => ({ passengerId, brokenAt })),
+    }),
+    ...(reviewMs && { reviewMs }),
   };
 }
 
@@ -56,6 +62,8 @@ function refundRecordFrom(debt: pb.Debt, currency: string): RefundRecord {
     ...(debt.refund && { refund: debt.refund }),
     ...(debt.failure && { failure: debt.failure }),
     ...(debt.note && { note: debt.note }),
+    ...(debt.passengerIds.length > 0 && { passengers: [...debt.passengerIds], fee: debt.fee }),
+    ...(debt.waiver && { waiver: debt.waiver }),
   };
 }
 
@@ -72,6 +80,9 @@ function linkFrom(link: pb.OrderLink): OrderLink {
     ...(refund && { refund }),
     ...(untilMs && { untilMs }),
     ...(departureMs && { departureMs }),
+    ...(link.transferTimes && {
+      transferTimes: { beforeMs: link.transferTimes.beforeMs, afterMs: link.transferTimes.afterMs },
+    }),
     ...(returning && { returning }),
     ...(lost && { lost }),
   };

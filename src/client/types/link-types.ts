@@ -28,6 +28,8 @@ export interface OrderLink {
   readonly untilMs?: number;
   /** On a primary, when the other order's train was due to depart when the orders were linked. */
   readonly departureMs?: number;
+  /** On a leg of an itinerary, the time that its passengers need to change to this leg and to the next one. */
+  readonly transferTimes?: { readonly beforeMs: number; readonly afterMs: number };
   /** Present if the secondary is a leg of the return trip. */
   readonly returning?: true;
   /** The forwarded amount that the primary took back and refunded, because a restore lost the other order. */
@@ -37,7 +39,7 @@ export interface OrderLink {
 /** A link of a new order. `share` defaults to 0. */
 export type LinkRequest = Pick<
   OrderLink,
-  'reference' | 'kind' | 'role' | 'refund' | 'untilMs' | 'departureMs'
+  'reference' | 'kind' | 'role' | 'refund' | 'untilMs' | 'departureMs' | 'transferTimes'
 > & {
   /** On the order's first link, the latest arrival that reaches the next leg. The buyer is notified when a delay first exceeds it. */
   readonly arriveByMs?: number;
@@ -90,4 +92,22 @@ export interface LinkResult {
   readonly amount: number;
   /** True if the other order does not exist. The amount then returns to this order, which refunds it. */
   readonly missing?: boolean;
+}
+
+/** The right to refund or change a ticket without a fee until its train departs, because its itinerary was broken. */
+export interface Waiver {
+  /** The passenger of the ticket. */
+  readonly passengerId: string;
+  /** The reference of the leg that was cancelled, missed or given up. */
+  readonly brokenAt: string;
+}
+
+/** A result of the review of an itinerary. */
+export interface ReviewResult {
+  /** A waiver to add. Nothing changes if the ticket has it already, or is not sold. */
+  readonly waiver?: Waiver;
+  /** Whether a new waiver also sends the message `connection broken`. */
+  readonly notifies?: boolean;
+  /** Completes the order's task, if this is still its `reviewMs`. */
+  readonly reviewMs?: number;
 }

@@ -58,6 +58,12 @@ export interface RefundRecord {
   readonly failure?: string;
   /** How an operator settled a failed refund outside railkv, such as by a bank transfer. A refund with a note needs no further action. */
   readonly note?: string;
+  /** The passengers whose tickets ended with this refund. Absent for other refunds, and for those from below cluster level 26. */
+  readonly passengers?: readonly string[];
+  /** The part of those passengers' fares that was kept. */
+  readonly fee?: number;
+  /** Why no fee applied: the `waiver` of the quote, `staff` or `withdrawn`. It is `none` if the usual terms applied, and absent if it is not known. */
+  readonly waiver?: string;
 }
 
 /** @deprecated Use `RefundRecord`. */

@@ -5,7 +5,7 @@ import type { Coordinates, Station } from '../../proto/stations.js';
 import type { AsOf, ReadCallOptions } from '../call-options.js';
 import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from './amendment-types.js';
 import type { JourneyDelay, RunDelays } from './delay-types.js';
-import type { OrderLink, Waiting } from './link-types.js';
+import type { OrderLink, Waiting, Waiver } from './link-types.js';
 import type { FailedNotification, OrderChange, OrderMoney } from './money-types.js';
 
 /** Identifies a run: one train on one date of origin. */
@@ -235,6 +235,10 @@ export interface Order {
   readonly money?: OrderMoney;
   /** The links to the other orders of an itinerary, a ticket change or a waitlist request, oldest first. Absent if there are none. */
   readonly links?: readonly OrderLink[];
+  /** The waivers of the tickets, oldest first. Absent if there is none. */
+  readonly waivers?: readonly Waiver[];
+  /** When the train of this leg last changed. Present until the payment service has reviewed the itinerary. */
+  readonly reviewMs?: number;
   /** Present while the order is on the waitlist. Its state is then `held`, and its tickets have no seats. */
   readonly waiting?: Waiting;
   /** Until when the purchase was willing to wait for seats, in milliseconds since the epoch. Absent if it was not. */

@@ -17564,6 +17564,9 @@ export namespace railkv {
             /** Command linked. */
             linked?: (railkv.v1.Linked|null);
 
+            /** Command review. */
+            review?: (railkv.v1.Review|null);
+
             /** Command kvPut. */
             kvPut?: (railkv.v1.KvPut|null);
 
@@ -17601,7 +17604,7 @@ export namespace railkv {
             suspend?: (railkv.v1.Suspend|null);
 
             /** Command body. */
-            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"transfer"|"linked"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"kvTxn"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend");
+            body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"transfer"|"linked"|"review"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"kvTxn"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -17683,6 +17686,9 @@ export namespace railkv {
                 /** Command linked */
                 linked?: (railkv.v1.Linked.$Properties|null);
 
+                /** Command review */
+                review?: (railkv.v1.Review.$Properties|null);
+
                 /** Command kvPut */
                 kvPut?: (railkv.v1.KvPut.$Properties|null);
 
@@ -17720,7 +17726,7 @@ export namespace railkv {
                 suspend?: (railkv.v1.Suspend.$Properties|null);
 
                 /** Command body */
-                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"transfer"|"linked"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"kvTxn"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend");
+                body?: ("publish"|"setSale"|"purchase"|"confirm"|"cancel"|"refund"|"getOutcome"|"openPayment"|"paid"|"unpaid"|"moneyBack"|"told"|"transfer"|"linked"|"review"|"kvPut"|"kvDelete"|"kvCompareAndSet"|"kvDecrement"|"kvTxn"|"amend"|"checked"|"setBlock"|"setRunning"|"seal"|"retire"|"suspend");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -17744,6 +17750,7 @@ export namespace railkv {
               told?: railkv.v1.Told.$Shape|null;
               transfer?: railkv.v1.Transfer.$Shape|null;
               linked?: railkv.v1.Linked.$Shape|null;
+              review?: railkv.v1.Review.$Shape|null;
               kvPut?: railkv.v1.KvPut.$Shape|null;
               kvDelete?: railkv.v1.KvDelete.$Shape|null;
               kvCompareAndSet?: railkv.v1.KvCompareAndSet.$Shape|null;
@@ -17758,7 +17765,7 @@ export namespace railkv {
               suspend?: railkv.v1.Suspend.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "transfer"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer: railkv.v1.Transfer.$Shape; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "linked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked: railkv.v1.Linked.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvTxn"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn: railkv.v1.KvTxn.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null; suspend?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null; suspend?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape; suspend?: null }|{ body?: "suspend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend: railkv.v1.Suspend.$Shape })
+              ({ body?: undefined; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "publish"; publish: railkv.v1.Publish.$Shape; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setSale"; publish?: null; setSale: railkv.v1.SetSale.$Shape; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "purchase"; publish?: null; setSale?: null; purchase: railkv.v1.Purchase.$Shape; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "confirm"; publish?: null; setSale?: null; purchase?: null; confirm: railkv.v1.Confirm.$Shape; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "cancel"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel: railkv.v1.Cancel.$Shape; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "refund"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund: railkv.v1.Refund.$Shape; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "getOutcome"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome: railkv.v1.GetOutcome.$Shape; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "openPayment"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment: railkv.v1.OpenPayment.$Shape; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "paid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid: railkv.v1.Paid.$Shape; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "unpaid"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid: railkv.v1.Unpaid.$Shape; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "moneyBack"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack: railkv.v1.MoneyBack.$Shape; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "told"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told: railkv.v1.Told.$Shape; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "transfer"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer: railkv.v1.Transfer.$Shape; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "linked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked: railkv.v1.Linked.$Shape; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "review"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review: railkv.v1.Review.$Shape; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvPut"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut: railkv.v1.KvPut.$Shape; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDelete"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete: railkv.v1.KvDelete.$Shape; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvCompareAndSet"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet: railkv.v1.KvCompareAndSet.$Shape; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvDecrement"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement: railkv.v1.KvDecrement.$Shape; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "kvTxn"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn: railkv.v1.KvTxn.$Shape; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "amend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend: railkv.v1.Amend.$Shape; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "checked"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked: railkv.v1.Checked.$Shape; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setBlock"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock: railkv.v1.SetBlock.$Shape; setRunning?: null; seal?: null; retire?: null; suspend?: null }|{ body?: "setRunning"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning: railkv.v1.SetRunning.$Shape; seal?: null; retire?: null; suspend?: null }|{ body?: "seal"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal: railkv.v1.Seal.$Shape; retire?: null; suspend?: null }|{ body?: "retire"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire: railkv.v1.Retire.$Shape; suspend?: null }|{ body?: "suspend"; publish?: null; setSale?: null; purchase?: null; confirm?: null; cancel?: null; refund?: null; getOutcome?: null; openPayment?: null; paid?: null; unpaid?: null; moneyBack?: null; told?: null; transfer?: null; linked?: null; review?: null; kvPut?: null; kvDelete?: null; kvCompareAndSet?: null; kvDecrement?: null; kvTxn?: null; amend?: null; checked?: null; setBlock?: null; setRunning?: null; seal?: null; retire?: null; suspend: railkv.v1.Suspend.$Shape })
             );
         }
 
@@ -19616,6 +19623,9 @@ export namespace railkv {
             /** Refund evenIfChecked. */
             evenIfChecked: boolean;
 
+            /** Refund waiver. */
+            waiver: string;
+
             /**
              * Creates a new Refund instance using the specified properties.
              * @param [properties] Properties to set
@@ -19659,6 +19669,9 @@ export namespace railkv {
 
                 /** Refund evenIfChecked */
                 evenIfChecked?: (boolean|null);
+
+                /** Refund waiver */
+                waiver?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21218,6 +21231,12 @@ export namespace railkv {
             /** Order suspension. */
             suspension?: (railkv.v1.Suspension|null);
 
+            /** Order waivers. */
+            waivers: railkv.v1.Waiver[];
+
+            /** Order reviewMs. */
+            reviewMs: number;
+
             /**
              * Creates a new Order instance using the specified properties.
              * @param [properties] Properties to set
@@ -21345,6 +21364,12 @@ export namespace railkv {
 
                 /** Order suspension */
                 suspension?: (railkv.v1.Suspension.$Properties|null);
+
+                /** Order waivers */
+                waivers?: (railkv.v1.Waiver.$Properties[]|null);
+
+                /** Order reviewMs */
+                reviewMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21504,6 +21529,15 @@ export namespace railkv {
             /** Debt note. */
             note: string;
 
+            /** Debt passengerIds. */
+            passengerIds: string[];
+
+            /** Debt fee. */
+            fee: number;
+
+            /** Debt waiver. */
+            waiver: string;
+
             /**
              * Creates a new Debt instance using the specified properties.
              * @param [properties] Properties to set
@@ -21559,6 +21593,15 @@ export namespace railkv {
 
                 /** Debt note */
                 note?: (string|null);
+
+                /** Debt passengerIds */
+                passengerIds?: (string[]|null);
+
+                /** Debt fee */
+                fee?: (number|null);
+
+                /** Debt waiver */
+                waiver?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -24904,6 +24947,89 @@ export namespace railkv {
         }
 
         /**
+         * Properties of a Review.
+         * @deprecated Use railkv.v1.Review.$Properties instead.
+         */
+        interface IReview extends railkv.v1.Review.$Properties {
+        }
+
+        /** Represents a Review. */
+        class Review {
+
+            /**
+             * Constructs a new Review.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Review.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Review order. */
+            order?: (railkv.v1.OrderRef|null);
+
+            /** Review waiver. */
+            waiver?: (railkv.v1.Waiver|null);
+
+            /** Review notifies. */
+            notifies: boolean;
+
+            /** Review reviewMs. */
+            reviewMs: number;
+
+            /**
+             * Creates a new Review instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Review instance
+             */
+            static create(properties: railkv.v1.Review.$Shape): railkv.v1.Review & railkv.v1.Review.$Shape;
+            static create(properties?: railkv.v1.Review.$Properties): railkv.v1.Review;
+
+            /**
+             * Encodes the specified Review message. Does not implicitly {@link railkv.v1.Review.verify|verify} messages.
+             * @param message Review message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Review.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Review message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Review & railkv.v1.Review.$Shape} Review
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Review & railkv.v1.Review.$Shape;
+        }
+
+        namespace Review {
+
+            /** Properties of a Review. */
+            interface $Properties {
+
+                /** Review order */
+                order?: (railkv.v1.OrderRef.$Properties|null);
+
+                /** Review waiver */
+                waiver?: (railkv.v1.Waiver.$Properties|null);
+
+                /** Review notifies */
+                notifies?: (boolean|null);
+
+                /** Review reviewMs */
+                reviewMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Review. */
+            type $Shape = railkv.v1.Review.$Properties;
+        }
+
+        /**
          * Properties of an OrderLink.
          * @deprecated Use railkv.v1.OrderLink.$Properties instead.
          */
@@ -24945,6 +25071,9 @@ export namespace railkv {
 
             /** OrderLink arriveByMs. */
             arriveByMs: number;
+
+            /** OrderLink transferTimes. */
+            transferTimes?: (railkv.v1.TransferTimes|null);
 
             /** OrderLink returning. */
             returning: boolean;
@@ -25016,6 +25145,9 @@ export namespace railkv {
 
                 /** OrderLink arriveByMs */
                 arriveByMs?: (number|null);
+
+                /** OrderLink transferTimes */
+                transferTimes?: (railkv.v1.TransferTimes.$Properties|null);
 
                 /** OrderLink returning */
                 returning?: (boolean|null);
@@ -25109,6 +25241,148 @@ export namespace railkv {
 
             /** Shape of a Waiting. */
             type $Shape = railkv.v1.Waiting.$Properties;
+        }
+
+        /**
+         * Properties of a TransferTimes.
+         * @deprecated Use railkv.v1.TransferTimes.$Properties instead.
+         */
+        interface ITransferTimes extends railkv.v1.TransferTimes.$Properties {
+        }
+
+        /** Represents a TransferTimes. */
+        class TransferTimes {
+
+            /**
+             * Constructs a new TransferTimes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TransferTimes.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransferTimes beforeMs. */
+            beforeMs: number;
+
+            /** TransferTimes afterMs. */
+            afterMs: number;
+
+            /**
+             * Creates a new TransferTimes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TransferTimes instance
+             */
+            static create(properties: railkv.v1.TransferTimes.$Shape): railkv.v1.TransferTimes & railkv.v1.TransferTimes.$Shape;
+            static create(properties?: railkv.v1.TransferTimes.$Properties): railkv.v1.TransferTimes;
+
+            /**
+             * Encodes the specified TransferTimes message. Does not implicitly {@link railkv.v1.TransferTimes.verify|verify} messages.
+             * @param message TransferTimes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TransferTimes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransferTimes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TransferTimes & railkv.v1.TransferTimes.$Shape} TransferTimes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TransferTimes & railkv.v1.TransferTimes.$Shape;
+        }
+
+        namespace TransferTimes {
+
+            /** Properties of a TransferTimes. */
+            interface $Properties {
+
+                /** TransferTimes beforeMs */
+                beforeMs?: (number|null);
+
+                /** TransferTimes afterMs */
+                afterMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransferTimes. */
+            type $Shape = railkv.v1.TransferTimes.$Properties;
+        }
+
+        /**
+         * Properties of a Waiver.
+         * @deprecated Use railkv.v1.Waiver.$Properties instead.
+         */
+        interface IWaiver extends railkv.v1.Waiver.$Properties {
+        }
+
+        /** Represents a Waiver. */
+        class Waiver {
+
+            /**
+             * Constructs a new Waiver.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.Waiver.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Waiver passengerId. */
+            passengerId: string;
+
+            /** Waiver brokenAt. */
+            brokenAt: string;
+
+            /**
+             * Creates a new Waiver instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Waiver instance
+             */
+            static create(properties: railkv.v1.Waiver.$Shape): railkv.v1.Waiver & railkv.v1.Waiver.$Shape;
+            static create(properties?: railkv.v1.Waiver.$Properties): railkv.v1.Waiver;
+
+            /**
+             * Encodes the specified Waiver message. Does not implicitly {@link railkv.v1.Waiver.verify|verify} messages.
+             * @param message Waiver message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.Waiver.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Waiver message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.Waiver & railkv.v1.Waiver.$Shape} Waiver
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.Waiver & railkv.v1.Waiver.$Shape;
+        }
+
+        namespace Waiver {
+
+            /** Properties of a Waiver. */
+            interface $Properties {
+
+                /** Waiver passengerId */
+                passengerId?: (string|null);
+
+                /** Waiver brokenAt */
+                brokenAt?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Waiver. */
+            type $Shape = railkv.v1.Waiver.$Properties;
         }
 
         /**
@@ -36279,6 +36553,12 @@ export namespace railkv {
             /** OrderRow settleByMs. */
             settleByMs: number;
 
+            /** OrderRow waivers. */
+            waivers: railkv.v1.Waiver[];
+
+            /** OrderRow reviewMs. */
+            reviewMs: number;
+
             /**
              * Creates a new OrderRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -36370,6 +36650,12 @@ export namespace railkv {
 
                 /** OrderRow settleByMs */
                 settleByMs?: (number|null);
+
+                /** OrderRow waivers */
+                waivers?: (railkv.v1.Waiver.$Properties[]|null);
+
+                /** OrderRow reviewMs */
+                reviewMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -36775,6 +37061,15 @@ export namespace railkv {
             /** DebtRow note. */
             note: string;
 
+            /** DebtRow passengerIds. */
+            passengerIds: string[];
+
+            /** DebtRow fee. */
+            fee: number;
+
+            /** DebtRow waiver. */
+            waiver: string;
+
             /**
              * Creates a new DebtRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -36833,6 +37128,15 @@ export namespace railkv {
 
                 /** DebtRow note */
                 note?: (string|null);
+
+                /** DebtRow passengerIds */
+                passengerIds?: (string[]|null);
+
+                /** DebtRow fee */
+                fee?: (number|null);
+
+                /** DebtRow waiver */
+                waiver?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

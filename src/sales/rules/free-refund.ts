@@ -3,10 +3,10 @@
  * so that the two cannot disagree.
  */
 import type { Order } from '../../client/index.js';
-import { expectedDepartureMs, hasDeparted, type TimedJourney } from '../../proto/expected-times.js';
+import { expectedDepartureMs, type TimedJourney } from '../../proto/expected-times.js';
 
 export interface FreeRefund {
-  readonly waiver: 'suspended' | 'delayed' | 'retimed';
+  readonly waiver: 'suspended' | 'delayed' | 'retimed' | 'connection';
   /** When the right ends, or 0 if it lasts as long as the suspension. */
   readonly untilMs: number;
 }
@@ -26,11 +26,28 @@ export function freeRefundOf(
   freeFromDelayMs = Infinity,
 ): FreeRefund | undefined {
   if (order.suspension !== undefined) return { waiver: 'suspended', untilMs: 0 };
-  if (hasDeparted(order, nowMs)) return undefined;
   const { delay, boughtTimes } = order;
   const untilMs = expectedDepartureMs(order);
-  if (delay !== undefined && delayMsOf(order) >= freeFromDelayMs) return { waiver: 'delayed', untilMs };
-  return boughtTimes === undefined ? undefined : { waiver: 'retimed', untilMs };
+  if (nowMs < untilMs && delay !== undefined && delayMsOf(order) >= freeFromDelayMs)
+    return { waiver: 'delayed', untilMs };
+  // A passenger who has not learned of an earlier departure comes to the station at the booked time.
+  const retimedUntilMs = boughtTimes === undefined ? 0 : Math.max(untilMs, boughtTimes.departureMs);
+  return nowMs < retimedUntilMs ? { waiver: 'retimed', untilMs: retimedUntilMs } : undefined;
+}
+
+/**
+ * Returns the end of the waivers that the order has stored for these passengers, or 0 if one of them has none.
+ * @param passengers By default, those with a sold ticket.
+ */
+export function waivedUntilMs(
+  order: Order,
+  passengers: readonly string[] = order.tickets.flatMap(({ state, passengerId }) =>
+    state === 'sold' ? passengerId : [],
+  ),
+): number {
+  const isWaived = (passenger: string): boolean =>
+    order.waivers?.some(({ passengerId }) => passengerId === passenger) === true;
+  return passengers.length > 0 && passengers.every(isWaived) ? expectedDepartureMs(order) : 0;
 }
 
 export interface PromisedRefund extends FreeRefund {
@@ -52,5 +69,7 @@ export function promisedRefund(
   const amount = sold.reduce((sum, at) => sum + (money?.fares[at] ?? 0), 0);
   if (amount === 0 || sold.some((at) => tickets[at]?.checked)) return undefined;
   const free = freeRefundOf(order, nowMs, freeFromDelayMs);
-  return free && { ...free, amount };
+  if (free !== undefined) return { ...free, amount };
+  const untilMs = waivedUntilMs(order);
+  return nowMs < untilMs ? { waiver: 'connection', untilMs, amount } : undefined;
 }

@@ -1,10 +1,11 @@
 /** Computes the refund amount and the fee for returning tickets at a given time. Amounts are in the currency's smallest unit. */
+
 import { formatAmount } from '../../client/currency.js';
 import type { Order, RefundQuote, RefundTerms } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { expectedDepartureMs, hasDeparted } from '../../proto/expected-times.js';
 import { formatDuration } from '../../text/quantities.js';
-import { freeRefundOf } from './free-refund.js';
+import { freeRefundOf, waivedUntilMs } from './free-refund.js';
 import { percentageOf } from './rounding.js';
 
 export interface Quote {
@@ -83,18 +84,20 @@ export function quoteRefund(
   const paid = sum(fares);
   const quoted = { paid, currency, passengers };
   const inFull = { ...quoted, fee: 0, feePercent: 0, back: paid, free: false };
-  const free = freeRefundOf(order, nowMs, terms.freeFromDelayMs);
+  const broken = {
+    waiver: 'connection',
+    untilMs: Math.max(brokenUntilMs, waivedUntilMs(order, passengers)),
+  } as const;
+  const free =
+    freeRefundOf(order, nowMs, terms.freeFromDelayMs) ?? (nowMs < broken.untilMs ? broken : undefined);
   if (free !== undefined) {
     const rule = {
       suspended: 'without a fee while the train is reported as cancelled',
       delayed: `without a fee while the train is at least ${formatDuration(terms.freeFromDelayMs ?? 0)} late`,
       retimed: 'without a fee, because the railway changed the times',
+      connection: 'without a fee, because a connection of the itinerary is broken',
     }[free.waiver];
     return { ...inFull, rule, goodUntilMs: free.untilMs, waiver: free.waiver };
-  }
-  if (nowMs < brokenUntilMs) {
-    const rule = 'without a fee, because a connection of the itinerary is broken';
-    return { ...inFull, rule, goodUntilMs: brokenUntilMs, waiver: 'connection' };
   }
   if (hasDeparted(order, nowMs))
     throw new RailkvError(

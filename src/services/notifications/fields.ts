@@ -65,6 +65,7 @@ export const FIELDS = {
     return untilMs ? timeAt(order.from, untilMs) : '';
   },
   from: ({ order }) => order.from.name,
+  missed_train: ({ order }) => runOf(order.waivers?.at(-1)?.brokenAt),
   new_train: (message) => runOf(successorOf(message)),
   other_choices: ({ order: { links = [] } }, language) =>
     links

@@ -21,6 +21,7 @@ export const MESSAGE_KINDS = [
   'waiting',
   'waitlist ended',
   'changed',
+  'connection broken',
 ] as const;
 export type MessageKind = (typeof MESSAGE_KINDS)[number];
 

@@ -2,6 +2,7 @@
  * The notification service. It runs the background notifier, lists an order's messages or the undeliverable messages of all
  * orders, and resends a message at an operator's request.
  */
+
 import { type Order, type RailkvClient, RailkvError } from '../../client/index.js';
 import type { StoredRecords } from '../../client/kv/stored-records.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
@@ -9,11 +10,12 @@ import type { Env } from '../../env/env.js';
 import type { pb } from '../../proto/index.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import type { Caller } from '../../proto/principal.js';
+import { waivedUntilMs } from '../../sales/rules/free-refund.js';
 import { DEFAULT_RULES } from '../../sales/rules/rules.js';
 import type { TransferRules } from '../../sales/rules/transfer-rules.js';
 import type { Contact, Contacts } from '../contacts.js';
 import type { LossNotice } from '../loss-notices.js';
-import { BookingReader } from '../orders/booking-reader.js';
+import { bookingReader, shownBreakage } from '../orders/booking-reader.js';
 import type {
   Fault,
   HasFaults,
@@ -35,7 +37,13 @@ const LIST_MAX = 1_000;
 /** The maximum number of times that a resend is queued again because the mail server has too many connections. */
 const REQUEUES_MAX = 10;
 /** The messages about changes that can break a connection. */
-const DISRUPTIONS: readonly Message['kind'][] = ['delayed', 'retimed', 'suspended', 'withdrawn'];
+const DISRUPTIONS: readonly Message['kind'][] = [
+  'connection broken',
+  'delayed',
+  'retimed',
+  'suspended',
+  'withdrawn',
+];
 
 export interface NotificationsParts {
   readonly railkv: Pick<RailkvClient, 'tickets' | 'ledger'>;
@@ -200,10 +208,14 @@ export class Notifications implements NotificationsService, Worker, HasMetrics, 
     const { order, buyer, kind } = message;
     if (order.links === undefined || !DISRUPTIONS.includes(kind)) return message;
     const { railkv, rules, env } = this.parts;
-    const reader = new BookingReader(railkv.tickets, rules?.() ?? DEFAULT_RULES, env.clock.wallMs(), {
+    const reader = bookingReader(railkv.tickets, rules?.() ?? DEFAULT_RULES, env.clock.wallMs(), {
       buyer,
     });
-    const freeLegs = (await reader.breakage(order))?.free.map((leg) => leg.order);
+    let freeLegs = (await shownBreakage(reader, order))?.free.map((leg) => leg.order);
+    if (kind === 'connection broken' && !freeLegs?.length)
+      freeLegs = (await reader.legs(order))?.legs
+        .flatMap((leg) => leg.order ?? [])
+        .filter((leg) => env.clock.wallMs() < waivedUntilMs(leg));
     return freeLegs?.length ? { ...message, freeLegs } : message;
   }
 

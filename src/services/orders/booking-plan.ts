@@ -1,4 +1,5 @@
 /** Validates an itinerary or a waitlist request, and derives the holds that place it. */
+
 import type { LinkRequest, Price } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -7,6 +8,7 @@ import { LEGS_EACH_WAY_MAX, PREPAY_MS_MAX } from '../../sales/rules/booking-limi
 import { sum } from '../../sales/rules/refund-quote.js';
 import { formatDuration } from '../../text/quantities.js';
 import type { Turn } from '../rooms/turn.js';
+import type { LegTimes } from './connections.js';
 import { invalid, type OrderIntent } from './order-intent.js';
 import type { HoldTerms } from './placing-steps.js';
 
@@ -16,8 +18,8 @@ export interface Part {
   readonly at: number;
   readonly intent: OrderIntent;
   readonly terms: HoldTerms;
-  /** The latest arrival that reaches the next leg, or 0. */
-  readonly arriveByMs: number;
+  /** Undefined for a waitlist choice. */
+  readonly times: LegTimes | undefined;
   readonly turn: Turn | undefined;
 }
 
@@ -110,7 +112,7 @@ function linked(
       ...part.terms,
       ...shared,
       holdMs,
-      links: links.map((link) => ({ ...link, arriveByMs: part.arriveByMs })),
+      links: links.map((link) => ({ ...link, ...part.times })),
     },
   });
   return {

@@ -11,6 +11,7 @@ import { pb } from '../../proto/index.js';
 import { payerLink } from '../../proto/order-links.js';
 import { passengerIdRefusal } from '../../proto/passenger-id.js';
 import type { Caller } from '../../proto/principal.js';
+import { placedLinks } from '../../sales/booking/links.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';
 import {
@@ -22,7 +23,6 @@ import {
   purchasesOf,
   totalOf,
 } from './booking-plan.js';
-import { placedLinks } from './booking-reader.js';
 import type { Page } from './buyer-orders.js';
 import { Connections, rideOf } from './connections.js';
 import { checkPrice, holdMs, type OrderIntent } from './order-intent.js';
@@ -101,7 +101,7 @@ export class Bookings {
     if (spoiled !== undefined) throw spoiled;
     const outward = request.itinerary?.legs?.length ?? 0;
     const rides = intents.map(rideOf);
-    const arriveByMs =
+    const times =
       request.itinerary &&
       (await new Connections(railkv.tickets, tariff.rules, call).check(
         rides.slice(0, outward),
@@ -113,7 +113,7 @@ export class Bookings {
       async (intent, at): Promise<Part> => ({
         at,
         intent,
-        arriveByMs: arriveByMs?.[at] ?? 0,
+        times: times?.[at],
         terms: {
           holdMs: holdMs(intent, tariff, nowMs),
           ...(await this.steps.linkedPrice(intent, tariff)),

@@ -2,11 +2,13 @@
  * Serialises the ticket changes of one booking across service processes. Before a change holds seats, it adds its reference to a plain
  * key, on condition that the key is as it was before the change was checked. Every change is thus checked against all earlier ones.
  */
+
 import type { Order, RailkvClient } from '../../client/index.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
 import { SERVICE_KEYS } from '../../proto/keys.js';
-import { type BuyerCall, changedFrom, findOrder, isMissing } from './booking-reader.js';
+import { changedFrom } from '../../sales/booking/links.js';
+import { type BuyerCall, findOrFence } from '../../sales/booking/read.js';
 
 /** A claim outlives its hold, which lasts at most a day. */
 const CLAIM_TTL_MS = 2 * DAY_MS;
@@ -53,21 +55,4 @@ export async function readChangeClaims(
 function isOpenChange(order: Order): boolean {
   const link = changedFrom(order);
   return link !== undefined && (order.state === 'held' || link.pending);
-}
-
-/** Reads a claimed order. If it does not exist, it can never be placed afterwards, because a slow process may still be about to hold it. */
-async function findOrFence(
-  tickets: RailkvClient['tickets'],
-  reference: string,
-  call: BuyerCall,
-): Promise<Order | undefined> {
-  try {
-    const order = await findOrder(tickets, reference, call);
-    if (order !== undefined) return order;
-    await tickets.settle(reference, call);
-    return await findOrder(tickets, reference, call);
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw error;
-  }
 }

@@ -13,6 +13,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { payerLink } from '../../proto/order-links.js';
 import type { Caller } from '../../proto/principal.js';
+import type { BookingReader } from '../../sales/booking/reader.js';
 import { awaitsProvider } from '../../sales/order-view.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { orderName } from '../new-orders.js';
@@ -28,7 +29,7 @@ import type {
   Worker,
 } from '../services.js';
 import { barcodesOf } from './barcodes.js';
-import { BookingReader } from './booking-reader.js';
+import { bookingReader, keepWaivers, placedBooking } from './booking-reader.js';
 import { Bookings, type SettleLinks } from './bookings.js';
 import { BoundedWaits } from './bounded-waits.js';
 import { BuyerOrders } from './buyer-orders.js';
@@ -167,7 +168,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const call = this.#change(caller, request, deadlineMs);
     const place = async (): Promise<pb.PlacedOrder.$Properties> => {
       const order = await placing.place(caller, buyer, request, this.options.tariff(), call);
-      return await this.#reader(buyer, deadlineMs).placed(order);
+      return await placedBooking(this.#reader(buyer, deadlineMs), order);
     };
     return await (request.pay ? this.#checkout.run(caller, request, deadlineMs, place) : place());
   }
@@ -202,7 +203,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const stored = await this.#order(caller, request, deadlineMs);
     const isSettled = request.skipProvider || !(awaitsProvider(stored) || hasPendingLink(stored));
     const order = isSettled ? stored : await this.#look(caller, request, stored, deadlineMs);
-    const placed = await this.#reader(buyer, deadlineMs).placed(order);
+    const placed = await placedBooking(this.#reader(buyer, deadlineMs), order);
     const signer = this.options.barcodes;
     return request.barcodes && signer
       ? { ...placed, barcodes: [...barcodesOf(order, buyer, signer)] }
@@ -275,7 +276,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const order = hasPendingLink(cancelled)
       ? await this.#look(caller, request, cancelled, deadlineMs)
       : cancelled;
-    return await this.#reader(call.buyer, deadlineMs).placed(order);
+    return await placedBooking(this.#reader(call.buyer, deadlineMs), order);
   }
 
   async quoteRefund(
@@ -298,9 +299,10 @@ export class Orders implements OrdersService, HasFaults, Worker {
     deadlineMs: number,
   ): Promise<pb.PlacedOrder.$Properties> {
     const returned = await this.#returned(caller, request, deadlineMs);
-    return placedOrder(
-      await this.#refunds.make(await this.#inItinerary(returned, deadlineMs), request.back ?? 0),
-    );
+    const reader = this.#reader(returned.buyer, deadlineMs);
+    const itinerary = await reader.standing(returned.order, returned.asked);
+    if (itinerary?.brokenUntilMs) await keepWaivers(this.options.railkv.ledger, reader, returned.order);
+    return placedOrder(await this.#refunds.make({ ...returned, itinerary }, request.back ?? 0));
   }
 
   async refundInFull(
@@ -396,7 +398,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
 
   #reader(buyer: string, deadlineMs: number): BookingReader {
     const { railkv, tariff, clock } = this.options;
-    return new BookingReader(railkv.tickets, tariff().rules, clock.wallMs(), {
+    return bookingReader(railkv.tickets, tariff().rules, clock.wallMs(), {
       ...this.#call(deadlineMs),
       buyer,
     });

@@ -1,4 +1,5 @@
 /** The steps that single orders, itineraries, waitlist requests and ticket changes share: validation, limits, the hold and the listing. */
+
 import type { CallOptions, LinkOptions, Order, Passenger, Price, RailkvClient } from '../../client/index.js';
 import { messageOf, orderFrom } from '../../client/tickets/ticket-results.js';
 import type { Clock, Logger } from '../../env/env.js';
@@ -6,11 +7,11 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
 import { CALLER_SHAPE, type Caller } from '../../proto/principal.js';
+import { findOrder, ifPresent } from '../../sales/booking/read.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type { Turn } from '../rooms/turn.js';
 import type { ChecksPrices } from '../services.js';
-import { findOrder } from './booking-reader.js';
 import { type BuyerOrders, entryOf, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
@@ -136,7 +137,7 @@ export class PlacingSteps {
   }
 
   find(reference: string, buyer: string, call: CallOptions): Promise<Order | undefined> {
-    return findOrder(this.parts.railkv.tickets, reference, { ...call, buyer });
+    return findOrder(this.parts.railkv, reference, buyer, call).then(ifPresent);
   }
 
   /** @param isTimed Whether the plan must have the current times and delays, because a connection is checked with them. */

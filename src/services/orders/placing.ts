@@ -11,11 +11,11 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { passengerIdRefusal } from '../../proto/passenger-id.js';
 import type { Caller } from '../../proto/principal.js';
+import { placedLinks } from '../../sales/booking/links.js';
 import { sum } from '../../sales/rules/refund-quote.js';
 import { refundTermsOf } from '../../sales/rules/rules.js';
 import type { NewOrders } from '../new-orders.js';
 import type { Turn } from '../rooms/turn.js';
-import { placedLinks } from './booking-reader.js';
 import type { Page } from './buyer-orders.js';
 import { faresOf, holdMs, type OrderIntent } from './order-intent.js';
 import {

@@ -4,6 +4,7 @@ import type { CallOptions, Order, RailkvClient, RefundTerms } from '../../client
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
+import type { Standing } from '../../sales/booking/reader.js';
 import { checkPayingPassengerStays } from '../../sales/rules/passenger-rules.js';
 import {
   faresOf,
@@ -15,7 +16,6 @@ import {
 } from '../../sales/rules/refund-quote.js';
 import { type Rules, refundTermsOf } from '../../sales/rules/rules.js';
 import { dateIn } from '../../text/time-zones.js';
-import type { Standing } from './booking-reader.js';
 import type { BuyerOrders, Page } from './buyer-orders.js';
 
 /** A request to refund tickets of an order. */
@@ -84,7 +84,7 @@ export class Refunds {
       );
     };
     const page = await this.#freeOnes(returned);
-    const { passengers, free } = checked(page);
+    const { passengers, free, waiver = 'none' } = checked(page);
     if (free && page !== undefined) {
       // Record the free refund first, so that two concurrent refunds cannot both use the buyer's last free one.
       const again = async (): Promise<Page> => {
@@ -94,7 +94,7 @@ export class Refunds {
       };
       await this.listed.addFree(buyer, page, { reference, atMs: this.clock.wallMs() }, again, call);
     }
-    return await this.#record(returned, passengers, back);
+    return await this.#record(returned, passengers, back, waiver);
   }
 
   /**
@@ -105,15 +105,20 @@ export class Refunds {
   async makeInFull({ order, asked, buyer, call }: TicketReturn, reason: string): Promise<Order> {
     const passengers = soldTickets(order, asked);
     const owed = sum(faresOf(order, passengers));
-    const refund = { owed, passengers, reason, evenIfChecked: true };
+    const refund = { owed, passengers, reason, evenIfChecked: true, waiver: 'staff' };
     return await this.railkv.ledger.refund(order.reference, refund, { ...call, buyer });
   }
 
-  #record({ order, buyer, call }: TicketReturn, passengers: readonly string[], owed: number): Promise<Order> {
+  #record(
+    { order, buyer, call }: TicketReturn,
+    passengers: readonly string[],
+    owed: number,
+    waiver: string,
+  ): Promise<Order> {
     const { tickets, ledger } = this.railkv;
     return order.money === undefined
       ? tickets.refund(order.reference, { ...call, buyer, passengers })
-      : ledger.refund(order.reference, { owed, passengers }, { ...call, buyer });
+      : ledger.refund(order.reference, { owed, passengers, waiver }, { ...call, buyer });
   }
 
   #quote(returned: TicketReturn, page: Page | undefined): Quote {

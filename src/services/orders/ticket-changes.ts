@@ -2,6 +2,7 @@
  * Changes sold tickets to another train. The new order is held with a link to the old one, whose tickets stay valid until the payment
  * service transfers them: immediately if their fares cover the new ones, and otherwise once the buyer has paid for the new order.
  */
+
 import { formatAmount } from '../../client/currency.js';
 import type { CallOptions, ChangeQuote, Order } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -10,16 +11,18 @@ import type { pb } from '../../proto/index.js';
 import { payerLink } from '../../proto/order-links.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
 import type { Caller } from '../../proto/principal.js';
+import { changedFrom, changedTo } from '../../sales/booking/links.js';
+import type { BookingReader } from '../../sales/booking/reader.js';
 import { CHANGES_MAX } from '../../sales/rules/booking-limits.js';
 import { quoteChange, termsAfterChange } from '../../sales/rules/change-quote.js';
 import { delayMsOf } from '../../sales/rules/free-refund.js';
 import { checkPayingPassengerStays } from '../../sales/rules/passenger-rules.js';
 import { quoteRefund, soldTickets, sum } from '../../sales/rules/refund-quote.js';
-import { BookingReader, changedFrom, changedTo } from './booking-reader.js';
+import { bookingReader, keepWaivers } from './booking-reader.js';
 import type { SettleLinks } from './bookings.js';
 import type { Page } from './buyer-orders.js';
 import { readChangeClaims } from './change-claims.js';
-import { rideOf } from './connections.js';
+import { Connections, rideOf } from './connections.js';
 import { holdMs, invalid, type OrderIntent } from './order-intent.js';
 import {
   type HoldTerms,
@@ -37,6 +40,7 @@ import type { Tariff } from './tariff.js';
 type Change = pb.ChangePurchase.$Properties;
 
 interface PricedChange {
+  readonly reader: BookingReader;
   readonly old: Order;
   readonly intent: OrderIntent;
   readonly quote: ChangeQuote;
@@ -104,10 +108,11 @@ export class TicketChanges {
     const booking = await this.#bookingOf(buyer, change, tariff, call);
     // The open changes are read before the old order is priced, so that a change which completes meanwhile shows in one of the two reads.
     const claims = await readChangeClaims(railkv, booking, train.reference, { ...call, buyer });
-    const { old, intent, quote, terms } = await this.#price(buyer, change, train, tariff, call);
+    const { reader, old, intent, quote, terms } = await this.#price(buyer, change, train, tariff, call);
     if (old.orderId === intent.key) throw reused(old.reference);
     for (const other of claims.open) checkIndependent(other, intent);
     checkQuoted(quote, change);
+    if (terms.links?.[0]?.transferTimes) await keepWaivers(railkv.ledger, reader, old);
     const turn = await steps.admit(caller, buyer, intent, request);
     if (quote.toPay > 0) {
       // A listed order is exempt from the limits, and a refused change without a payment stays listed.
@@ -133,7 +138,7 @@ export class TicketChanges {
   async #bookingOf(buyer: string, change: Change, { rules }: Tariff, call: CallOptions): Promise<string> {
     const { railkv, clock } = this.steps.parts;
     const old = await railkv.tickets.order(change.reference ?? '', { ...call, buyer, read: 'linearizable' });
-    const reader = new BookingReader(railkv.tickets, rules, clock.wallMs(), { ...call, buyer });
+    const reader = bookingReader(railkv.tickets, rules, clock.wallMs(), { ...call, buyer });
     const { first = old } = await reader.origin(old);
     reader.checkAllRead();
     return first.orderId;
@@ -164,7 +169,7 @@ export class TicketChanges {
     const intent = withPassengers(train, old, passengers, change);
     checkDiffers(old, intent);
     const nowMs = clock.wallMs();
-    const reader = new BookingReader(railkv.tickets, rules, nowMs, { ...call, buyer });
+    const reader = bookingReader(railkv.tickets, rules, nowMs, { ...call, buyer });
     const brokenUntilMs = (await reader.standing(old, passengers))?.brokenUntilMs;
     const oldTerms = termsOf({ order: old, rules });
     const refund = quoteRefund(old, passengers, oldTerms, nowMs, false, brokenUntilMs);
@@ -173,7 +178,12 @@ export class TicketChanges {
     // The time to pay ends with the right to change, so that a passenger cannot travel on the old ticket first.
     const rightEndsMs = refund.waiver ? refund.goodUntilMs || Infinity : expectedDepartureMs(old);
     const heldMs = Math.min(holdMs(intent, tariff, nowMs), rightEndsMs - nowMs);
-    const arriveByMs = await reader.checkChange(old, passengers, rideOf(intent));
+    const times = await new Connections(railkv.tickets, rules, reader.call).checkChange(
+      reader,
+      old,
+      passengers,
+      rideOf(intent),
+    );
     const price = await this.steps.linkedPrice(intent, tariff);
     if (price.currency !== refund.currency)
       throw invalid(
@@ -188,11 +198,11 @@ export class TicketChanges {
       kind: 'change',
       role: 'secondary',
       refund: quote.back,
-      arriveByMs,
+      ...times,
       ...covered,
     } as const;
     const refundTerms = termsAfterChange(oldTerms, refund.feePercent, delayMsOf(rideOf(intent)));
-    return { old, intent, quote, terms: { ...price, refundTerms, holdMs: heldMs, links: [link] } };
+    return { reader, old, intent, quote, terms: { ...price, refundTerms, holdMs: heldMs, links: [link] } };
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Order, OrderLink } from '../../client/index.js';
 import { tagOf } from '../../proto/order-tag.js';
-import { type Booking, findSecondary, linkTo } from './booking.js';
+import { type Booking, findSecondary, linkTo } from '../../sales/booking/money.js';
 import type { Pass } from './comparison.js';
 import { amountIn } from './differences.js';
 import { awaitsPrimary } from './link-settlement.js';

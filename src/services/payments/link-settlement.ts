@@ -7,10 +7,11 @@
  */
 import { type Order, type OrderLink, RailkvError } from '../../client/index.js';
 import { payerLink } from '../../proto/order-links.js';
+import { findSecondary, linkTo } from '../../sales/booking/money.js';
+import { type Absence, findOrder, isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { faresOf, sum } from '../../sales/rules/refund-quote.js';
 import { percentageOf } from '../../sales/rules/rounding.js';
-import { findSecondary, linkTo } from './booking.js';
-import { type Absence, findOrder, isOrderGone, isRetired, type PaymentStore } from './payment-store.js';
+import type { PaymentStore } from './payment-store.js';
 
 /** `Unpaid` needs a payment id, and a secondary that gets no money has none. */
 const NO_PAYMENT = 'none';

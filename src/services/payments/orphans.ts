@@ -14,9 +14,10 @@ import { inParallel } from '../../env/in-parallel.js';
 import { compareText } from '../../env/sorted.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { isSecondarySoldSince, payerLink } from '../../proto/order-links.js';
-import { linkTo, readBooking } from './booking.js';
+import { linkTo, readBooking } from '../../sales/booking/money.js';
+import { findOrder, isRetired } from '../../sales/booking/read.js';
 import type { Difference } from './comparison.js';
-import { findOrder, isRetired, type PaymentStore } from './payment-store.js';
+import type { PaymentStore } from './payment-store.js';
 import type { Payments } from './payments.js';
 
 /** The number of lines or runs that are read concurrently. */

@@ -1,7 +1,7 @@
 /** Decides whether an order's own state allows a payment to be opened, and for which amount. */
 import { type Order, RailkvError } from '../../client/index.js';
 import { legShares } from '../../proto/order-links.js';
-import type { Booking } from './booking.js';
+import type { Booking } from '../../sales/booking/money.js';
 import type { PaymentTerms } from './provider.js';
 
 /** @throws RailkvError NO_PRICE, DEPARTED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED */

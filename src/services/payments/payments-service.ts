@@ -2,6 +2,7 @@
  * The payment service. It serves payment RPCs, processes the provider's webhooks, and runs two background jobs: the outbox
  * consumer that closes payments and issues refunds, and periodic reconciliation.
  */
+
 import type { LedgerApi, Order, OutboxTask, SubscribeOptions, Subscription } from '../../client/index.js';
 import type { RecordStore } from '../../client/kv/stored-records.js';
 import { actingFor } from '../../edge/identity/acting-for.js';
@@ -10,6 +11,8 @@ import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
+import { BookingReader } from '../../sales/booking/reader.js';
+import { reviewBooking } from '../../sales/booking/waivers.js';
 import { lossNotices } from '../loss-notices.js';
 import { NewOrders, orderName } from '../new-orders.js';
 import { placedOrder } from '../order-message.js';
@@ -324,10 +327,16 @@ export class ProviderPayments
     return [...counters, ...this.watch.figures()];
   }
 
+  #review({ order, buyer }: OutboxTask): Promise<void> {
+    const { store, env } = this.parts;
+    return reviewBooking(store.ledger, new BookingReader(store, env.clock.wallMs(), { buyer }), order);
+  }
+
   /** Processes one order from the outbox. It throws if the task is unfinished, and the nodes then redeliver the order. */
   async #settle(owed: OutboxTask): Promise<void> {
     try {
-      await this.monitor.watch(this.payments.settle(owed));
+      // The review needs no provider, so it must not wait for a refund that is pending there.
+      await this.monitor.watch(this.payments.settle(owed)).finally(() => this.#review(owed));
       this.#counts.settled += 1;
     } catch (error) {
       this.#counts.failed += 1;

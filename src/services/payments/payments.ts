@@ -6,18 +6,13 @@
 
 import { type Order, type OutboxTask, RailkvError, type RefundRecord } from '../../client/index.js';
 import { payerLink } from '../../proto/order-links.js';
-import {
-  type Booking,
-  findSecondary,
-  possibleRefundKeys,
-  readBooking,
-  refundKeys,
-  withOrder,
-} from './booking.js';
+import { type Booking, findSecondary, readBooking, withOrder } from '../../sales/booking/money.js';
+import { findOrder, isOrderGone, isRetired } from '../../sales/booking/read.js';
+import { possibleRefundKeys, refundKeys } from './booking.js';
 import { keyOfOrder, type OrderUpdate, paidMoney, resultOf, updatesFor } from './differences.js';
 import { awaitsMoney, awaitsPrimary, isPaidWaiter, LinkSettlement } from './link-settlement.js';
 import { checkPayable, termsOf } from './payable.js';
-import { findOrder, isOrderGone, isRetired, type PaymentStore } from './payment-store.js';
+import type { PaymentStore } from './payment-store.js';
 import {
   type PageChoices,
   type PaymentProvider,

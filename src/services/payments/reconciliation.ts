@@ -4,7 +4,8 @@
  */
 import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
-import type { Booking } from './booking.js';
+import type { Booking } from '../../sales/booking/money.js';
+import { isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { AGREES, type Comparison, type Difference, type Finding, type Pass } from './comparison.js';
 import {
   amountIn,
@@ -17,7 +18,6 @@ import {
 } from './differences.js';
 import { brokenLinks, lostArchivedSales } from './link-comparison.js';
 import { type LossParts, LostPayments } from './lost-payments.js';
-import { isOrderGone, isRetired } from './payment-store.js';
 import { canBuy, type Payments } from './payments.js';
 import { hasUnknownOrder, type ProviderPayment } from './provider.js';
 import { returnedBy } from './refund-coverage.js';

@@ -10,7 +10,8 @@
  * within its own leg, because the tickets of a leg whose refund was lost must end, whatever the other legs are owed.
  */
 import type { RefundRecord } from '../../client/index.js';
-import { type Booking, type Member, ownerOf } from './booking.js';
+import type { Booking, Member } from '../../sales/booking/money.js';
+import { ownerOf } from './booking.js';
 import type { ProviderPayment, ProviderRefund } from './provider.js';
 import { failedRecords, keyOfRecord, recordKeyOf, triesOf } from './refund-keys.js';
 

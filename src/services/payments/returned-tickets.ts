@@ -3,8 +3,8 @@
  * inferred from their fares and the order's refund fees.
  */
 import type { Order } from '../../client/index.js';
+import type { Booking } from '../../sales/booking/money.js';
 import { percentageOf } from '../../sales/rules/rounding.js';
-import type { Booking } from './booking.js';
 import { isPaidWaiter } from './link-settlement.js';
 import type { ProviderPayment } from './provider.js';
 import { coverageOf, type Rest } from './refund-coverage.js';

@@ -5,8 +5,10 @@
  *
  * The legs or choices of one booking count as one order, so a claim is a list of references, separated by spaces.
  */
-import type { CallOptions, KvApi, Order, TicketsApi } from '../../client/index.js';
+
+import type { CallOptions, KvApi, TicketsApi } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
+import { findOrFence } from '../../sales/booking/read.js';
 
 const TRIES = 4;
 
@@ -56,13 +58,6 @@ async function hasSeats(
   reference: string,
   call: CallOptions & { readonly buyer: string },
 ): Promise<boolean> {
-  const read = (): Promise<Order | undefined> =>
-    tickets.order(reference, { ...call, read: 'linearizable' }).catch((error: unknown) => {
-      if (error instanceof RailkvError && error.reason === 'ORDER_NOT_FOUND') return undefined;
-      throw error;
-    });
-  let order = await read();
-  // Another process may be about to hold the seats. `settle` either finds that hold, or prevents it from ever running.
-  if (order === undefined && (await tickets.settle(reference, call)).outcome === 'done') order = await read();
+  const order = await findOrFence(tickets, reference, call);
   return order?.state === 'held' || order?.state === 'sold';
 }

@@ -59,6 +59,12 @@ export const arrivesLater = (previous: Delays | undefined, next: Delays): boolea
     (delayS, stop) => Math.ceil(delayS / 60) > Math.ceil((previous?.arrivalS[stop] ?? 0) / 60),
   );
 
+/** Whether any departure falls into an earlier minute of delay than in the previous report. */
+export const departsEarlier = (previous: Delays | undefined, next: Delays): boolean =>
+  previous?.departureS.some(
+    (delayS, stop) => Math.floor(delayS / 60) > Math.floor((next.departureS[stop] ?? 0) / 60),
+  ) === true;
+
 /** The delay of a journey between two stops, or undefined if it is on time at both ends. */
 export function journeyDelay(
   delays: Delays,

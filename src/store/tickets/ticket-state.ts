@@ -409,6 +409,11 @@ export class TicketState {
     return this.markers.has(ROW_FACTS);
   }
 
+  /** Whether an order records its changes. One with a price always does, because its refund fee depends on them. */
+  recordsHistory(hasPrice: boolean): boolean {
+    return this.notes || (hasPrice && this.recordsFacts);
+  }
+
   /** Whether the group, or the group that it was split from, has applied an entry of `SHARED_GROUPS_ENTRY_FORMAT` while shared. */
   get wasShared(): boolean {
     return this.markers.has(ROW_SHARED);

@@ -1,5 +1,3 @@
-/** Converts the results of `Sales` to the JSON of the API. An undefined field is left out when the JSON is encoded. */
-
 import type { z } from 'zod';
 import type {
   Booking,
@@ -153,6 +151,7 @@ export function orderJson(view: BuyerOrder): Json<'order'> {
     id,
     reference: order.reference,
     state: order.state,
+    status: view.status,
     ...journeyJson(order),
     class: order.class,
     tickets: view.tickets.map(({ passengerId, state, coach, seat, kind, fare, barcode, checked }) => ({
@@ -169,7 +168,9 @@ export function orderJson(view: BuyerOrder): Json<'order'> {
     currency: view.currency,
     createdAt: timeAt(from, order.createdMs),
     payBy: timeIfAny(from, payByMs),
-    refunds: view.refunds.map(({ amount, currency, state, note }) => ({
+    refunds: view.refunds.map(({ amount, currency, state, note, passengers, fee }) => ({
+      passengers,
+      fee,
       amount,
       currency,
       state: REFUND_STATES[state],
@@ -182,6 +183,7 @@ export function orderJson(view: BuyerOrder): Json<'order'> {
     },
     waiting: order.waiting && { until: timeAt(from, order.waiting.untilMs), place: order.waiting.place },
     confirming: view.confirming,
+    freeRefundUntil: timeIfAny(from, view.freeRefund?.untilMs || undefined),
     links:
       order.links &&
       view.links.map(({ reference, relation, amount, passengers }) => ({

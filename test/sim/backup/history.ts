@@ -6,7 +6,7 @@ import { orderFrom } from '../../../src/client/tickets/ticket-results.js';
 import { partitionPoint } from '../../../src/env/sorted.js';
 import { pb } from '../../../src/proto/index.js';
 import { isSecondarySoldSince, payerLink } from '../../../src/proto/order-links.js';
-import { linkTo } from '../../../src/services/payments/booking.js';
+import { linkTo } from '../../../src/sales/booking/money.js';
 import { formatDigest } from '../../../src/store/state/digest.js';
 import type { Checker, SimEvent, Stepped, World } from '../world.js';
 

@@ -223,8 +223,10 @@ export class GroupDispatcher {
   }
 
   #levelFor({ order }: OwedOrder): number {
-    if (usesLinks(order)) return LEVEL_OF.links;
-    return this.kind === 'messages' ? levelToNotify(order) : 0;
+    return Math.max(
+      usesLinks(order) ? LEVEL_OF.links : 0,
+      this.kind === 'messages' ? levelToNotify(order) : 0,
+    );
   }
 
   /** True if the task needs a consumer of a recent version, and such consumers are subscribed but have no credit. */

@@ -67,6 +67,7 @@ export class OrdersInMemory implements PaymentStore {
     recordRefund: async (reference, result) => this.#back(this.#find(reference), result),
     transfer: noLinks,
     linked: noLinks,
+    review: noLinks,
   };
 
   place(id: string, fares: readonly number[] = [55_300]): Order {

@@ -22,7 +22,6 @@ import {
   stageOf,
   type Withdrawal,
 } from '../orders/adjustment.js';
-import { debtOf } from '../orders/money.js';
 import { amendedOf, HELD, isLive, isWaiting, type Order, orderState, SOLD } from '../orders/order.js';
 import { CHANGES, type ChangeKind } from '../orders/order-history.js';
 import { transitionFor } from '../orders/order-states.js';
@@ -31,7 +30,8 @@ import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
 import { expireHold } from './holds.js';
-import { applyStep, changed } from './order-steps.js';
+import { requestReview } from './links/review.js';
+import { applyStep, changed, hasPrice, refundTickets } from './order-steps.js';
 
 /**
  * Expires the order if it is an overdue hold, and adjusts it if its run has a pass in progress. Every command on an order calls it.
@@ -59,9 +59,9 @@ function adjust(at: Applying, run: Run, record: OrderRecord): void {
   else revise(at, run, record, adjustment);
 }
 
-/** Starts the pass that notifies buyers of the run's delays and of its suspension, if buyers are notified at all. */
+/** Starts the pass that records the run's delays and its suspension in the orders, if any order can have a history. */
 export function startNotifying({ state }: Applying, run: Run): void {
-  if (!state.notes || !run.requests.hasOrders()) return;
+  if (!state.recordsHistory(true) || !run.requests.hasOrders()) return;
   run.setDelayCursor('');
   state.noteDue(run);
 }
@@ -143,7 +143,14 @@ function notify(at: Applying, run: Run, record: OrderRecord): void {
   expireHold(at, run, record);
   const { order } = record.outcome;
   const { presentPlan: plan, suspension } = run;
-  if (!at.state.notes || !order.states.some(isLive) || isWaiting(order) || plan.cancelled) return;
+  if (
+    !at.state.recordsHistory(hasPrice(order)) ||
+    !order.states.some(isLive) ||
+    isWaiting(order) ||
+    plan.cancelled
+  )
+    return;
+  if (requestReview(order, at.nowMs)) changed(at, run, record);
   const isSold = order.states.includes(SOLD);
   const journey = journeyOf(order, isSold, plan, run.delays);
   const told = suspensionsOf(order);
@@ -178,14 +185,13 @@ function suspensionsOf({ history }: Order): { count: number; isOpen: boolean } {
  */
 function withdraw(at: Applying, run: Run, record: OrderRecord, { tickets, refund }: Withdrawal): void {
   const { order } = record.outcome;
-  const { money } = order;
   const state = orderState(order);
   const step = transitionFor(order, state, state === HELD ? 'Cancel' : 'Refund');
   if (typeof step !== 'object') fail('a live order cannot be withdrawn');
   const planVersion = run.presentPlan.version;
   amendedOf(order).withdrawnVersion = planVersion;
-  if (money !== undefined && refund > 0)
-    money.debts.push(debtOf(money.payment, refund, money.currency, at.nowMs, false));
+  refundTickets(at, order, tickets, { amount: refund, fee: 0, waiver: 'withdrawn' });
+  requestReview(order, at.nowMs);
   // Event rows exist only so that replicas on older versions have identical rows. Those versions cannot amend a run, so no event
   // row is needed here.
   const withoutEvents = { ...at, events: undefined };
@@ -198,6 +204,7 @@ function revise(at: Applying, run: Run, record: OrderRecord, revision: Revision)
   const planVersion = run.presentPlan.version;
   if (revision.isRetimed) {
     amendedOf(order).timedVersion = planVersion;
+    requestReview(order, at.nowMs);
     changed(at, run, record, CHANGES.retimed, { planVersion });
   }
   if (revision.tickets.length === 0) return;

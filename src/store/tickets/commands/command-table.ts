@@ -2,6 +2,7 @@
  * The validation and the handler of each command, and the fields that later cluster levels added to it. proto/commands.ts has the
  * other half of each row: its roles, level and subject.
  */
+
 import { fail } from '../../../env/invariant.js';
 import type { Bodies, CommandKind } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
@@ -30,7 +31,8 @@ import { noteMoneyBack, noteOpen, notePaid, noteTold, noteUnpaid, onOrder } from
 import { moneyBackProblem, paidProblem, paymentProblem, toldProblem } from './ledger-rules.js';
 import { amendProblem, runningProblem, saleProblem, suspendProblem } from './life-cycle-rules.js';
 import { noteLinked, noteTransfer } from './links/link-commands.js';
-import { linkedProblem, transferProblem } from './links/link-rules.js';
+import { linkedProblem, reviewProblem, transferProblem } from './links/link-rules.js';
+import { noteReview } from './links/review.js';
 import { amend, publish, setSale } from './operator-commands.js';
 import { endHold, refund } from './order-commands.js';
 import { outcomeProblem, purchaseProblem, refundProblem } from './order-rules.js';
@@ -103,6 +105,13 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     apply: onRun(purchase),
     later: [
       {
+        level: LEVEL_OF.facts,
+        isIn: ({ links }) => links?.some(({ transferTimes }) => transferTimes) === true,
+        drop({ links }) {
+          for (const link of links ?? []) delete link.transferTimes;
+        },
+      },
+      {
         level: LEVEL_OF.links,
         what: 'the order has links or waits for seats',
         isIn: usesLinks,
@@ -144,6 +153,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     problem: refundProblem,
     apply: onRun(refund),
     later: [
+      { level: LEVEL_OF.facts, isIn: ({ waiver }) => !!waiver, drop: (body) => void delete body.waiver },
       {
         ...PRICES,
         isIn: ({ owed }) => typeof owed === 'number',
@@ -185,6 +195,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   told: { problem: (body) => toldProblem(body) ?? orderProblem(body.order), report: onOrder(noteTold) },
   transfer: { problem: transferProblem, report: onOrder(noteTransfer) },
   linked: { problem: linkedProblem, report: onOrder(noteLinked) },
+  review: { problem: reviewProblem, report: onOrder(noteReview) },
 
   publish: {
     problem: (plan) =>

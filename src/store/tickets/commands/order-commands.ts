@@ -5,7 +5,7 @@ import { commandOrderId } from '../../../proto/commands.js';
 import type { pb } from '../../../proto/index.js';
 import { payerLink, usesLinks } from '../../../proto/order-links.js';
 import { requestRow } from '../buckets.js';
-import { debtOf, PAID, sumOf } from '../orders/money.js';
+import { PAID, sumOf } from '../orders/money.js';
 import { HELD, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
 import { type Result, refuse, refuseSuspended, refuseWith } from '../refusals.js';
@@ -13,7 +13,7 @@ import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
-import { applyStep, refundPrepayment } from './order-steps.js';
+import { applyStep, refundPrepayment, refundTickets } from './order-steps.js';
 import { runNotFound } from './purchase.js';
 
 /** Returns the caller's order, after expiring or adjusting it if that is due. Returns a refusal if there is no such order. */
@@ -114,7 +114,7 @@ export function refund(at: ApplyingCommand, run: Run, command: pb.Refund.$Proper
   if (tickets.length === 0) fail('a sold order without a sold ticket');
   const refused =
     (command.evenIfChecked ? undefined : refuseChecked(order, tickets)) ??
-    oweFor(order, tickets, command.owed, at.nowMs);
+    oweFor(at, order, tickets, command);
   if (refused !== undefined) return refused;
   applyStep(at, run, record, step ?? fail('a sold ticket has no refund transition'), {
     tickets,
@@ -134,16 +134,16 @@ function refuseChecked({ checks, passengers }: Order, tickets: readonly number[]
 
 /** Records a refund of `owed` for these tickets, and retains the rest of their fares as a fee. @returns a refusal, or undefined */
 function oweFor(
-  { money }: Order,
+  at: Applying,
+  order: Order,
   tickets: readonly number[],
-  owed: number | null | undefined,
-  nowMs: number,
+  { owed, waiver }: pb.Refund.$Properties,
 ): Result | undefined {
+  const { money } = order;
   const paid = money?.state === PAID ? sumOf(tickets.map((ticket) => money.fares[ticket] ?? 0)) : 0;
   if ((owed ?? 0) > paid) return refuse('REFUND_TOO_HIGH', { paid: String(paid) });
   if (money?.state !== PAID) return undefined;
   if (typeof owed !== 'number') return refuse('QUOTE_REQUIRED');
-  money.kept += paid - owed;
-  if (owed > 0) money.debts.push(debtOf(money.payment, owed, money.currency, nowMs, false));
+  refundTickets(at, order, tickets, { amount: owed, fee: paid - owed, waiver: waiver ?? '' });
   return undefined;
 }

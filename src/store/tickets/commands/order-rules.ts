@@ -72,7 +72,7 @@ export function refundProblem(refund: pb.Refund.$Properties): Problem | undefine
     const problem = nameProblem(`passenger_ids[${at}]`, passenger);
     if (problem !== undefined) return problem;
   }
-  return orderProblem(refund.order);
+  return orderProblem(refund.order) ?? (refund.waiver ? nameProblem('waiver', refund.waiver) : undefined);
 }
 
 export function outcomeProblem(asked: pb.GetOutcome.$Properties): Problem | undefined {

@@ -102,7 +102,7 @@ export function changed(
   order.revision = at.state.runChanged(run);
 }
 
-/** Records a change. If notifications are off, it instead marks earlier changes as delivered, so that none stays pending. */
+/** Records a change. If notifications are off, it marks all changes as delivered, so that none stays pending. */
 function noteChange(
   { state, nowMs }: Applying,
   order: Order,
@@ -110,8 +110,26 @@ function noteChange(
   { amount = 0, tickets = [], planVersion = 0 }: Details,
 ): void {
   const { history } = order;
-  if (!state.notes) {
-    if (history !== undefined) history.told = history.changes.length;
-  } else if (history === undefined) order.history = startHistory(change, nowMs, amount, tickets, planVersion);
-  else recordChange(history, change, nowMs, amount, tickets, planVersion);
+  if (state.recordsHistory(hasPrice(order))) {
+    if (history === undefined) order.history = startHistory(change, nowMs, amount, tickets, planVersion);
+    else recordChange(history, change, nowMs, amount, tickets, planVersion);
+  }
+  if (!state.notes && order.history !== undefined) order.history.told = order.history.changes.length;
+}
+
+export const hasPrice = ({ money }: Order): boolean => money !== undefined && money.fares.length > 0;
+
+/** Records the refund for tickets that are about to end, and keeps the fee. */
+export function refundTickets(
+  { state, nowMs }: Applying,
+  { money, passengers }: Order,
+  tickets: readonly number[],
+  { amount, fee, waiver }: { readonly amount: number; readonly fee: number; readonly waiver: string },
+): void {
+  if (money === undefined) return;
+  money.kept += fee;
+  if (amount === 0) return;
+  const debt = debtOf(money.payment, amount, money.currency, nowMs, false);
+  const passengerIds = tickets.map((ticket) => passengers[ticket]!);
+  money.debts.push(state.recordsFacts ? { ...debt, passengerIds, fee, waiver } : debt);
 }

@@ -48,7 +48,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   const holdMs = wanted.holdMs ?? 0;
   const deadlineMs = holdMs > 0 ? at.nowMs + holdMs : 0;
   const states = passengers.map(() => (holdMs > 0 ? HELD : SOLD));
-  const { notes } = at.state;
+  const notes = at.state.recordsHistory(Boolean(wanted.currency));
   const money = wanted.currency
     ? priceOf(wanted.currency, wanted.fares ?? [], wanted.refundTerms)
     : undefined;

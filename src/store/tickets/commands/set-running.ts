@@ -1,6 +1,7 @@
 /** The SetRunning command, which reports how late a run is. `amendment-pass.ts` notifies the buyers. */
+
 import type { pb } from '../../../proto/index.js';
-import { arrivesLater, delaysOf, reachesNewStep } from '../delays.js';
+import { arrivesLater, delaysOf, departsEarlier, reachesNewStep } from '../delays.js';
 import { type Result, refuseCancelled, refuseWith } from '../refusals.js';
 import type { Run } from '../runs/run.js';
 import { withDelays } from '../train-progress.js';
@@ -34,8 +35,9 @@ export function setRunning(at: Applying, run: Run, command: pb.SetRunning.$Prope
   if (asOfMs < previousMs) return {};
   const delays = delaysOf({ ...report, asOfMs });
   run.setDelays(delays);
-  if (reachesNewStep(previous, delays) || (run.hasConnections && arrivesLater(previous, delays)))
-    startNotifying(at, run);
+  const isTighter =
+    arrivesLater(previous, delays) || (at.state.recordsFacts && departsEarlier(previous, delays));
+  if (reachesNewStep(previous, delays) || (run.hasConnections && isTighter)) startNotifying(at, run);
   // The report may show that the train had not yet come as far as an amendment assumed.
   const corrected = withDelays(plan, delays);
   if (corrected !== plan) changePlan(at, run, corrected);

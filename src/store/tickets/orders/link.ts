@@ -13,6 +13,7 @@ export interface Link {
   readonly untilMs: number;
   readonly departureMs: number;
   readonly arriveByMs: number;
+  readonly transferTimes?: { readonly beforeMs: number; readonly afterMs: number };
   readonly returning: boolean;
   refund: number;
   amount: number;
@@ -30,6 +31,9 @@ export const linkOf = (link: pb.OrderLink.$Properties): Link => ({
   untilMs: link.untilMs ?? 0,
   departureMs: link.departureMs ?? 0,
   arriveByMs: link.arriveByMs ?? 0,
+  ...(link.transferTimes && {
+    transferTimes: { beforeMs: link.transferTimes.beforeMs ?? 0, afterMs: link.transferTimes.afterMs ?? 0 },
+  }),
   returning: link.returning ?? false,
   refund: link.refund ?? 0,
   amount: link.amount ?? 0,

@@ -51,6 +51,10 @@ export interface Debt {
   failure: string;
   /** How an operator settled a failed refund outside railkv. It is absent, not empty, so that rows without it keep their bytes. */
   note?: string;
+  /** The ended tickets, the part of their fares that was kept, and why no fee applied. Records from before entry format 18 lack all three. */
+  readonly passengerIds?: string[];
+  readonly fee?: number;
+  readonly waiver?: string;
 }
 
 export interface Money {
@@ -149,6 +153,11 @@ export function describeMoney({
       refund: debt.refund,
       failure: debt.failure,
       ...(debt.note !== undefined && { note: debt.note }),
+      ...(debt.passengerIds && {
+        passengerIds: debt.passengerIds,
+        fee: debt.fee ?? 0,
+        waiver: debt.waiver ?? '',
+      }),
     })),
   };
 }

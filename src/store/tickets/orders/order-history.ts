@@ -39,6 +39,7 @@ export const CHANGES = {
   waiting: kind(30, 'waiting', true),
   waitlistEnded: kind(31, 'waitlist ended', true),
   changed: kind(32, 'changed', true),
+  connectionBroken: kind(70, 'connection broken', true),
 } as const satisfies Record<string, ChangeKind>;
 
 /** The cluster level that introduced each of the later kinds of change. */
@@ -47,6 +48,7 @@ const LEVEL_OF_CHANGE: ReadonlyMap<string, number> = new Map([
     ({ word }) => [word, LEVEL_OF.lifeCycle] as const,
   ),
   ...[CHANGES.suspended, CHANGES.resumed].map(({ word }) => [word, LEVEL_OF.corrections] as const),
+  [CHANGES.connectionBroken.word, LEVEL_OF.facts],
 ]);
 
 /**

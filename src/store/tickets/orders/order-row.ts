@@ -60,6 +60,12 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   if (row.waitUntilMs) order.waitUntilMs = row.waitUntilMs;
   if (row.wasQueued) order.wasQueued = true;
   if (row.settleByMs) order.settleByMs = row.settleByMs;
+  if (row.waivers?.length)
+    order.waivers = row.waivers.map(({ passengerId, brokenAt }) => ({
+      passengerId: passengerId ?? '',
+      brokenAt: brokenAt ?? '',
+    }));
+  if (row.reviewMs) order.reviewMs = row.reviewMs;
   if (!addsUp(order)) throw damage('an order row whose money does not add up');
   return order;
 }
@@ -117,6 +123,11 @@ function decodeDebt(row: pb.DebtRow.$Properties): Debt {
     refund: row.refund ?? '',
     failure: row.failure ?? '',
     ...(row.note && { note: row.note }),
+    ...(row.passengerIds?.length && {
+      passengerIds: row.passengerIds,
+      fee: row.fee ?? 0,
+      waiver: row.waiver ?? '',
+    }),
   };
 }
 
@@ -184,6 +195,8 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
     row.waitUntilMs = order.waitUntilMs;
     row.wasQueued = order.wasQueued ?? false;
   }
+  if (order.waivers !== undefined) row.waivers = order.waivers;
+  if (order.reviewMs !== undefined) row.reviewMs = order.reviewMs;
   if (history === undefined) return row;
   row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion }) => ({
     kind: kind.number,

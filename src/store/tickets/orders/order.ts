@@ -43,7 +43,7 @@ export interface Order {
   readonly states: TicketStatus[];
   /** Undefined if the order has no price and received no payment. */
   money: Money | undefined;
-  /** The change history. Undefined unless notifications were enabled when the order changed. */
+  /** The change history. See `TicketState.recordsHistory`. */
   history: OrderHistory | undefined;
   /** Undefined if the order was bought under the published plan and neither an amendment nor a delay has changed it. */
   amended: AmendedOrder | undefined;
@@ -61,6 +61,10 @@ export interface Order {
   wasQueued?: true;
   /** Until when a secondary that is closing keeps its seats, which is the departure of its train. */
   settleByMs?: number;
+  /** Absent if no ticket has a waiver. The list is replaced and never modified. */
+  waivers?: { readonly passengerId: string; readonly brokenAt: string }[];
+  /** When the train of this leg last changed, until its itinerary has been reviewed. */
+  reviewMs?: number;
 }
 
 export interface Check {
@@ -113,6 +117,10 @@ export const isLive = (state: TicketStatus): boolean => state === HELD || state 
 
 /** Whether the order is on the waitlist. */
 export const isWaiting = ({ seats, states }: Order): boolean => seats.length === 0 && states[0] === HELD;
+
+/** The review of a hold waits for its end, because only sold tickets get waivers. */
+export const awaitsReview = ({ reviewMs, states }: Order): boolean =>
+  reviewMs !== undefined && states[0] !== HELD;
 
 /** The positions of the held and sold tickets. */
 export const liveTickets = ({ states }: Order): number[] =>
@@ -258,6 +266,8 @@ export function describeOrder(
   if (when === 'bought') return described;
   described.deadlineMs = presentDeadlineMs(order);
   if (order.links !== undefined) described.links = order.links.map(linkOf);
+  if (order.waivers !== undefined) described.waivers = order.waivers;
+  if (awaitsReview(order)) described.reviewMs = order.reviewMs ?? 0;
   if (order.checks !== undefined)
     for (const { ticket, atMs, by } of order.checks) described.tickets![ticket]!.checked = { atMs, by };
   const isSold = order.states.includes(SOLD);
@@ -310,7 +320,19 @@ type StopRules = Required<
 
 /** The fields of an order that are saved with a command's response, which is replayed if the command is retried. */
 export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties {
-  const { fromTimezone, toTimezone, boarding, alighting, money, changes, told, untold, links, ...rest } =
-    order;
+  const {
+    fromTimezone,
+    toTimezone,
+    boarding,
+    alighting,
+    money,
+    changes,
+    told,
+    untold,
+    links,
+    waivers,
+    reviewMs,
+    ...rest
+  } = order;
   return rest;
 }

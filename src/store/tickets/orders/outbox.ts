@@ -3,6 +3,7 @@
  * are stored in each order's own row, and are counted in the indexes of its run and its line. `GroupOutbox` queues the orders for
  * the leader to dispatch.
  */
+
 import { partitionPoint } from '../../../env/sorted.js';
 import type { LogIndex } from '../../../raft/ids.js';
 import type { BucketId, RowKey } from '../../state/bucket.js';
@@ -10,11 +11,12 @@ import type { CacheEntry, CacheOwner } from '../../state/row-cache.js';
 import { isPending } from './link.js';
 import { type Debt, needsOperator, OWED } from './money.js';
 import type { Order } from './order.js';
+import { awaitsReview } from './order.js';
 import { isGivenUp } from './order-history.js';
 
 /** The kinds of outbox task, one bit each. Their order is part of the row format. */
 export const TASK_BITS = {
-  /** An overdue payment has to be closed, a refund has to be issued, or a link has to be settled. */
+  /** An overdue payment has to be closed, a refund has to be issued, a link has to be settled, or an itinerary has to be reviewed. */
   money: 1,
   /** The buyer has to be notified. */
   messages: 2,
@@ -63,11 +65,12 @@ export function sumOf(tallies: Iterable<Tally>): Tally {
   return { counts, sinceMs };
 }
 
-export function pendingTasksOf({ money, history, links }: Order): number {
+export function pendingTasksOf(order: Order): number {
+  const { money, history, links } = order;
   let owes = 0;
   if (money !== undefined) {
     if (money.lateMs > 0) owes |= TASK_BITS.money;
-    if (links?.some(isPending)) owes |= TASK_BITS.money;
+    if (links?.some(isPending) || awaitsReview(order)) owes |= TASK_BITS.money;
     for (const debt of money.debts) {
       if (debt.state === OWED) owes |= TASK_BITS.money;
       if (needsOperator(debt)) owes |= TASK_BITS.failedMoney;
@@ -81,13 +84,14 @@ export function pendingTasksOf({ money, history, links }: Order): number {
 }
 
 /** When the order's oldest pending task of this kind arose. */
-export function owedSinceMs({ money, history, links }: Order, kind: OwedKind): number {
+export function owedSinceMs({ money, history, links, reviewMs }: Order, kind: OwedKind): number {
   const changeMs = (revision: number | undefined): number => history?.changes[(revision ?? 0) - 1]?.atMs ?? 0;
   const debtMs = (counts: (debt: Debt) => boolean): number[] =>
     (money?.debts ?? []).filter(counts).map(({ atMs }) => atMs);
   switch (kind) {
     case 'money':
       return Math.min(
+        reviewMs ?? Infinity,
         ...(money?.lateMs ? [money.lateMs] : []),
         ...debtMs(({ state }) => state === OWED),
         ...(links ?? []).filter(isPending).map(({ pendingMs }) => pendingMs),

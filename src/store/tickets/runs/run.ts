@@ -482,7 +482,7 @@ export class Run {
       this.linkedMs = linkedMs;
       this.#dirtyPlan = true;
     }
-    if (!this.hasConnections && order.links?.[0]?.arriveByMs) {
+    if (!this.hasConnections && (order.links?.[0]?.arriveByMs || order.links?.[0]?.transferTimes)) {
       this.hasConnections = true;
       this.#dirtyPlan = true;
     }

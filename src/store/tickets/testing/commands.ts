@@ -105,7 +105,7 @@ export const follow = (
 };
 
 type Bodies = Required<pb.Command.$Properties>;
-type ReportKind = 'openPayment' | 'paid' | 'unpaid' | 'moneyBack' | 'told' | 'transfer' | 'linked';
+type ReportKind = 'openPayment' | 'paid' | 'unpaid' | 'moneyBack' | 'told' | 'transfer' | 'linked' | 'review';
 type ReportBody = {
   [Kind in ReportKind]: {
     readonly [Only in Kind]: Omit<NonNullable<Bodies[Kind]>, 'order' | '$unknowns'>;

@@ -29,7 +29,7 @@ export interface ModelOrder {
   /** The departure and arrival time that its buyer was last given. */
   times: readonly number[];
   timedVersion: number;
-  /** The order changes that amendments, delays and suspensions caused while notifications were enabled. */
+  /** The order changes that amendments, delays and suspensions caused while the order had a history. */
   readonly news: string[];
   /** The number of notification thresholds that the longest delay reported to the buyer has reached. */
   delayStep: number;

@@ -62,6 +62,10 @@ export class ReferenceModel {
     return this.plan.stations.length - 1;
   }
 
+  #hasHistory({ money }: ModelOrder): boolean {
+    return this.notes || money.fares.length > 0;
+  }
+
   /** Applies one entry and checks the machine's answers. @throws ModelMismatch */
   follow(
     timeMs: number,
@@ -75,7 +79,7 @@ export class ReferenceModel {
     for (const order of this.orders) {
       this.#expire(order);
       if (adjusts && !this.#awaitsSeats(order)) this.#adjust(order);
-      if (notifies && this.notes) this.#notify(order);
+      if (notifies && this.#hasHistory(order)) this.#notify(order);
     }
     if (adjusts) this.#finishPass();
     if (notifies) this.isNotifyingDelay = false;
@@ -128,7 +132,7 @@ export class ReferenceModel {
     if (live.length === 0 || !this.isAdjusting) return;
     const { times } = this.plan.timesOf(order, isSold(order));
     const displaced = this.#toReseat(order);
-    const note = (kind: string): unknown => this.notes && order.news.push(kind);
+    const note = (kind: string): unknown => this.#hasHistory(order) && order.news.push(kind);
     if (this.#isStranded(order) || this.free(order.class, order.from, order.to).length < displaced.length) {
       if (live[0]?.state === 'held') this.#cancel(order);
       else this.#end(order, live, 'refunded');
@@ -359,7 +363,7 @@ export class ReferenceModel {
       this.blocks.amended();
     }
     if (report?.isLater || (command.suspend && this.plan.suspend(command.suspend, this.now)))
-      this.isNotifyingDelay ||= this.notes && this.orders.length > 0;
+      this.isNotifyingDelay ||= this.orders.length > 0;
     if (command.setBlock) this.blocks.apply(command.setBlock);
     if (command.amend) agree(answer.planVersion === this.plan.version, 'an amendment gives the new version');
     if (command.publish ?? command.amend) this.#addSeats();

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { ORDER_STATES } from '../../../proto/order-limits.js';
+import { ORDER_STATUSES } from '../../../sales/booking/status.js';
 import { RELATIONS } from '../../../sales/order-view.js';
 import { LANGUAGES } from '../../../sales/texts/language.js';
 import { about, count, list, name, named, text, time } from './fields.js';
@@ -102,6 +103,11 @@ export const order = named(
       'A `held` order becomes `sold`, `expired` or `cancelled`. A `sold` order can become `refunded`.',
       'held',
     ),
+    status: about(
+      z.enum(ORDER_STATUSES),
+      'The status to show. Unlike `state`, it distinguishes a change from a refund, and the stages of the waitlist.',
+      'held',
+    ),
     ...journey,
     class: seatClass,
     tickets: list(ticket, 'One ticket for each passenger.'),
@@ -122,6 +128,11 @@ export const order = named(
           "A `failed` refund needs the railway's staff, unless it is `settled`.",
           'completed',
         ),
+        passengers: list(
+          text('A passenger id.', 'P1'),
+          'The passengers whose tickets ended with this refund.',
+        ).optional(),
+        fee: count('The part of their fares that was kept.', 2_765).optional(),
         settled: about(
           z.boolean(),
           'Present if the railway has settled a failed refund another way.',
@@ -148,6 +159,9 @@ export const order = named(
       })
       .describe('Present while the order is on the waitlist.')
       .optional(),
+    freeRefundUntil: time(
+      'Present while a delay, new times or a stored waiver make the refund free until this time.',
+    ).optional(),
     confirming: about(
       z.boolean(),
       'Present if the money has arrived, and this order or a linked one is not sold yet. Poll the order.',

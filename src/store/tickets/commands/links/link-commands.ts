@@ -1,4 +1,5 @@
 /** The commands Transfer and Linked. Like those of `ledger-commands.ts`, they have no request id, and may be duplicated or late. */
+
 import { fail } from '../../../../env/invariant.js';
 import type { pb } from '../../../../proto/index.js';
 import { ROW_LINKS } from '../../buckets.js';
@@ -11,7 +12,7 @@ import { type Result, refuseWith } from '../../refusals.js';
 import type { OrderRecord } from '../../requests/request-record.js';
 import type { Run } from '../../runs/run.js';
 import type { Applying } from '../applying.js';
-import { applyStep, changed } from '../order-steps.js';
+import { applyStep, changed, refundTickets } from '../order-steps.js';
 
 const OBJECTIONS = {
   passengers: 'the passengers do not match those of the order',
@@ -52,8 +53,7 @@ export function noteTransfer(
   const rest = faresOf(order, tickets) - amount;
   const refund = isWaiting(order) ? rest : transfer.refund;
   money.paid -= amount;
-  money.kept += rest - refund;
-  if (refund > 0) money.debts.push(debtOf(money.payment, refund, money.currency, at.nowMs, false));
+  refundTickets(at, order, tickets, { amount: refund, fee: rest - refund, waiver: '' });
   const link = known ?? linkOf({ reference: to, kind: 'change', role: 'primary', departureMs });
   Object.assign(link, { amount, refund, passengerIds, pendingMs: amount > 0 ? at.nowMs : 0 });
   if (known === undefined) order.links = [...(order.links ?? []), link];

@@ -113,3 +113,6 @@ export function transferProblem(transfer: pb.Transfer.$Properties): Problem | un
 
 export const linkedProblem = ({ order, reference, amount }: pb.Linked.$Properties): Problem | undefined =>
   orderProblem(order) ?? referenceProblem('reference', reference) ?? amountProblem('amount', amount);
+
+export const reviewProblem = ({ order, waiver }: pb.Review.$Properties): Problem | undefined =>
+  orderProblem(order) ?? (waiver ? referenceProblem('waiver.broken_at', waiver.brokenAt) : undefined);

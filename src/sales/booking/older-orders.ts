@@ -1,24 +1,33 @@
-/**
- * Decides which refunded legs can still break an itinerary. A leg that was refunded because of a disruption must, so that the buyer can
- * refund the legs one by one. A leg that the passenger gave up before any disruption must not. Orders store no reason for a refund, so
- * it is inferred from the amounts and the histories, and a doubt favours the buyer.
- */
+/** Infers the facts that orders from below cluster level 26, or from older services, do not record. A doubt favours the buyer. */
 import type { Order } from '../../client/index.js';
-import { faresOf, freeUntil, sum } from '../../sales/rules/refund-quote.js';
-import type { Leg } from './connections.js';
+import { faresOf, freeUntil, sum } from '../rules/refund-quote.js';
+import type { Leg } from './legs.js';
 
 const DISRUPTIONS: ReadonlySet<string> = new Set(['withdrawn', 'retimed', 'delayed', 'suspended']);
 
-/** Omits the order of each leg that all of these passengers have given up, because its train no longer affects them. */
-export const wantedBy = (party: readonly string[], legs: readonly Leg[]): readonly Leg[] =>
-  legs.map(({ order, returning }) => ({
-    order:
-      order &&
-      party.every((passenger) => paidRefundFee(order, passenger) || usedFreeTerms(order, passenger, legs))
-        ? undefined
-        : order,
-    returning,
-  }));
+/** Returns the time that the present rules demand for a change between two legs. */
+export type TransferTime = (first: Order, second: Order) => Promise<number>;
+
+/** The rules apply only if a train has changed, because a later change to the rules alone breaks no itinerary. */
+export const guessTransferMs = async (
+  first: Order,
+  second: Order,
+  byRules: TransferTime | undefined,
+): Promise<number> =>
+  byRules && [first, second].some(({ delay, boughtTimes }) => delay || boughtTimes)
+    ? await byRules(first, second)
+    : 0;
+
+/** Guesses the waiver of a passenger's refund from the amounts and the histories. */
+export function guessWaiver(
+  order: Order,
+  passenger: string,
+  legs: readonly Leg[],
+): 'none' | 'suspended' | undefined {
+  if (paidRefundFee(order, passenger) || usedFreeTerms(order, passenger, legs)) return 'none';
+  const last = order.changes?.findLast(({ kind }) => kind === 'suspended' || kind === 'resumed');
+  return order.state === 'refunded' && last?.kind === 'suspended' ? 'suspended' : undefined;
+}
 
 /**
  * Whether the passenger's ticket was certainly refunded with a fee, which shows that the itinerary was not broken then. A refund record
