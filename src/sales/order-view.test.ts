@@ -26,8 +26,17 @@ const ORDER: Complete<Order> = {
   orderId: 'o1',
   state: 'sold',
   class: 'second',
-  from: { station: 'X1', name: 'Aport', stop: 0, timezone: 'Asia/Shanghai', onRequest: 'phone' },
-  to: { station: 'X2', name: 'Bport', stop: 4, timezone: 'Asia/Shanghai', onRequest: 'phone' },
+  lineName: 'RE1',
+  headsign: 'Coast',
+  from: {
+    station: 'X1',
+    name: 'Aport',
+    stop: 0,
+    timezone: 'Asia/Shanghai',
+    onRequest: 'phone',
+    platform: '4',
+  },
+  to: { station: 'X2', name: 'Bport', stop: 4, timezone: 'Asia/Shanghai', onRequest: 'phone', platform: '4' },
   tickets: [
     {
       passengerId: 'P1',

@@ -26,6 +26,9 @@ export interface Call {
   readonly departure: number;
   readonly uses: StopUses;
   readonly fileLine: number;
+  readonly stopId: string;
+  /** The stop_headsign, or an empty string. */
+  readonly headsign: string;
 }
 
 const problem = (reason: RefusalReason, fileLine: number, message: string): TripProblem => ({
@@ -78,6 +81,8 @@ function joinPlatforms(sorted: readonly Call[]): Call[] {
       calls[calls.length - 1] = {
         ...before,
         sequence: -1,
+        stopId: call.stopId,
+        headsign: call.headsign,
         arrival: before.arrival === -1 ? call.arrival : before.arrival,
         departure: call.departure === -1 ? before.departure : call.departure,
         uses: usesOfEither(before.uses, call.uses),

@@ -409,6 +409,7 @@ function runOf({ trip, layout, train }: Named, run: RunKey, start: number, timez
     arrivalS: trip.times[2 * at] ?? 0,
     departureS: trip.times[2 * at + 1] ?? 0,
     ...trip.uses[at],
+    ...trip.labels[at],
     ...(stopTimezone && stopTimezone !== timezone && { timezone: stopTimezone }),
   }));
   const plan = { run, stops, coaches: layout.coaches, dayStartMs: start, timezone };

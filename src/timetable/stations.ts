@@ -27,6 +27,8 @@ export interface FeedStation {
   /** Explains why the station's identity or time zone is ambiguous, which rejects the trips that call there. Otherwise empty. */
   readonly unclear: string;
   readonly coordinates?: Coordinates;
+  /** The platform_code of each of the station's stops, by stop_id. It is empty for a stop that has none. */
+  readonly platforms: ReadonlyMap<string, string>;
 }
 
 interface Stop {
@@ -39,6 +41,7 @@ interface Stop {
   readonly timezone: string;
   readonly coordinates: Coordinates | undefined;
   readonly line: number;
+  readonly platform: string;
 }
 
 /** Returns a function that maps a feed's ids to published ids. With --railway, they get the railway's key as a prefix. */
@@ -107,6 +110,7 @@ export async function readStations(
       timezone: timezone ?? '',
       also: also.filter((text) => text !== code && text !== name).slice(0, ALTERNATIVE_NAMES_MAX),
       ids: [...ids, ...served.map(({ id }) => id)].map(published),
+      platforms: new Map([stop, ...platforms].map(({ id, platform }) => [id, platform])),
       unclear:
         timezone === undefined ? `stop_timezone "${stop.timezone}" of ${name} is not a valid time zone` : '',
     };
@@ -152,6 +156,7 @@ function stopOf(row: CsvRow): Stop {
     id: row.get('stop_id'),
     code: row.get('stop_code'),
     name: row.get('stop_name'),
+    platform: row.get('platform_code'),
     parent: row.get('parent_station'),
     isPlatform: ['', '0', '4'].includes(row.get('location_type')),
     timezone: row.get('stop_timezone'),

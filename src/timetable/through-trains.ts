@@ -180,6 +180,8 @@ function joinTrips(train: FeedTrip, { to, overlap }: Link<FeedTrip>): FeedTrip {
     stations: [...train.stations, ...to.stations.slice(overlap)],
     times: Int32Array.from([...train.times.slice(0, -1), ...to.times.slice(2 * overlap - 1)]),
     uses: [...train.uses.slice(0, first), ...uses],
+    stopIds: [...train.stopIds.slice(0, first), ...to.stopIds],
+    labels: [...train.labels.slice(0, first), ...to.labels],
     parts: [...(train.parts ?? [{ trip: train, first: 0 }]), { trip: to, first }],
   };
 }

@@ -1,5 +1,6 @@
 /** Reads the trips of a feed that run on the requested dates. Each has either its calls or the reason why it cannot be sold. */
-import { NAME_SHAPE, STOP_TIME_S_MAX } from '../proto/run-limits.js';
+import { NAME_LENGTH_MAX, NAME_SHAPE, STOP_TIME_S_MAX } from '../proto/run-limits.js';
+import { labelsOf, type StopLabels } from '../proto/stop-labels.js';
 import type { CsvRow } from '../text/table.js';
 import { wholeNumber } from '../text/whole-number.js';
 import type { Calendar } from './calendar.js';
@@ -37,6 +38,9 @@ export interface FeedTrip {
   readonly sequences: readonly (number | undefined)[];
   /** The boarding and alighting rules at each station. */
   readonly uses: readonly StopUses[];
+  /** The stop_id at each station. */
+  readonly stopIds: readonly string[];
+  readonly labels: readonly StopLabels[];
   problem: TripProblem | undefined;
   /** The train's name without any number detection: its trip_short_name, or else its trip_id. */
   readonly plainName: string;
@@ -129,6 +133,8 @@ class TripReader {
         times: new Int32Array(0),
         sequences: [],
         uses: [],
+        stopIds: [],
+        labels: [],
         problem: this.#modeProblem(route, row.line),
         plainName: row.get('trip_short_name') || id,
         repeated: false,
@@ -237,6 +243,8 @@ class TripReader {
     this.#calls.set(id, calls);
     calls.push({
       sequence: sequence ?? 0,
+      stopId: row.get('stop_id'),
+      headsign: row.get('stop_headsign'),
       station,
       arrival: arrival === -1 ? departure : arrival,
       departure: departure === -1 ? arrival : departure,
@@ -255,7 +263,9 @@ class TripReader {
       const uses = effectiveStopUses(calls);
       if (uses === undefined) return [{ ...trip, problem: noJourneyProblem(trip) }];
       const sequences = calls.map(({ sequence }) => (sequence < 0 ? undefined : sequence));
-      const timed = { ...trip, stations, times, sequences, uses };
+      const stopIds = calls.map(({ stopId }) => stopId);
+      const labels = calls.map((call) => labelsAt(trip, call));
+      const timed = { ...trip, stations, times, sequences, uses, stopIds, labels };
       const repeats = this.#repeats.get(trip.id);
       if (repeats === undefined) return [timed];
       const { departures, problem } = repeats;
@@ -263,6 +273,24 @@ class TripReader {
     });
   }
 }
+
+/** A text that only repeats the train's number is left out, because some feeds keep the number in these columns. */
+function labelsAt({ route, train, headsign }: FeedTrip, call: Call): StopLabels {
+  const first = (...texts: string[]): string =>
+    printable(texts.find((text) => text !== '' && text !== train));
+  return labelsOf({
+    lineName: first(route.shortName, route.longName),
+    headsign: first(call.headsign, headsign),
+    platform: printable(call.station.platforms.get(call.stopId)),
+  });
+}
+
+/** Cuts a label to what a node accepts, because a label must never keep a train from being sold. */
+const printable = (text = ''): string =>
+  text
+    .slice(0, NAME_LENGTH_MAX)
+    .replace(/[\p{C}\p{Zl}\p{Zp}]+/gu, ' ')
+    .trim();
 
 /** Returns a copy of the trip for each departure in frequencies.txt, with its times shifted accordingly. */
 function repeated(trip: FeedTrip, departures: readonly number[]): readonly FeedTrip[] {

@@ -16,7 +16,7 @@ import type { Invocation, Result } from '../invocation.js';
 import { onLocalDate } from '../local-date.js';
 import { describeDelay } from '../output/delay.js';
 import { offerJson, priceText, seatsLeft } from '../output/offer.js';
-import { onRequest, timeOfDay } from '../output/order.js';
+import { onRequest, signsOf, timeOfDay } from '../output/order.js';
 import { renderTable, right } from '../output/table.js';
 import { type Translate, translator } from '../station-names.js';
 
@@ -124,6 +124,7 @@ function renderItineraries(
 ): string {
   const all = itineraries.flatMap(({ legs }) => legs);
   const classes = [...new Set(all.flatMap((leg) => leg.classes.map((each) => each.class)))];
+  const hasSigns = all.some((leg) => signsOf(leg) !== '');
   const rows = itineraries.flatMap(({ legs, departureMs }) => {
     const date = dateIn(zoneAt(legs[0]!, 'from'), departureMs);
     return legs.map((leg) => [
@@ -136,6 +137,7 @@ function renderItineraries(
         seatsLeft(leg, name, terminal.now(), colours),
         priceText(leg.fares, name, colours),
       ]),
+      ...(hasSigns ? [signsOf(leg)] : []),
     ]);
   });
   const columns = [
@@ -145,6 +147,7 @@ function renderItineraries(
     'TO',
     'ARRIVES',
     ...classes.flatMap((name) => [right(name.toUpperCase()), right(all[0]!.fares.currency)]),
+    ...(hasSigns ? ['SERVICE'] : []),
   ];
   const [heading, ...lines] = renderTable(columns, rows, colours).split('\n');
   const blocks = itineraries.map(({ legs, transfers, changes, departureMs, arrivalMs, price }) => {

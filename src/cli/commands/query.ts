@@ -22,7 +22,7 @@ import { faresOf } from '../orders/order-service.js';
 import type { Colours } from '../output/colour.js';
 import { describeDelay, describeSuspension } from '../output/delay.js';
 import { hasDeparted, offerJson, priceText, seatsLeft } from '../output/offer.js';
-import { onRequest, timeOfDay } from '../output/order.js';
+import { onRequest, signsOf, timeOfDay } from '../output/order.js';
 import { renderTable, right } from '../output/table.js';
 import { translated } from '../station-names.js';
 import { queryChanges } from './query-changes.js';
@@ -277,6 +277,7 @@ function renderOffers(
   // If all trains use the same two stations, those columns only repeat the query and may be dropped.
   const station = new Set(stops).size === 1 ? { spare: 2 } : {};
   const classes = [...new Set(offers.flatMap((offer) => offer.classes.map((each) => each.class)))];
+  const hasSigns = offers.some((offer) => signsOf(offer) !== '');
   return renderTable(
     [
       'TRAIN',
@@ -290,8 +291,12 @@ function renderOffers(
         ...(fares ? [right(fares[0]?.currency ?? '')] : []),
       ]),
       { title: 'LINE', spare: 3 },
+      ...(hasSigns ? [{ title: 'SERVICE', spare: 3 }] : []),
     ],
-    offers.map((offer, at) => offerRow(offer, fares?.[at], classes, nowMs, colours)),
+    offers.map((offer, at) => [
+      ...offerRow(offer, fares?.[at], classes, nowMs, colours),
+      ...(hasSigns ? [signsOf(offer)] : []),
+    ]),
     colours,
     terminal.columns,
   );

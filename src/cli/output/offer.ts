@@ -1,5 +1,7 @@
 /** Formats an offer's seats and prices for a table, and the offer as JSON. */
+
 import { formatAmount, type Offer, type TripFares } from '../../client/index.js';
+import { labelsOf } from '../../proto/stop-labels.js';
 import { isoIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
 import { delayJson, suspensionJson } from './delay.js';
@@ -12,6 +14,7 @@ export function offerJson(offer: Offer, fares: TripFares | undefined, nowMs: num
     line: offer.run.line,
     train: offer.run.train,
     date: offer.run.date,
+    ...labelsOf(offer),
     from: { ...offer.from },
     to: { ...offer.to },
     departure: isoIn(offer.from.timezone ?? offer.timezone, offer.departureMs),

@@ -3,6 +3,7 @@
 import { formatAmount, type Order } from '../../client/index.js';
 import { daysBetween } from '../../proto/dates.js';
 import { payerLink } from '../../proto/order-links.js';
+import { labelsOf } from '../../proto/stop-labels.js';
 import { statusOf } from '../../sales/booking/status.js';
 import type { OrderView } from '../../sales/order-view.js';
 import { formatElapsed } from '../../text/format.js';
@@ -25,6 +26,7 @@ export function orderJson(view: OrderView): Json {
     line: order.run.line,
     train: order.run.train,
     date: order.run.date,
+    ...labelsOf(order),
     class: order.class,
     from: { ...order.from },
     to: { ...order.to },
@@ -159,6 +161,22 @@ export function onRequest({ from, to }: Pick<Order, 'from' | 'to'>): readonly st
   });
 }
 
+/** Describes what the signs show, such as `RE1 to Aachen, from platform 4`. It is empty if the timetable has no labels. */
+export function signsOf({
+  lineName,
+  headsign,
+  from,
+  to,
+}: Pick<Order, 'lineName' | 'headsign' | 'from' | 'to'>): string {
+  return [
+    [lineName, headsign && `to ${headsign}`].filter(Boolean).join(' '),
+    from.platform && `from platform ${from.platform}`,
+    to.platform && `arrives at platform ${to.platform}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
 export function renderOrder(view: OrderView, colours: Colours): string {
   const { order } = view;
   const tickets = renderTable(
@@ -177,6 +195,7 @@ export function renderOrder(view: OrderView, colours: Colours): string {
     ...[...amendments(view), ...linkLines(view)].map(
       ([label, text]) => `${colours.yellow(`${label}:`)} ${text}\n`,
     ),
+    signsOf(order) && `train: ${signsOf(order)}\n`,
     ...onRequest(order).map((what) => `${colours.yellow('on request:')} ${what}\n`),
     ...refundLines(view).map((what) => `refund: ${what}\n`),
     `order ${colours.bold(order.reference)}\n`,

@@ -4,6 +4,7 @@ import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { hashOfPlan } from '../../proto/plan-hash.js';
 import { stationFromWire } from '../../proto/stations.js';
+import { labelsOf } from '../../proto/stop-labels.js';
 import type { AsOf } from '../call-options.js';
 import { asOfFrom } from '../delivery/reads.js';
 import type { Amendment, Cancellation } from '../types/amendment-requests.js';
@@ -50,6 +51,7 @@ export function offerFrom(offer: pb.TrainOffer, asOf: AsOf, nowMs: number): Offe
   return {
     run: runKeyFrom(offer.run),
     ...endsFrom(offer, offer.timezone),
+    ...labelsOf(offer),
     departureMs: offer.departureMs,
     arrivalMs: offer.arrivalMs,
     timezone: offer.timezone,
@@ -74,9 +76,10 @@ interface End {
   readonly stop: number;
   readonly timezone: string;
   readonly use: pb.StopUse;
+  readonly platform: string;
 }
 
-function endFrom({ station, name, stop, timezone, use }: End): OfferStop {
+function endFrom({ station, name, stop, timezone, use, platform }: End): OfferStop {
   const asked = stopUseFrom(use);
   return {
     station,
@@ -84,6 +87,7 @@ function endFrom({ station, name, stop, timezone, use }: End): OfferStop {
     stop,
     ...(timezone && { timezone }),
     ...((asked === 'phone' || asked === 'driver') && { onRequest: asked }),
+    ...(platform && { platform }),
   };
 }
 
@@ -96,6 +100,7 @@ function endsFrom(trip: pb.TrainOffer | pb.Order, timezone: string): { from: Off
       stop: trip.fromStop,
       timezone: trip.fromTimezone || timezone,
       use: trip.boarding,
+      platform: trip.fromPlatform,
     }),
     to: endFrom({
       station: trip.toStation,
@@ -103,6 +108,7 @@ function endsFrom(trip: pb.TrainOffer | pb.Order, timezone: string): { from: Off
       stop: trip.toStop,
       timezone: trip.toTimezone || timezone,
       use: trip.alighting,
+      platform: trip.toPlatform,
     }),
   };
 }
@@ -145,6 +151,7 @@ export function orderFrom(order: Maybe<pb.Order>): Order {
     departureMs: order.departureMs,
     arrivalMs: order.arrivalMs,
     ...(state === 'held' && { holdUntilMs: order.deadlineMs }),
+    ...labelsOf(order),
     ...ledgerFieldsFrom(order),
     ...amendedOrderFrom(order),
     ...(order.delay && { delay: journeyDelayFrom(order.delay) }),
@@ -209,6 +216,7 @@ export function stopFrom(stop: pb.StopTime): StopTime {
     ...(boarding && { boarding }),
     ...(alighting && { alighting }),
     ...(stop.timezone && { timezone: stop.timezone }),
+    ...labelsOf(stop),
   };
 }
 
@@ -298,6 +306,7 @@ const stopToWire = (stop: StopTime): pb.StopTime.$Properties => ({
   ...(stop.boarding && { boarding: STOP_USES[stop.boarding] }),
   ...(stop.alighting && { alighting: STOP_USES[stop.alighting] }),
   ...(stop.timezone && { timezone: stop.timezone }),
+  ...labelsOf(stop),
 });
 
 const coachToWire = (coach: Coach): pb.Coach.$Properties => ({

@@ -92,6 +92,10 @@ export interface Offer {
   readonly delay?: JourneyDelay;
   /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
   readonly suspension?: Suspension;
+  /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
+  readonly lineName?: string;
+  /** The destination that the train shows, if the timetable has one. */
+  readonly headsign?: string;
 }
 
 /** The stop at one end of a journey. */
@@ -106,6 +110,8 @@ export interface OfferStop {
   readonly timezone?: string;
   /** Present for a request stop. The passenger must phone the railway in advance (`phone`) or ask the staff on board (`driver`). */
   readonly onRequest?: 'phone' | 'driver';
+  /** The platform, if the timetable has one. */
+  readonly platform?: string;
 }
 
 /** The availability of one seat class on a journey. */
@@ -259,6 +265,10 @@ export interface Order {
   readonly delay?: JourneyDelay;
   /** Present while the train is reported as cancelled, and that is not confirmed. The sale is stopped, and a refund has no fee. */
   readonly suspension?: Suspension;
+  /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
+  readonly lineName?: string;
+  /** The destination that the train shows, if the timetable has one. */
+  readonly headsign?: string;
 }
 
 /**
@@ -290,6 +300,12 @@ export interface StopTime {
    * times.
    */
   readonly timezone?: string;
+  /** The name of the line that passengers know, such as `RE1`, if the timetable has one. */
+  readonly lineName?: string;
+  /** The destination that the train shows, if the timetable has one. */
+  readonly headsign?: string;
+  /** The platform, if the timetable has one. */
+  readonly platform?: string;
 }
 
 /**

@@ -17809,6 +17809,15 @@ export namespace railkv {
             /** StopTime timezone. */
             timezone: string;
 
+            /** StopTime lineName. */
+            lineName: string;
+
+            /** StopTime headsign. */
+            headsign: string;
+
+            /** StopTime platform. */
+            platform: string;
+
             /**
              * Creates a new StopTime instance using the specified properties.
              * @param [properties] Properties to set
@@ -17861,6 +17870,15 @@ export namespace railkv {
 
                 /** StopTime timezone */
                 timezone?: (string|null);
+
+                /** StopTime lineName */
+                lineName?: (string|null);
+
+                /** StopTime headsign */
+                headsign?: (string|null);
+
+                /** StopTime platform */
+                platform?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21237,6 +21255,18 @@ export namespace railkv {
             /** Order reviewMs. */
             reviewMs: number;
 
+            /** Order lineName. */
+            lineName: string;
+
+            /** Order headsign. */
+            headsign: string;
+
+            /** Order fromPlatform. */
+            fromPlatform: string;
+
+            /** Order toPlatform. */
+            toPlatform: string;
+
             /**
              * Creates a new Order instance using the specified properties.
              * @param [properties] Properties to set
@@ -21370,6 +21400,18 @@ export namespace railkv {
 
                 /** Order reviewMs */
                 reviewMs?: (number|null);
+
+                /** Order lineName */
+                lineName?: (string|null);
+
+                /** Order headsign */
+                headsign?: (string|null);
+
+                /** Order fromPlatform */
+                fromPlatform?: (string|null);
+
+                /** Order toPlatform */
+                toPlatform?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -22268,6 +22310,18 @@ export namespace railkv {
             /** TrainOffer suspension. */
             suspension?: (railkv.v1.Suspension|null);
 
+            /** TrainOffer lineName. */
+            lineName: string;
+
+            /** TrainOffer headsign. */
+            headsign: string;
+
+            /** TrainOffer fromPlatform. */
+            fromPlatform: string;
+
+            /** TrainOffer toPlatform. */
+            toPlatform: string;
+
             /**
              * Creates a new TrainOffer instance using the specified properties.
              * @param [properties] Properties to set
@@ -22362,6 +22416,18 @@ export namespace railkv {
 
                 /** TrainOffer suspension */
                 suspension?: (railkv.v1.Suspension.$Properties|null);
+
+                /** TrainOffer lineName */
+                lineName?: (string|null);
+
+                /** TrainOffer headsign */
+                headsign?: (string|null);
+
+                /** TrainOffer fromPlatform */
+                fromPlatform?: (string|null);
+
+                /** TrainOffer toPlatform */
+                toPlatform?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -8,9 +8,10 @@ import { fail } from '../../env/invariant.js';
 import type { TrainProgress } from '../../proto/expected-times.js';
 import { pb } from '../../proto/index.js';
 import { hashOfPlan } from '../../proto/plan-hash.js';
+import { labelsOf, type StopLabels } from '../../proto/stop-labels.js';
 import { SeatLayout } from './seats/seat-layout.js';
 
-export interface Stop {
+export interface Stop extends StopLabels {
   readonly station: string;
   readonly name: string;
   readonly arrivalS: number;
@@ -22,15 +23,29 @@ export interface Stop {
 }
 
 export const stopsOf = (stops: readonly pb.StopTime.$Properties[] | null | undefined): Stop[] =>
-  (stops ?? []).map(({ station, name, arrivalS, departureS, boarding, alighting, timezone }) => ({
-    station: station ?? '',
-    name: name ?? '',
-    arrivalS: arrivalS ?? 0,
-    departureS: departureS ?? 0,
-    boarding: boarding ?? pb.StopUse.STOP_USE_REGULAR,
-    alighting: alighting ?? pb.StopUse.STOP_USE_REGULAR,
-    timezone: timezone ?? '',
-  }));
+  (stops ?? []).map(
+    ({
+      station,
+      name,
+      arrivalS,
+      departureS,
+      boarding,
+      alighting,
+      timezone,
+      lineName,
+      headsign,
+      platform,
+    }) => ({
+      station: station ?? '',
+      name: name ?? '',
+      arrivalS: arrivalS ?? 0,
+      departureS: departureS ?? 0,
+      boarding: boarding ?? pb.StopUse.STOP_USE_REGULAR,
+      alighting: alighting ?? pb.StopUse.STOP_USE_REGULAR,
+      timezone: timezone ?? '',
+      ...labelsOf({ lineName, headsign, platform }),
+    }),
+  );
 
 export const mayBoard = ({ boarding }: Stop): boolean => boarding !== pb.StopUse.STOP_USE_NONE;
 export const mayAlight = ({ alighting }: Stop): boolean => alighting !== pb.StopUse.STOP_USE_NONE;
@@ -228,8 +243,13 @@ export class RunPlan {
     return this.stops[stop] ?? fail('a stop outside the run');
   }
 
-  /** Whether a Publish command without sale times is identical to the one that published the run. */
+  /** Whether a Publish command without sale times is identical to the one that published the run, apart from its labels. */
   sameAs(other: pb.Publish.$Properties): boolean {
-    return Buffer.compare(pb.Publish.encode(this.publish).finish(), pb.Publish.encode(other).finish()) === 0;
+    const bytesOf = (plan: pb.Publish.$Properties): Uint8Array =>
+      pb.Publish.encode({
+        ...plan,
+        stops: (plan.stops ?? []).map(({ lineName, headsign, platform, ...stop }) => stop),
+      }).finish();
+    return Buffer.compare(bytesOf(this.publish), bytesOf(other)) === 0;
   }
 }

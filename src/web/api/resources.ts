@@ -28,7 +28,10 @@ import type {
 import type * as schemas from './schemas/index.js';
 
 export type Json<Name extends keyof typeof schemas> = z.output<(typeof schemas)[Name]>;
-type Journey = Pick<Offer, 'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension'>;
+type Journey = Pick<
+  Offer,
+  'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension' | 'lineName' | 'headsign'
+>;
 
 const UTC = 'UTC';
 const REFUND_STATES = { owed: 'pending', back: 'completed', failed: 'failed' } as const;
@@ -45,16 +48,29 @@ function journeyEndJson(stop: OfferStop, timeMs: number, delayS = 0): Json<'jour
   return {
     station: stop.station,
     name: stop.name,
+    platform: stop.platform,
     time: timeAt(stop, timeMs),
     expectedTime: delayS > 0 ? timeAt(stop, expectedMs(timeMs, delayS)) : undefined,
     onRequest: stop.onRequest,
   };
 }
 
-const journeyJson = ({ run, from, to, departureMs, arrivalMs, delay, suspension }: Journey) => ({
+const journeyJson = ({
+  run,
+  from,
+  to,
+  departureMs,
+  arrivalMs,
+  delay,
+  suspension,
+  lineName,
+  headsign,
+}: Journey) => ({
   line: run.line,
   train: run.train,
   date: run.date,
+  lineName,
+  headsign,
   from: journeyEndJson(from, departureMs, delay?.departureS),
   to: journeyEndJson(to, arrivalMs, delay?.arrivalS),
   delayReason: delay?.reason,

@@ -23,10 +23,10 @@ function kept<Part extends object>(encode: (part: Part) => string): (part: Part)
   };
 }
 
-const NAMES_MAX = 256;
+const NAMES_MAX = 8_192;
 const names = new Map<string, string>();
 
-/** Encodes the name of a class or a currency. */
+/** Encodes the name of a class, a currency, a line or a destination. */
 function name(text: string): string {
   const known = names.get(text);
   if (known !== undefined) return known;
@@ -39,7 +39,7 @@ const runFields = kept(({ line, train, date }: PricedOffer['run']) =>
   fragment({ line, train, date }).slice(1, -1),
 );
 const stopUntilTime = kept((stop: OfferStop) =>
-  fragment({ station: stop.station, name: stop.name, time: '' }).slice(0, -2),
+  fragment({ station: stop.station, name: stop.name, platform: stop.platform, time: '' }).slice(0, -2),
 );
 const reducedFares = kept((fares: PricedClass['reduced']) =>
   fragment(fares.map(({ kind, amount }) => ({ kind, price: amount }))),
@@ -57,11 +57,14 @@ const classText = ({ class: which, seatsLeft, price, reduced }: PricedClass): st
   `{"class":${name(which)},"seatsLeft":${seatsLeft}${price === undefined ? '' : `,"price":${price}`},"reducedFares":${reducedFares(reduced)}}`;
 
 function offerText(offer: PricedOffer): string {
-  const { from, to, opensMs, closesMs, room } = offer;
+  const { from, to, opensMs, closesMs, room, lineName, headsign } = offer;
   if (offer.delay || offer.suspension || from.onRequest || to.onRequest || !offer.currency)
     return fragment(offerJson(offer));
   return (
-    `{"id":"${offer.id}",${runFields(offer.run)},"from":${stopUntilTime(from)}${timeAt(from, offer.departureMs)}"},"to":${stopUntilTime(to)}` +
+    `{"id":"${offer.id}",${runFields(offer.run)}` +
+    (lineName === undefined ? '' : `,"lineName":${name(lineName)}`) +
+    (headsign === undefined ? '' : `,"headsign":${name(headsign)}`) +
+    `,"from":${stopUntilTime(from)}${timeAt(from, offer.departureMs)}"},"to":${stopUntilTime(to)}` +
     `${timeAt(to, offer.arrivalMs)}"},"sale":{"state":"${offer.sale}` +
     (opensMs === undefined ? '' : `","opensAt":"${timeAt(from, opensMs)}`) +
     (closesMs === undefined ? '' : `","closesAt":"${timeAt(from, closesMs)}`) +

@@ -178,7 +178,7 @@ function appendRides(
 function patternOf(schedule: TrainSchedule | undefined): Pattern | undefined {
   if (schedule === undefined) return undefined;
   const endOf = (
-    { station, name, timezone = schedule.timezone }: StopTime,
+    { station, name, platform, timezone = schedule.timezone }: StopTime,
     stop: number,
     use: StopUse | undefined,
   ): OfferStop => ({
@@ -187,6 +187,7 @@ function patternOf(schedule: TrainSchedule | undefined): Pattern | undefined {
     stop,
     ...(timezone && { timezone }),
     ...(use !== undefined && use !== 'none' && { onRequest: use }),
+    ...(platform && { platform }),
   });
   const origins = schedule.stops.map((stop, at) => endOf(stop, at, stop.boarding));
   const destinations = schedule.stops.map((stop, at) =>

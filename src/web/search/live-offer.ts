@@ -48,6 +48,9 @@ export function liveOffer(
       nodeId: source.nodeId,
     },
   };
+  const { lineName, headsign } = stops[from]!;
+  if (lineName !== undefined) offer.lineName = lineName;
+  if (headsign !== undefined) offer.headsign = headsign;
   if (sale !== undefined) {
     const opensMs = sale.opensMs[from] ?? sale.opensMs[0] ?? 0;
     if (opensMs > 0) offer.opensMs = opensMs;

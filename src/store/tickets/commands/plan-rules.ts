@@ -1,6 +1,9 @@
 /** Validates the plan of a run: its sizes, that its times never go backwards, and that no seat is listed twice. */
+
 import { pb } from '../../../proto/index.js';
 import { SHORT_RUN } from '../../../proto/run-limits.js';
+import { STOP_LABELS } from '../../../proto/stop-labels.js';
+import { LEVEL_OF } from '../../../proto/versions.js';
 import {
   CLASSES_MAX,
   COACHES_MAX,
@@ -37,6 +40,18 @@ export function dropStopRules({ stops }: pb.Publish.$Properties): void {
   }
 }
 
+type WithStops = Pick<pb.Publish.$Properties, 'stops'>;
+
+/** Below their level, labels are dropped and not refused, because a run can be sold without them. */
+export const LABELLED_STOPS = {
+  level: LEVEL_OF.facts,
+  isIn: ({ stops }: WithStops): boolean =>
+    (stops ?? []).some((stop) => STOP_LABELS.some((label) => stop[label])),
+  drop({ stops }: WithStops): void {
+    for (const stop of stops ?? []) for (const label of STOP_LABELS) delete stop[label];
+  },
+};
+
 const isStopUse = (use: pb.StopUse | null | undefined): boolean =>
   (use ?? 0) >= pb.StopUse.STOP_USE_REGULAR && (use ?? 0) <= pb.StopUse.STOP_USE_DRIVER;
 
@@ -53,6 +68,11 @@ export function stopsProblem(stops: readonly pb.StopTime.$Properties[]): Problem
     if (!isStopUse(stop.alighting)) return { field: `${field}.alighting`, message: 'must be a StopUse' };
     if ((stop.timezone ?? '') !== '' && !isName(stop.timezone))
       return { field: `${field}.timezone`, message: 'must be at most 64 printable characters' };
+    if (STOP_LABELS.some((label) => stop[label] && !isName(stop[label])))
+      return {
+        field,
+        message: 'must have a line name, headsign and platform of at most 64 printable characters',
+      };
     const arrival = stop.arrivalS ?? 0;
     const departure = stop.departureS ?? 0;
     if (departure > STOP_TIME_S_MAX)

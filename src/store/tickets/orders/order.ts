@@ -4,6 +4,7 @@ import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { payerLink } from '../../../proto/order-links.js';
 import { formatOrderReference } from '../../../proto/order-reference.js';
+import { labelJourney } from '../../../proto/stop-labels.js';
 import type { Delays } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
 import type { RunPlan } from '../run-plan.js';
@@ -255,6 +256,7 @@ export function describeOrder(
     boarding,
     alighting,
   };
+  labelJourney(described, from, to);
   if (order.choices)
     described.tickets?.forEach((ticket, at) => void Object.assign(ticket, order.choices?.[at]));
   if (plan.version > 1) described.planVersion = plan.version;
@@ -297,7 +299,7 @@ function describeAmended(order: Order, plan: RunPlan): pb.Order.$Properties {
 }
 
 /**
- * The time zones and boarding rules at both ends of a journey. They are left out of the response that is saved for retries, because
+ * The time zones, labels and boarding rules at both ends of a journey. They are left out of the response that is saved for retries, because
  * replicas on older versions do not know these fields, and all replicas must store identical rows.
  */
 export function stopRulesOf(
@@ -306,12 +308,13 @@ export function stopRulesOf(
 ): StopRules {
   const from = stops[fromStop] ?? fail('an order from a stop the run does not have');
   const to = stops[toStop] ?? fail('an order to a stop the run does not have');
-  return {
+  const rules = {
     fromTimezone: from.timezone || timezone,
     toTimezone: to.timezone || timezone,
     boarding: from.boarding,
     alighting: to.alighting,
   };
+  return labelJourney(rules, from, to);
 }
 
 type StopRules = Required<
@@ -325,6 +328,10 @@ export function recordedPart(order: pb.Order.$Properties): pb.Order.$Properties 
     toTimezone,
     boarding,
     alighting,
+    lineName,
+    headsign,
+    fromPlatform,
+    toPlatform,
     money,
     changes,
     told,

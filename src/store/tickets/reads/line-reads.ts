@@ -2,6 +2,7 @@
 
 import { addDays, daysAround } from '../../../proto/dates.js';
 import { pb } from '../../../proto/index.js';
+import { labelJourney } from '../../../proto/stop-labels.js';
 import type { BucketId } from '../../state/bucket.js';
 import { runBuckets } from '../buckets.js';
 import { refuseProblem } from '../commands/command.js';
@@ -162,7 +163,7 @@ const departureOf = (leg: Leg): number => leg.run.dayStartMs + 1000 * leg.patter
 /** The fields of an offer that change only with the line's timetable. */
 function journeyOf(line: string, { train, run, pattern, from, to }: Leg): pb.TrainOffer.$Properties {
   const [origin, destination] = [pattern.stops[from]!, pattern.stops[to]!];
-  return {
+  const journey = {
     run: { line, train: train.name, date: run.date },
     fromStop: from,
     toStop: to,
@@ -179,6 +180,7 @@ function journeyOf(line: string, { train, run, pattern, from, to }: Leg): pb.Tra
     alighting: destination.alighting,
     planVersion: run.planVersion ?? 0,
   };
+  return labelJourney(journey, origin, destination);
 }
 
 // --- all runs ---

@@ -55,6 +55,7 @@ export const journeyEnd = named(
   'The stop at which a journey begins or ends.',
   z.object({
     ...place,
+    platform: text('The platform, if the timetable has one.', '12').optional(),
     time: time("The departure or arrival in the timetable, with the station's UTC offset."),
     expectedTime: time(
       'The expected time, if the train is late there.',
@@ -70,6 +71,11 @@ export const journeyEnd = named(
 
 export const journey = {
   ...run,
+  lineName: text(
+    'The name of the line that passengers know, if the timetable has one.',
+    '京沪高铁',
+  ).optional(),
+  headsign: text('The destination that the train shows, if the timetable has one.', '上海虹桥').optional(),
   from: journeyEnd,
   to: journeyEnd.meta({
     examples: [{ station: 'AOH', name: '上海虹桥', time: '2026-12-02T13:28:00+08:00' }],
