@@ -6,7 +6,17 @@
 
 import type { pb } from './index.js';
 import { txnKeys } from './kv-txn.js';
-import { KEY_WRITERS, OPERATORS, PUBLISHERS, type Roles, SALES, SENDERS, SERVICES, STAFF } from './roles.js';
+import {
+  CLERKS,
+  KEY_WRITERS,
+  OPERATORS,
+  PUBLISHERS,
+  type Roles,
+  SALES,
+  SENDERS,
+  SERVICES,
+  STAFF,
+} from './roles.js';
 import type { Work } from './services.js';
 import { FIRST_LEVEL, LEVEL_OF } from './versions.js';
 
@@ -129,6 +139,13 @@ export const COMMANDS: { readonly [Kind in CommandKind]: CommandRow<Bodies[Kind]
     roles: STAFF,
     does: 'check tickets',
     level: LEVEL_OF.lifeCycle,
+    id: ({ orderId }) => orderId,
+  },
+  undoCheck: {
+    ...ON_RUN,
+    roles: CLERKS,
+    does: 'undo ticket checks',
+    level: LEVEL_OF.facts,
     id: ({ orderId }) => orderId,
   },
   seal: { ...ON_RUN, roles: OPERATORS, does: 'seal runs', level: LEVEL_OF.lifeCycle },

@@ -12,7 +12,7 @@ export const SALES: Roles = ['seller', 'buyer', 'operator', 'service'];
  * directly from a node, where no price is charged.
  */
 export const CUSTOMERS: Roles = [...SALES, 'shop'];
-/** The roles that may read and refund an order at the order service. A clerk may do so for any buyer, but may not buy. */
+/** The roles that may read, cancel and refund an order at the order service. A clerk may do so for any buyer, but may not buy. */
 export const REFUNDERS: Roles = [...CUSTOMERS, 'clerk'];
 /** The roles that may move money or send notifications for any buyer. */
 export const SERVICES: Roles = ['service', 'operator'];
@@ -20,6 +20,7 @@ export const SERVICES: Roles = ['service', 'operator'];
 export const COUNTER_SELLERS: Roles = ['seller', 'operator', 'service'];
 /** The roles that may see the orders of all buyers, and check their tickets. */
 export const STAFF: Roles = ['staff', 'clerk', 'operator', 'service'];
+export const CLERKS: Roles = ['clerk', 'operator'];
 export const PUBLISHERS: Roles = ['railway', 'operator'];
 /**
  * Plain keys (the general key-value API) have no owner. They hold the data of an application's own servers, so buyers have no

@@ -405,7 +405,7 @@ export const ORDERS = {
   ),
   get: unary('Orders/Get', pb.GetPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS, batched: 'personal' }),
   list: unary('Orders/List', pb.ListPlacedRequest, pb.ListPlacedResponse, { roles: REFUNDERS }),
-  cancel: unary('Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder, { roles: CUSTOMERS }),
+  cancel: unary('Orders/Cancel', pb.GetPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS }),
   quoteRefund: unary('Orders/QuoteRefund', pb.QuoteRefundRequest, pb.RefundQuote, { roles: REFUNDERS }),
   refund: unary('Orders/Refund', pb.RefundPlacedRequest, pb.PlacedOrder, { roles: REFUNDERS }),
   quoteChange: unary('Orders/QuoteChange', pb.QuoteChangeRequest, pb.ChangeQuote, { roles: CUSTOMERS }),

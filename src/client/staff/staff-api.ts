@@ -33,6 +33,16 @@ export interface CheckResult {
   readonly order?: ListedOrder;
 }
 
+/** The check that `staff.undoCheck` removes. */
+export interface CheckUndoing {
+  /** The buyer who owns the order. */
+  readonly buyer: string;
+  /** The id of the passenger whose ticket was checked. */
+  readonly passenger: string;
+  /** Why the check is undone (1 to 200 characters). The buyer can read it. */
+  readonly reason: string;
+}
+
 /** Passenger lists, ticket checks and reports. The calls need the role staff, operator or service, and are audited. */
 export interface StaffApi {
   /**
@@ -85,4 +95,10 @@ export interface StaffApi {
    * @throws RailkvError RUN_NOT_FOUND, RUN_RETIRED or VERSION_TOO_OLD. After UNKNOWN, repeat the call with the same request id.
    */
   check(ticket: SignedTicket, options?: CommandOptions & { readonly atMs?: number }): Promise<CheckResult>;
+  /**
+   * Removes the check of a ticket, so that it can be checked, changed or refunded again. The order's history gets the change
+   * `check undone` with the reason. It needs the role clerk or operator.
+   * @throws RailkvError ORDER_NOT_FOUND, NOT_SOLD, VERSION_TOO_OLD, or INVALID_REQUEST if the ticket has no check.
+   */
+  undoCheck(reference: string, options: CheckUndoing & CommandOptions): Promise<ListedOrder>;
 }

@@ -14,12 +14,13 @@ import { runSubject } from '../delivery/unknown-outcome.js';
 import type { ChangeBatch, LineFeedOptions } from '../feed/feed-types.js';
 import type { Feeds } from '../feed/feeds.js';
 import type { Placement } from '../routing/placement.js';
+import { requireOrderAddress } from '../tickets/order-commands.js';
 import { orderFrom } from '../tickets/ticket-results.js';
 import type { RunKey } from '../types/ticket-types.js';
 import { checkResultFrom } from './check-results.js';
 import { ManyRuns } from './many-runs.js';
 import type { CashPeriod, CashReport, ManyRunsOptions, ReportPeriod, SalesReport } from './report-types.js';
-import type { ChangedOrder, CheckResult, ListedOrder, StaffApi } from './staff-api.js';
+import type { ChangedOrder, CheckResult, CheckUndoing, ListedOrder, StaffApi } from './staff-api.js';
 
 export class Staff implements StaffApi {
   readonly #runs: ManyRuns;
@@ -83,6 +84,22 @@ export class Staff implements StaffApi {
     return await this.commands.execute(runSubject(signed.run), { checked }, options, {
       result: (answer) => checkResultFrom(answer, signed),
       expected: ['ORDER_NOT_FOUND'],
+    });
+  }
+
+  async undoCheck(
+    reference: string,
+    { buyer, passenger, reason, ...options }: CheckUndoing & CommandOptions,
+  ): Promise<ListedOrder> {
+    const { run, orderId } = requireOrderAddress(reference);
+    await this.placement.requireLevel(
+      LEVEL_OF.facts,
+      'the call undoes a ticket check',
+      this.context.readDeadline(options),
+    );
+    const undoCheck = { run, orderId, buyer, passengerId: passenger, reason };
+    return await this.commands.execute(runSubject(run), { undoCheck }, options, {
+      result: ({ order }) => ({ ...orderFrom(order), buyer }),
     });
   }
 

@@ -99,7 +99,8 @@ function subjectOf(command: pb.Command): string {
 }
 
 /** @returns what an administrative command does to its run, with a leading space; empty for other commands */
-function detailOf({ setBlock, setSale, setRunning, amend, suspend }: pb.Command): string {
+function detailOf({ setBlock, setSale, setRunning, amend, suspend, undoCheck }: pb.Command): string {
+  if (undoCheck) return ` of ${undoCheck.buyer}: ${undoCheck.reason}`;
   if (suspend)
     return [' invalid', ` suspended: ${suspend.reason}`, ' resumed', ' lifted'][suspend.action ?? 0] ?? '';
   if (setRunning) {

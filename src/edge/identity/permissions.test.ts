@@ -168,6 +168,7 @@ describe('a clerk', () => {
         .filter((name) => !ofStaff.includes(name))
         .sort(),
     ).toEqual([
+      'Orders/Cancel',
       'Orders/Get',
       'Orders/List',
       'Orders/QuoteRefund',
@@ -176,7 +177,7 @@ describe('a clerk', () => {
       'Sales/GetOrder',
       'Tickets/GetOrder',
     ]);
-    expect(commandsOf('clerk')).toEqual(commandsOf('staff'));
+    expect(commandsOf('clerk')).toEqual([...commandsOf('staff'), 'undoCheck']);
   });
 
   it("may not settle a buyer's request id", () => {

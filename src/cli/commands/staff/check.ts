@@ -2,6 +2,7 @@
  * `railkv check`: checks the barcode of a ticket, either online or against a saved ticket list. It also saves such a list for
  * offline use, and uploads the checks that were made offline.
  */
+
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
 import {
@@ -28,9 +29,11 @@ import { findRun } from '../../find-run.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { clusterOptions, requestIdOf, requestIdOption, timezoneOption } from '../../options.js';
 import { checkOffline, readChecks, readList, saveList } from './saved-list.js';
+import { type UndoValues, undoCheck } from './undo-check.js';
 import { factsOf, NOT_FOUND, type Verdict, verdictResult } from './verdict.js';
 
-interface CheckValues {
+interface CheckValues extends UndoValues {
+  readonly undo?: string;
   readonly train?: string;
   readonly date: string;
   readonly line?: string;
@@ -38,7 +41,6 @@ interface CheckValues {
   readonly list?: string;
   readonly save?: string;
   readonly upload?: string;
-  readonly requestId?: string;
 }
 
 const DEFAULT_KEYS = join(DEFAULT_DIRECTORY, BARCODE_PUBLIC_FILE);
@@ -78,12 +80,22 @@ export function addCheck(parent: Command, cli: Cli): void {
     )
     .addOption(
       new Option('--upload <file>', 'record the offline checks of this list in the cluster').conflicts(ofRun),
-    );
+    )
+    .addOption(
+      new Option(
+        '--undo <reference>',
+        'for clerks and operators: remove the check of a ticket of this order',
+      ).conflicts([...ofRun, 'save', 'list', 'upload']),
+    )
+    .option('--reason <text>', "with --undo, the reason, which stays in the order's history")
+    .option('--passenger <id>', 'with --undo, the passenger, if the order has several')
+    .option('--buyer <id>', 'with --undo, the buyer, if several have this reference');
   const lines = [
     'railkv check RK1.CgQ... --train G1',
     'railkv check --save G1.list --train G1 --date today',
     'railkv check RK1.CgQ... --list G1.list',
     'railkv check --upload G1.list',
+    "railkv check --undo jinghu/G1/2026-12-01/k3 --reason 'Scanned on the wrong day'",
   ];
   clusterOptions(timezoneOption(requestIdOption(command)))
     .addHelpText('after', examples(lines, NOTES))
@@ -96,9 +108,15 @@ export function addCheck(parent: Command, cli: Cli): void {
 
 async function check(code: string | undefined, values: CheckValues, invocation: Invocation): Promise<Result> {
   checkDate(values.date);
-  const { save, upload, list } = values;
+  const { save, upload, list, undo } = values;
   if (code !== undefined && (save ?? upload) !== undefined)
     throw new UsageError('--save and --upload take no barcode', 'check a barcode with --train or --list');
+  if (undo !== undefined && code === undefined) return await undoCheck(undo, values, invocation);
+  if ((undo ?? values.reason ?? values.passenger ?? values.buyer) !== undefined)
+    throw new UsageError(
+      'a check is undone with an order reference, and without a barcode',
+      'railkv check --undo REFERENCE --reason TEXT',
+    );
   if (save !== undefined) return await saveForOffline(save, values, invocation);
   if (upload !== undefined) return await uploadChecks(upload, invocation);
   if (code === undefined) throw new UsageError('no barcode was given', 'railkv check BARCODE --train NUMBER');

@@ -55,11 +55,19 @@ export async function orderOfAnyBuyer(
 ): Promise<ListedOrder> {
   const mayBeAnothers = buyer === undefined && hasReason(failure, 'ORDER_NOT_FOUND');
   if (!mayBeAnothers && !hasReason(failure, 'PERMISSION_DENIED')) throw failure;
-  const found = await ordersOfReference(await invocation.client(), reference, invocation.call).catch(
+  return await orderOfReference(reference, buyer === undefined ? {} : { buyer }, invocation).catch(
     (error: unknown) => {
       throw hasReason(error, 'PERMISSION_DENIED') || hasReason(error, 'VERSION_TOO_OLD') ? failure : error;
     },
   );
+}
+
+export async function orderOfReference(
+  reference: string,
+  { buyer }: LookupValues,
+  invocation: Invocation,
+): Promise<ListedOrder> {
+  const found = await ordersOfReference(await invocation.client(), reference, invocation.call);
   const order = single(found, buyer);
   if (order !== undefined) return order;
   throw new CommandFailed(

@@ -18,7 +18,7 @@ import type { Run } from '../runs/run.js';
 import type { TicketState } from '../ticket-state.js';
 import type { Applying, ApplyingCommand, Home } from './applying.js';
 import { setBlock, setBlockProblem } from './block-commands.js';
-import { checkedProblem } from './check-rules.js';
+import { checkedProblem, undoCheckProblem } from './check-rules.js';
 import {
   countProblem,
   keyProblem,
@@ -42,7 +42,7 @@ import { dropStopRules, hasStopRules, isLongRun, LABELLED_STOPS, planProblem } f
 import { purchase } from './purchase.js';
 import { setRunning } from './set-running.js';
 import { suspend } from './suspend.js';
-import { checked } from './ticket-checks.js';
+import { checked, undoCheck } from './ticket-checks.js';
 import { kvTxn } from './transaction.js';
 
 /** A feature of a command that is newer than the command itself. command-levels.ts enforces its level. */
@@ -235,6 +235,7 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   setBlock: { problem: setBlockProblem, apply: onRun(setBlock) },
   suspend: { problem: suspendProblem, apply: onRun(suspend) },
   checked: { problem: checkedProblem, apply: onRun(checked) },
+  undoCheck: { problem: undoCheckProblem, apply: onRun(undoCheck) },
   seal: { problem: ({ run }) => runProblem('run', run), archive: applySeal },
   retire: { problem: ({ run }) => runProblem('run', run), archive: applyRetire },
 

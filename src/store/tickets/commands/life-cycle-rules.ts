@@ -18,6 +18,9 @@ const REASON_PROBLEM: Problem = {
   message: `must be 1 to ${AMENDMENT_REASON_LENGTH_MAX} printable characters`,
 };
 
+export const reasonProblem = (reason: string | null | undefined): Problem | undefined =>
+  REASON.test(reason ?? '') ? undefined : REASON_PROBLEM;
+
 /** @param stops the number of stops of the run, if it is known */
 export function saleProblem(
   sale: pb.SaleTimes.$Properties | null | undefined,

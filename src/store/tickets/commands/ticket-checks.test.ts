@@ -34,3 +34,37 @@ describe('a ticket check and a refund', () => {
     expect(train.order('o').state).toBe('refunded');
   });
 });
+
+describe('undoing a check', () => {
+  const undo = (requestId: string, passengerId = 'p1', reason = 'wrong day') => ({
+    requestId,
+    undoCheck: { run: RUN, buyer: 'ann', orderId: 'o', passengerId, reason },
+  });
+
+  it.each([true, false])('keeps the reason and allows the refund (notifications: %s)', (notes) => {
+    const train = new Train();
+    train.replica.notes = notes;
+    train.sell('o', { passengers: ['p0', 'p1'] });
+    expect(train.send(checking, undo('u'))).toBe('done');
+    train.replica.installSnapshot();
+    expect(train.order('o').changes?.at(-1)).toMatchObject({
+      kind: 'check undone',
+      reason: 'wrong day',
+      passengerIds: ['p1'],
+    });
+    expect(train.send(refund('one', ['p1']))).toBe('done');
+  });
+
+  it('leaves a later check alone when it is retried', () => {
+    const train = sold();
+    expect(train.send(checking, undo('u'), { ...checking, requestId: 'again' }, undo('u'))).toBe('done');
+    expect(train.order('o').tickets?.[1]?.checked).toBeDefined();
+  });
+
+  it('needs a checked ticket and a reason', () => {
+    const train = sold();
+    train.send(checking);
+    expect(train.send(undo('a', 'p0'), undo('b', 'p1', ''))).toBe('INVALID_REQUEST');
+    expect(train.send(undo('c', 'p9'))).toBe('ORDER_NOT_FOUND');
+  });
+});

@@ -36,6 +36,7 @@ export const CHANGES = {
   delayed: kind(20, 'delayed', true),
   suspended: kind(21, 'suspended', true),
   resumed: kind(22, 'resumed', true),
+  checkUndone: kind(80, 'check undone'),
   waiting: kind(30, 'waiting', true),
   waitlistEnded: kind(31, 'waitlist ended', true),
   changed: kind(32, 'changed', true),
@@ -70,6 +71,8 @@ export interface Change {
   readonly tickets: readonly number[];
   /** The version of the amendment that caused the change, or 0. */
   readonly planVersion: number;
+  /** Why staff undid a check. */
+  readonly reason?: string;
 }
 
 export interface OrderHistory {
@@ -124,6 +127,26 @@ export function recordChange(
   skipSilent(history);
 }
 
+/** @returns false if the history is full */
+export function recordUndoneCheck(
+  history: OrderHistory,
+  atMs: number,
+  ticket: number,
+  reason: string,
+): boolean {
+  if (history.changes.length >= ORDER_CHANGES_MAX) return false;
+  history.changes.push({
+    kind: CHANGES.checkUndone,
+    atMs,
+    amount: 0,
+    tickets: [ticket],
+    planVersion: 0,
+    reason,
+  });
+  skipSilent(history);
+  return true;
+}
+
 function skipSilent(history: OrderHistory): void {
   while (history.changes[history.told]?.kind.notifies === false) history.told += 1;
 }
@@ -153,11 +176,12 @@ export function describeHistory(
   plan: RunPlan,
 ): Pick<pb.Order.$Properties, 'changes' | 'told' | 'untold'> {
   return {
-    changes: changes.map(({ kind: { word }, atMs, amount, tickets, planVersion }) => ({
+    changes: changes.map(({ kind: { word }, atMs, amount, tickets, planVersion, reason }) => ({
       kind: word,
       atMs,
       amount,
       passengerIds: tickets.map((ticket) => passengers[ticket] ?? ''),
+      ...(reason && { reason }),
       ...(planVersion > 0 && { reason: plan.at(planVersion).reason }),
     })),
     told,

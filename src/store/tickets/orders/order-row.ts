@@ -142,7 +142,14 @@ function decodeNews({ changes, told, untold }: pb.OrderRow.$Properties): OrderHi
   };
 }
 
-function decodeChange({ kind, atMs, amount, tickets, planVersion }: pb.ChangeRow.$Properties): Change {
+function decodeChange({
+  kind,
+  atMs,
+  amount,
+  tickets,
+  planVersion,
+  reason,
+}: pb.ChangeRow.$Properties): Change {
   const known = changeKind(kind ?? 0);
   if (known === undefined) throw damage('an order row with an unknown change');
   return {
@@ -151,6 +158,7 @@ function decodeChange({ kind, atMs, amount, tickets, planVersion }: pb.ChangeRow
     amount: amount ?? 0,
     tickets: tickets ?? [],
     planVersion: planVersion ?? 0,
+    ...(reason && { reason }),
   };
 }
 
@@ -198,12 +206,13 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   if (order.waivers !== undefined) row.waivers = order.waivers;
   if (order.reviewMs !== undefined) row.reviewMs = order.reviewMs;
   if (history === undefined) return row;
-  row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion }) => ({
+  row.changes = history.changes.map(({ kind, atMs, amount, tickets, planVersion, reason = '' }) => ({
     kind: kind.number,
     atMs,
     amount,
     tickets: [...tickets],
     planVersion,
+    reason,
   }));
   row.told = history.told;
   // The failure text `NO_CONTACT` is omitted to save space, because nearly every order has it if buyers give no address.
