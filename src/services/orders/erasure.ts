@@ -1,24 +1,27 @@
 /**
- * Erases a buyer's contact details, saved passengers, order list and undelivered loss notices. The orders themselves stay until
+ * Erases a buyer's keys, as proto/service-records.ts lists them. The orders themselves stay until
  * their runs are retired, because they record seats and money.
  *
  * Without the contact the buyer gets no more notifications, and without the list the buyer's orders cannot be found by name. The
  * erasure is therefore refused, unless it is forced, while an order is unsettled. The check is not atomic with the deletion: a buyer
  * who orders or sets a contact at the same time gets a new list or contact.
  */
+
 import type { CallOptions, Order, RailkvClient } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
 import { hasArrived } from '../../proto/expected-times.js';
 import type { pb } from '../../proto/index.js';
+import { SERVICE_KEYS } from '../../proto/keys.js';
 import { parseOrderReference } from '../../proto/order-reference.js';
 import { NO_CONTACT } from '../../proto/order-reports.js';
 import { CALLER_SHAPE } from '../../proto/principal.js';
+import { type ErasureRule, SERVICE_RECORDS } from '../../proto/service-records.js';
 import { plural } from '../../text/format.js';
 import { contactKey } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';
 import { DifferenceBook } from '../payments/difference-book.js';
-import { decodePage, pageKey, pagesAround, parsePageKey } from './list-page.js';
+import { decodePage, pagesAround, parsePageKey } from './list-page.js';
 import { decodeSavedPassengers, savedPassengersKey } from './saved-passengers.js';
 
 /** The highest limit of `ledger.listOutbox`. */
@@ -65,13 +68,9 @@ export async function eraseBuyer(
         `nothing was erased, because ${buyer} has ${plural(unsettled.length, 'unsettled order')}, such as ${first.reference} (${first.cause})`,
         { metadata: { ...first } },
       );
-    await kv.delete(contactKey(buyer), call);
-    await kv.delete(savedPassengersKey(buyer), call);
-    const notices = lossNotices(kv);
-    for (const [payment, notice] of await notices.all())
-      if (notice.buyer === buyer) await notices.delete(payment);
-    // Delete page 0 last, because it records which other pages exist. An interrupted erasure can then be repeated.
-    for (const page of [...pages.keys()].sort((a, b) => b - a)) await kv.delete(pageKey(buyer, page), call);
+    for (const [name, rule] of Object.entries(SERVICE_RECORDS))
+      for (const key of await keysOf(kv, SERVICE_KEYS.from + name, rule, buyer, call))
+        await kv.delete(key, call);
   }
   const references = new Set([...pages.values()].flat());
   const dates = [...references].map((reference) => parseOrderReference(reference)?.date ?? '');
@@ -83,6 +82,47 @@ export async function eraseBuyer(
     unsettledOrders: unsettled.length,
     unsettled: unsettled.slice(0, NAMED_MAX),
   };
+}
+
+/** Returns the buyer's keys below a prefix, in the order in which they must be deleted. */
+async function keysOf(
+  kv: RailkvClient['kv'],
+  prefix: string,
+  rule: ErasureRule,
+  buyer: string,
+  call: CallOptions,
+): Promise<string[]> {
+  const scan = async (
+    start: string,
+    isOwn: (key: string, value: Uint8Array) => boolean,
+  ): Promise<string[]> => {
+    const keys: string[] = [];
+    for await (const { key, value } of kv.scan({
+      ...call,
+      from: start,
+      to: `${start}\x7f`,
+      read: 'linearizable',
+    }))
+      if (isOwn(key, value)) keys.push(key);
+    return keys;
+  };
+  switch (rule) {
+    case 'name':
+      return [prefix + buyer];
+    case 'name and id':
+      return await scan(`${prefix}${buyer} `, () => true);
+    case 'pages':
+      // Page 0 is last, because it records which other pages exist.
+      return (await scan(`${prefix}${buyer}/`, (key) => parsePageKey(key)?.buyer === buyer)).reverse();
+    case 'field':
+      return await scan(
+        prefix,
+        (_key, value) => (JSON.parse(new TextDecoder().decode(value)) as { buyer?: string }).buyer === buyer,
+      );
+    case 'kept':
+    case 'none':
+      return [];
+  }
 }
 
 /**
