@@ -33,6 +33,7 @@ export const PROBLEM_KINDS = [
   'no-fares',
   'timetable-ended',
   'nothing-on-sale',
+  'unpriced-sales',
   'window-short',
   'ambiguous-trains',
   'run-suspended',

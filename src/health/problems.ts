@@ -1,4 +1,5 @@
 /** Finds the problems in a view of the cluster, worst first, each with a next step. */
+
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { formatBytes, plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
@@ -21,7 +22,7 @@ import { Network, networkProblems } from './network.js';
 import { outboxProblems } from './outbox.js';
 import type { Problem } from './problem.js';
 import { type Replication, replicationNotes, stalledProblems } from './replication.js';
-import { isTimetableNote, type SalesView, salesProblems } from './sales.js';
+import { isTimetableNote, type SalesView, salesProblems, unpricedSales } from './sales.js';
 
 /**
  * Clock skew above this is reported, because it makes seat holds expire late and timestamps confusing. Nodes stop proposing log
@@ -38,6 +39,7 @@ const NOTES: readonly string[] = [
   'single-replica',
   'learner-unexplained',
   'nothing-on-sale',
+  'unpriced-sales',
   'window-short',
   'run-suspended',
   'fares-missing',
@@ -62,6 +64,7 @@ export const problemsOf = (view: SalesView, replication?: Replication): Problem[
   ...outboxProblems(view),
   ...backupProblems(view),
   ...replicationNotes(view, replication),
+  ...unpricedSales(view),
 ];
 
 /**

@@ -2,8 +2,9 @@
  * The record that `railkv snapshot restore` leaves in the cluster that it creates. It is a plain key, so it needs no cluster level,
  * and a later snapshot carries it into the next restore. The payment service reads it and adds its progress (services/payments/takeover.ts).
  */
+
 import { RailkvError } from './errors.js';
-import { SERVICE_KEYS } from './keys.js';
+import { serviceKey } from './service-records.js';
 
 export interface RestoreRecord {
   /** The id of the cluster whose snapshot was restored. */
@@ -22,7 +23,7 @@ export interface RestoreRecord {
 }
 
 /** Followed by the name of a buyer who was erased after the restored point, and has yet to be erased again. */
-export const PENDING_ERASURE_KEYS = `${SERVICE_KEYS.from}pending-erasures/`;
+export const PENDING_ERASURE_KEYS = serviceKey('pending-erasures/');
 
 /** The refusal of a purchase or an order while a restore stops the sale. */
 export const salesStopped = (): RailkvError =>
@@ -32,7 +33,7 @@ export const salesStopped = (): RailkvError =>
     { metadata: { cause: 'restore' } },
   );
 
-export const RESTORE_KEYS = `${SERVICE_KEYS.from}restore/`;
+export const RESTORE_KEYS = serviceKey('restore/');
 
 /** @param cluster The id of the cluster that the restore created. */
 export const restoreKey = (cluster: string): string => RESTORE_KEYS + cluster;

@@ -3,12 +3,13 @@
  * kept outside the orders so that they can be changed and deleted. Buyers set them through Orders.SetContact, and the
  * notification service reads them.
  */
+
 import { z } from 'zod';
 import type { KvApi } from '../client/api.js';
 import type { Clock, Random } from '../env/env.js';
 import { DAY_MS } from '../proto/dates.js';
 import { RailkvError } from '../proto/errors.js';
-import { SERVICE_KEYS } from '../proto/keys.js';
+import { serviceKey } from '../proto/service-records.js';
 import type { WebhookAddresses } from './webhook-addresses.js';
 
 export const LANGUAGES = ['zh', 'en'] as const;
@@ -205,7 +206,7 @@ export class UnreadableContact extends RailkvError {
   }
 }
 
-export const contactKey = (buyer: string): string => `${SERVICE_KEYS.from}contact/${buyer}`;
+export const contactKey = (buyer: string): string => serviceKey('contact/', buyer);
 
 /** Parses a stored contact, or returns undefined if the value is invalid. */
 function read(value: Uint8Array): Contact | undefined {

@@ -2,9 +2,10 @@
  * The notices for buyers whose paid order the store has lost. An order's notifications wait in its own row, but a lost order has no
  * row, so its notice waits in the key-value store. Reconciliation writes it, and the notification service delivers and deletes it.
  */
+
 import { z } from 'zod';
 import { type RecordStore, StoredRecords } from '../client/kv/stored-records.js';
-import { SERVICE_KEYS } from '../proto/keys.js';
+import { serviceKey } from '../proto/service-records.js';
 
 const noticeSchema = z.object({
   reference: z.string(),
@@ -22,4 +23,4 @@ export type LossNotice = z.output<typeof noticeSchema>;
 
 /** The undelivered notices, by the id of the refunded payment. */
 export const lossNotices = (kv: RecordStore): StoredRecords<LossNotice> =>
-  new StoredRecords(kv, `${SERVICE_KEYS.from}notices/`, noticeSchema);
+  new StoredRecords(kv, serviceKey('notices/'), noticeSchema);

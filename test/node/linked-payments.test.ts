@@ -399,6 +399,23 @@ describe.each(RIGS)('with the provider %s', (provider, rigOf) => {
     await finish(Promise.all(sales.map(check)));
   });
 
+  it.runIf(provider === 'alipay')(
+    'legs are refunded together if their trade allows no partial refund',
+    async () => {
+      const sale = await world.sale();
+      const steps = async (): Promise<string> => {
+        await sale.book();
+        await sale.pay('a', 'coupon');
+        for (const line of ['a', 'b', 'c'] as const) {
+          await sale.refund(line);
+          await sale.settled();
+        }
+        return await sale.outcome();
+      };
+      expect(await finish(steps())).toBe('refunded refunded refunded: 0');
+    },
+  );
+
   it('the failed refund of a leg is recorded on that leg, and can be retried', async () => {
     const sale = await world.sale();
     const payment = await finish(buy(sale, 'unreturnable'));

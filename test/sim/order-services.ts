@@ -53,6 +53,7 @@ export class OrderServices {
     const env = { clock, log: silentLogger };
     this.payments = new ProviderPayments({
       store: railkv,
+      allOrders: railkv,
       provider: bank.provider,
       clusters: { own: 'sim', formerly: [] },
       lists: new BuyerOrders(railkv.kv),

@@ -295,6 +295,8 @@ export interface PayOptions extends CallOptions, BuyerOption {
    * `services.payments.alipay.mobileWebsite` is set. The pages of the other providers adapt by themselves.
    */
   readonly onPhone?: boolean;
+  /** The language of the payment page, `en` or `zh`, where the provider offers a choice. */
+  readonly language?: string;
 }
 
 /** An order with its price and payment deadline. */

@@ -446,9 +446,10 @@ export class Orders implements OrdersApi {
   }
 }
 
-const pageOf = ({ returnUrl, onPhone }: PayOptions): pb.PaymentPage.$Properties => ({
+const pageOf = ({ returnUrl, onPhone, language }: PayOptions): pb.PaymentPage.$Properties => ({
   ...(returnUrl && { returnUrl }),
   ...(onPhone && { onPhone }),
+  ...(language && { language }),
 });
 
 const orderRequest = (

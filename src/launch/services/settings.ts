@@ -1,4 +1,5 @@
 /** Resolves the settings of a services process. Command-line options override the `services` section of the cluster file. */
+
 import { dirname, resolve } from 'node:path';
 import { isWildcardHost, parseAddress } from '../../edge/address.js';
 import type { FareOrigin } from '../../fares/fare-origin.js';
@@ -13,6 +14,7 @@ import type { NotificationsOptions } from '../../services/main/make-notification
 import type { ProviderSettings } from '../../services/main/make-providers.js';
 import type { BankSettings } from '../../services/main/make-services.js';
 import { SERVICE_NAMES, type ServiceName } from '../../services/main/run-services.js';
+import type { ChargebackRule } from '../../services/payments/chargebacks.js';
 import { readTextFile, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
 import { readSecret, type SecretSources } from '../secret-source.js';
@@ -55,6 +57,7 @@ export interface ServicesSettings {
   readonly providers: ProviderSettings;
   readonly webhookListener: WebhookListenerOptions | undefined;
   readonly formerly: readonly string[];
+  readonly chargebacks?: ChargebackRule | undefined;
   readonly notifications: Omit<NotificationsOptions, 'show'>;
   /** True if notifications are also printed on standard error. */
   readonly console: boolean;
@@ -116,6 +119,7 @@ export function settingsOf(
     providers: charges ? providersOf(section.payments, { env, place }) : {},
     webhookListener: webhookListenerOf(section.payments, place),
     formerly: section.formerly,
+    chargebacks: section.chargebacks,
     notifications: {
       ...notificationsOf(values, section, {
         env,

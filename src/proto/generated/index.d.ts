@@ -31101,6 +31101,9 @@ export namespace railkv {
             /** PaymentPage onPhone. */
             onPhone: boolean;
 
+            /** PaymentPage language. */
+            language: string;
+
             /**
              * Creates a new PaymentPage instance using the specified properties.
              * @param [properties] Properties to set
@@ -31138,6 +31141,9 @@ export namespace railkv {
 
                 /** PaymentPage onPhone */
                 onPhone?: (boolean|null);
+
+                /** PaymentPage language */
+                language?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -31953,6 +31959,9 @@ export namespace railkv {
             /** GetPlacedRequest onPhone. */
             onPhone: boolean;
 
+            /** GetPlacedRequest language. */
+            language: string;
+
             /**
              * Creates a new GetPlacedRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -32005,6 +32014,9 @@ export namespace railkv {
 
                 /** GetPlacedRequest onPhone */
                 onPhone?: (boolean|null);
+
+                /** GetPlacedRequest language */
+                language?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -49,7 +49,7 @@ it('states the percentage that applies when a free refund ends, even if the fee 
 });
 
 it('states that the railway has retimed the train, or that it is late', () => {
-  expect(fieldsOf(quoteAt(1, { boughtTimes: {} }))).toEqual([0, 0, undefined, 'retimed']);
+  expect(fieldsOf(quoteAt(1, { boughtTimes: { departureMs: 0 } }))).toEqual([0, 0, undefined, 'retimed']);
   const delay = { departureS: 7_200, arrivalS: 7_200 };
   expect(fieldsOf(quoteAt(1, { delay }))).toEqual([0, -2, undefined, 'delayed']);
 });
@@ -57,8 +57,13 @@ it('states that the railway has retimed the train, or that it is late', () => {
 it('lets a passenger who still waits for a late train return the ticket', () => {
   const delay = { departureS: 1_800, arrivalS: 1_800 };
   expect(fieldsOf(quoteAt(-0.25, { delay }))).toEqual([20, -0.5, undefined, undefined]);
-  expect(fieldsOf(quoteAt(-0.25, { delay, boughtTimes: {} }))).toEqual([0, -0.5, undefined, 'retimed']);
-  expect(() => quoteAt(-0.5, { delay, boughtTimes: {} })).toThrow('departed');
+  expect(fieldsOf(quoteAt(-0.25, { delay, boughtTimes: { departureMs: 0 } }))).toEqual([
+    0,
+    -0.5,
+    undefined,
+    'retimed',
+  ]);
+  expect(() => quoteAt(-0.5, { delay, boughtTimes: { departureMs: 0 } })).toThrow('departed');
 });
 
 it.each([
@@ -90,3 +95,11 @@ it.each([
     expect(results).toEqual(expected.map((each) => [each, each]));
   },
 );
+
+it('refunds a train that has left early until its booked departure', () => {
+  const bookedMs = quoteAt(1, { boughtTimes: { departureMs: 0 } }).goodUntilMs + 3_600_000;
+  expect(quoteAt(-0.5, { boughtTimes: { departureMs: bookedMs } })).toMatchObject({
+    fee: 0,
+    goodUntilMs: bookedMs,
+  });
+});

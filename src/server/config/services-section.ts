@@ -73,6 +73,7 @@ const clusterId = z.string('must be the id of a cluster').min(1, 'must be the id
 export const servicesSchema = z.strictObject({
   clusterId: clusterId.optional(),
   formerly: z.array(clusterId, 'must be a list of cluster ids').default([]),
+  chargebacks: z.enum(['keep-tickets', 'end-tickets'], 'must be keep-tickets or end-tickets').optional(),
   client: address.default('127.0.0.1:7401'),
   advertise: address.optional(),
   http: address.default('127.0.0.1:7402'),

@@ -1,4 +1,5 @@
 /** Wires the order, payment and notification services to their dependencies according to the configuration. */
+
 import { connect } from 'node:net';
 import { liftSalesStop } from '../../client/admin/sales-stop.js';
 import type { RailkvClient } from '../../client/index.js';
@@ -14,6 +15,7 @@ import { Orders } from '../orders/orders.js';
 import { PassengerIds } from '../orders/passenger-ids.js';
 import { PendingErasures } from '../orders/pending-erasures.js';
 import type { Tariff } from '../orders/tariff.js';
+import type { ChargebackRule } from '../payments/chargebacks.js';
 import { ProviderPayments } from '../payments/payments-service.js';
 import type { PaymentProvider } from '../payments/provider.js';
 import { SandboxProvider } from '../payments/sandbox/sandbox-provider.js';
@@ -25,6 +27,7 @@ import type { ServiceFactories } from './run-services.js';
 export interface ServicesSettings {
   /** The ids of the clusters that this cluster replaces, for example after a restore. It treats their payments as its own. */
   readonly formerly: readonly string[];
+  readonly chargebacks?: ChargebackRule | undefined;
   /** Returns the current fares and rules. Undefined if this process does not serve orders. */
   readonly tariff: (() => Tariff) | undefined;
   /** The name of the provider that takes new payments. The others only close and refund the payments that they took earlier. */
@@ -53,6 +56,7 @@ export interface BankSettings {
 
 export function factoriesOf({
   formerly,
+  chargebacks,
   tariff,
   provider,
   bank,
@@ -76,6 +80,7 @@ export function factoriesOf({
           all.find(({ name }) => name === provider) ?? fail(`the provider ${provider} has no settings`),
         others: all.filter(({ name }) => name !== provider),
         clusters,
+        chargebacks,
         afterRestore: {
           liftSalesStop: (reason) =>
             liftSalesStop(railkv, reason, (ms) => new Promise((resolve) => env.clock.after(ms, resolve))),

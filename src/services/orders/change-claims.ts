@@ -6,7 +6,7 @@
 import type { Order, RailkvClient } from '../../client/index.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
-import { SERVICE_KEYS } from '../../proto/keys.js';
+import { serviceKey } from '../../proto/service-records.js';
 import { changedFrom } from '../../sales/booking/links.js';
 import { type BuyerCall, findOrFence } from '../../sales/booking/read.js';
 
@@ -30,7 +30,7 @@ export async function readChangeClaims(
   own: string,
   { buyer, ...call }: BuyerCall,
 ): Promise<ChangeClaims> {
-  const key = `${SERVICE_KEYS.from}changes/${buyer} ${booking}`;
+  const key = serviceKey('changes/', `${buyer} ${booking}`);
   const stored = await kv.get(key, { ...call, read: 'linearizable' });
   const claimed = stored === undefined ? [] : new TextDecoder().decode(stored.value).split('\n');
   const orders = await Promise.all(

@@ -45,7 +45,13 @@ export class Checkout {
     if (!placed.payByMs) return placed;
     const reference = placed.order?.reference ?? '';
     const owner = actingFor(caller, buyer).caller;
-    const request = { reference, buyer: buyer ?? '', returnUrl, onPhone: pay?.onPhone === true };
+    const request = {
+      reference,
+      buyer: buyer ?? '',
+      returnUrl,
+      onPhone: pay?.onPhone === true,
+      language: pay?.language ?? '',
+    };
     try {
       const payment = await this.#waits.run(orderName(reference, owner), () =>
         rooms.watchPayment(owner, () => payments.begin(caller, request, deadlineMs)),

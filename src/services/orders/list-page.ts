@@ -8,8 +8,9 @@
  *
  * An order service of an older version ignores the fields that it does not know.
  */
+
 import { z } from 'zod';
-import { SERVICE_KEYS } from '../../proto/keys.js';
+import { serviceKey } from '../../proto/service-records.js';
 
 export const PAGE_ORDERS = 50;
 /** The maximum number of orders on page 0. Adding another one moves the older half to an archived page. */
@@ -108,7 +109,7 @@ function json(value: Uint8Array): unknown {
   }
 }
 
-const PREFIX = `${SERVICE_KEYS.from}orders/`;
+const PREFIX = serviceKey('orders/');
 
 export const pageKey = (buyer: string, page: number): string => `${PREFIX}${buyer}/${page}`;
 

@@ -3,16 +3,17 @@
  * random salt in the plain key `railkv/passenger-key`, so no configuration is required. The operator can add a secret that the cluster
  * never stores, so that a disk or a backup is not enough to test guessed numbers.
  */
+
 import { z } from 'zod';
 import type { CallOptions, KvApi } from '../../client/index.js';
 import type { Random } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import { SERVICE_KEYS } from '../../proto/keys.js';
 import { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
 import { DOCUMENT_SHAPE, normalizeDocument, PassengerKey } from '../../proto/passenger-document.js';
+import { serviceKey } from '../../proto/service-records.js';
 import type { Fault } from '../services.js';
 
-export const PASSENGER_KEY = `${SERVICE_KEYS.from}passenger-key`;
+export const PASSENGER_KEY = serviceKey('passenger-key');
 const SALT_BYTES = 32;
 
 const storedSchema = z.object({ salt: z.string().min(1), fingerprint: z.string() });

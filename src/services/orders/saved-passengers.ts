@@ -2,12 +2,13 @@
  * Stores the passengers that a buyer has saved for later orders, in the plain key `railkv/passengers/BUYER`. Each has a label and a
  * passenger id. The id is a keyed hash (`passenger-ids.ts`), so the document number is not stored.
  */
+
 import { z } from 'zod';
 import type { CallOptions, KvApi, SavedPassenger } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
-import { SERVICE_KEYS } from '../../proto/keys.js';
 import { PASSENGER_KIND, PASSENGER_KIND_SHAPE } from '../../proto/passenger-choices.js';
+import { serviceKey } from '../../proto/service-records.js';
 import { isLabel, LABEL_SHAPE, SAVED_PASSENGERS_MAX } from '../../sales/rules/passenger-rules.js';
 import { invalid } from './order-intent.js';
 import type { PassengerIds } from './passenger-ids.js';
@@ -20,7 +21,7 @@ const storedSchema = z.array(
   z.object({ id: z.string(), label: z.string(), kind: z.string().exactOptional() }),
 );
 
-export const savedPassengersKey = (buyer: string): string => `${SERVICE_KEYS.from}passengers/${buyer}`;
+export const savedPassengersKey = (buyer: string): string => serviceKey('passengers/', buyer);
 
 /** A value that is not a list counts as an empty list, so that the buyer's next change replaces it. */
 export function decodeSavedPassengers(value: Uint8Array | undefined): readonly SavedPassenger[] {

@@ -3,9 +3,10 @@
  * differences are open until a later comparison finds none, or until an operator closes them with a note. The note is kept, and
  * prevents reconciliation from reporting or repairing the same differences again.
  */
+
 import { z } from 'zod';
 import { type RecordStore, StoredRecords } from '../../client/kv/stored-records.js';
-import { SERVICE_KEYS } from '../../proto/keys.js';
+import { serviceKey } from '../../proto/service-records.js';
 
 const openSchema = z.object({
   reference: z.string(),
@@ -26,7 +27,7 @@ const closedSchema = z.object({
 });
 export type ClosedDifference = z.output<typeof closedSchema>;
 
-const PREFIX = `${SERVICE_KEYS.from}differences/`;
+const PREFIX = serviceKey('differences/');
 
 export class DifferenceBook {
   /** Both tables are keyed by the payment's id. */

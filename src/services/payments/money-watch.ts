@@ -7,6 +7,7 @@ import type { Restore } from '../../client/kv/restore-records.js';
 import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import type { Fault, HasFaults, HasMetrics, MetricSample, Worker } from '../services.js';
+import type { ChargebackRule } from './chargebacks.js';
 import type { DifferenceBook } from './difference-book.js';
 import { CHARGEBACK } from './differences.js';
 import type { ReconciliationShares, ReconciliationStatus } from './reconciliation-shares.js';
@@ -47,6 +48,7 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     private readonly takeover: Takeover,
     private readonly shares: readonly ReconciliationShares[],
     private readonly env: Pick<Env, 'clock' | 'log'>,
+    private readonly chargebacks: ChargebackRule = 'keep-tickets',
   ) {}
 
   start(): void {
@@ -104,7 +106,7 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     if (chargebacks > 0)
       faults.push({
         kind: 'chargeback',
-        cause: `payers have disputed ${count(chargebacks)} with their banks`,
+        cause: `payers have disputed ${count(chargebacks)} with their banks, and the unused tickets ${this.chargebacks === 'end-tickets' ? 'have ended' : 'stay valid (services.chargebacks: end-tickets would end them)'}`,
         next: 'list them: railkv payments differences; respond at the provider, and then: railkv payments close PAYMENT --note TEXT',
       });
     return [...faults, ...reconciliations.flatMap((each) => stalled(each, this.env.clock.wallMs()))];

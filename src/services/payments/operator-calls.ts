@@ -4,6 +4,7 @@ import type { ArchivedShare, ListedOrder } from '../../client/index.js';
 import type { StoredRecords } from '../../client/kv/stored-records.js';
 import { describe } from '../../env/describe.js';
 import type { Clock } from '../../env/env.js';
+import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { NOTE_LENGTH_MAX } from '../../proto/order-reports.js';
@@ -15,8 +16,11 @@ import type { MoneyWatch } from './money-watch.js';
 import { type AllOrders, differenceOf, findOrphans, repairOrphans } from './orphans.js';
 import type { Payments } from './payments.js';
 import type { Reconciliation } from './reconciliation.js';
+import { unsearchedRecovery } from './recoveries.js';
 import type { Takeover } from './takeover.js';
 
+/** How far back a recovered group is assumed to have lost sales. A primary is kept for at least this long. */
+const RECOVERY_LOSS_MS = 30 * DAY_MS;
 const LISTED = 100;
 const LISTED_MAX = 1_000;
 
@@ -65,6 +69,7 @@ export class OperatorCalls {
     const { payments, reconciliations, takeover, watch } = this.parts;
     const { onlyLook, formerGone, archiveChecked, archivedRuns } = request;
     const unreconciled = await takeover.unreconciled();
+    const noteSearched = this.parts.allOrders && (await unsearchedRecovery(this.parts.allOrders));
     const options = {
       sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, await this.#unsettledSinceMs())),
       repairScope: onlyLook ? 'nothing' : 'all',
@@ -78,7 +83,7 @@ export class OperatorCalls {
       // Orphans come first, because the refund of a lost transfer would otherwise be taken for a refund of the old tickets.
       const first = await repairOrphans(
         payments,
-        unreconciled ? await this.#orphans() : [],
+        await this.#orphans(unreconciled !== undefined, noteSearched !== undefined),
         onlyLook === true,
       );
       if (first.differences.length > 0) yield { compared, differences: [...first.differences], done: false };
@@ -98,6 +103,7 @@ export class OperatorCalls {
       const message = `the provider's payments could not be listed: ${describe(cause)}: check the credentials and their permissions`;
       throw new RailkvError('INVALID_REQUEST', message, { cause });
     }
+    if (isComplete) await noteSearched?.();
     if (unreconciled && isComplete) {
       // The record is written second, so that a repeat after an interruption lifts the stop too.
       await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
@@ -116,12 +122,14 @@ export class OperatorCalls {
     };
   }
 
-  async #orphans(): Promise<readonly ListedOrder[]> {
-    const { payments, allOrders, takeover } = this.parts;
-    const lostPeriod = await takeover.lostPeriod();
-    return allOrders && lostPeriod?.isExact === false
-      ? await findOrphans(payments.store, allOrders, lostPeriod.sinceMs)
-      : [];
+  async #orphans(isRestored: boolean, isRecovered: boolean): Promise<readonly ListedOrder[]> {
+    const { payments, allOrders, takeover, clock } = this.parts;
+    const lostPeriod = isRestored ? await takeover.lostPeriod() : undefined;
+    const sinceMs = Math.min(
+      lostPeriod?.isExact === false ? lostPeriod.sinceMs : Infinity,
+      isRecovered ? clock.wallMs() - RECOVERY_LOSS_MS : Infinity,
+    );
+    return allOrders && sinceMs < Infinity ? await findOrphans(payments.store, allOrders, sinceMs) : [];
   }
 
   /**

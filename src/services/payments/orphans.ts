@@ -29,7 +29,7 @@ const TRANSFER_REPEATED = 'the transfer is repeated';
 export const describeOrphan = ({ reference }: Order): string =>
   `${reference} is sold, but no money was forwarded to it`;
 
-export type AllOrders = Pick<RailkvClient, 'tickets' | 'staff'>;
+export type AllOrders = Pick<RailkvClient, 'tickets' | 'staff' | 'cluster' | 'kv'>;
 
 /** Returns the orphans among the orders that were sold since a time. */
 export async function findOrphans(

@@ -99,6 +99,20 @@ describe('a chargeback', () => {
     expect(await shop.reconcile()).toEqual([]);
   });
 
+  it.each([
+    [undefined, 'sold'],
+    ['end-tickets', 'refunded'],
+  ] as const)('under the rule %s leaves the order %s, and refunds nothing', async (rule, state) => {
+    shop.restart(rule);
+    const payment = await shop.pay(order);
+    shop.report({ isDisputed: true });
+    for (const _ of ['first', 'again']) expect(await shop.reconcile()).toHaveLength(1);
+    expect([(await shop.orders.tickets.order(order.reference)).state, await shop.returned(payment)]).toEqual([
+      state,
+      0,
+    ]);
+  });
+
   it('that was won does not keep the order from being refunded', async () => {
     const payment = await shop.pay(order);
     shop.report({ isDisputed: true });

@@ -27,13 +27,18 @@ export function checkPayable({ reference, state, money, departureMs }: Order, no
   throw new RailkvError(reason[state], `${reference} is ${state}: there is nothing to pay`);
 }
 
-export function termsOf({ order, root, buyer }: Booking, cluster: string): Omit<PaymentTerms, 'payByMs'> {
+export function termsOf(
+  { order, root, buyer }: Booking,
+  cluster: string,
+  language?: string,
+): Omit<PaymentTerms, 'payByMs'> {
   const { run, from, to, money, links = [] } = order;
   const legs = links.filter(({ kind }) => kind === 'leg').length;
+  const prepayment = language === 'zh' ? '候补预付款 ' : 'Waitlist prepayment: ';
   return {
     order: { cluster, reference: root, buyer },
     amount: (money?.fares ?? []).reduce((sum, fare) => sum + fare, legShares(order)),
     currency: money?.currency ?? '',
-    title: `${run.train} ${from.name} - ${to.name} ${run.date}${legs > 0 ? ` (+${legs})` : ''}`,
+    title: `${order.waitUntilMs === undefined ? '' : prepayment}${run.train} ${from.name} - ${to.name} ${run.date}${legs > 0 ? ` (+${legs})` : ''}`,
   };
 }

@@ -28,6 +28,7 @@ import type {
   Webhook,
   Worker,
 } from '../services.js';
+import type { ChargebackRule } from './chargebacks.js';
 import { DifferenceBook } from './difference-book.js';
 import { MoneyWatch } from './money-watch.js';
 import { type AfterRestore, checkNote, OperatorCalls } from './operator-calls.js';
@@ -56,9 +57,10 @@ export interface PaymentParts {
   /** Providers that only close and refund the payments that they took earlier. */
   readonly others?: readonly PaymentProvider[];
   readonly clusters: PaymentClusters;
+  readonly chargebacks?: ChargebackRule | undefined;
   /** Absent if the orders are held without the order service, so that their buyers have no lists. */
   readonly lists?: OrderLists;
-  /** Lists the orders of every run after a restore. Absent if the store has no linked orders. */
+  /** Lists the orders of every run after a restore or a recovery. Absent if the store has no linked orders. */
   readonly allOrders?: AllOrders;
   /** Absent if the store is not a cluster. */
   readonly afterRestore?: AfterRestore;
@@ -128,13 +130,19 @@ export class ProviderPayments
     const common = { takeover, book: new DifferenceBook(store.kv), notices: lossNotices(store.kv), clock };
     const hasContact = parts.hasContact ?? (async () => false);
     const shares = providers.map((each) => {
-      const reconciliation = new Reconciliation({ ...common, payments, provider: each, hasContact });
+      const reconciliation = new Reconciliation({
+        ...common,
+        payments,
+        provider: each,
+        hasContact,
+        chargebacks: parts.chargebacks,
+      });
       const share = new ReconciliationShares(store.kv, each.name, clusters, env);
       this.reconciliations.set(each.name, reconciliation);
       this.#periodic.push(new PeriodicReconciliation(reconciliation, share, env));
       return share;
     });
-    this.watch = new MoneyWatch(common.book, takeover, shares, env);
+    this.watch = new MoneyWatch(common.book, takeover, shares, env, parts.chargebacks);
     const reconciliations = [...this.reconciliations.values()];
     this.#operator = new OperatorCalls({
       ...common,
@@ -152,10 +160,14 @@ export class ProviderPayments
 
   async begin(
     caller: Caller,
-    { reference, buyer, returnUrl, onPhone }: pb.GetPlacedRequest.$Properties,
+    { reference, buyer, returnUrl, onPhone, language }: pb.GetPlacedRequest.$Properties,
   ): Promise<pb.PaymentWay.$Properties> {
     const owner = actingFor(caller, buyer).caller;
-    const page = { returnUrl: checkReturnUrl(caller, returnUrl), onPhone: onPhone === true };
+    const page = {
+      returnUrl: checkReturnUrl(caller, returnUrl),
+      onPhone: onPhone === true,
+      ...(language && { language }),
+    };
     const nowMs = this.parts.env.clock.wallMs();
     const order = this.newOrders.take(reference ?? '', owner);
     const begun = order

@@ -23,7 +23,7 @@ import {
   type RecordedPayment,
 } from './provider.js';
 import { coverageOf, outcomeOf, returnedBy } from './refund-coverage.js';
-import { isOfLoss, keyOfRecord, keyOfTry, triesOf } from './refund-keys.js';
+import { isOfLoss, keyOfRecord, keyOfTry, keyOfWhole, triesOf } from './refund-keys.js';
 import type { ReturnedTickets } from './returned-tickets.js';
 
 /** How long a caller should wait before it asks again about a pending refund. */
@@ -100,7 +100,11 @@ export class Payments {
     checkPayable(order, nowMs);
     await this.links.checkLegsHeld(order, buyer);
     if (known) return known;
-    const terms = { ...termsOf(booking, this.clusters.own), payByMs: order.holdUntilMs ?? 0, ...page };
+    const terms = {
+      ...termsOf(booking, this.clusters.own, page.language),
+      payByMs: order.holdUntilMs ?? 0,
+      ...page,
+    };
     const problem = this.provider.priceProblem(terms.currency, terms.amount);
     if (problem !== undefined) throw new RailkvError('NO_FARE', `${reference} cannot be paid: ${problem}`);
     const [made] = await Promise.all([this.#create(terms), this.lists?.ensure(buyer, order)]);
@@ -444,23 +448,18 @@ export class Payments {
    */
   async #payBackAll(order: Order, buyer: string, debts: readonly RefundRecord[]): Promise<Order> {
     let updated = order;
-    let pending: RefundRecord | undefined;
+    let pending: string | undefined;
     for (const debt of debts) {
       const refund = await this.#payBack(updated, buyer, debt);
-      if (refund.state === 'pending') pending = debt;
+      if (refund.state === 'pending')
+        pending = `a refund of payment ${debt.payment} is still pending at the provider${refund.awaits ? `, and needs ${refund.awaits}` : ''}`;
       else
         updated = await this.store.ledger.recordRefund(order.reference, resultOf(debt.number, refund), {
           buyer,
         });
     }
     if (pending === undefined) return updated;
-    throw new RailkvError(
-      'SERVER_BUSY',
-      `a refund of payment ${pending.payment} is still pending at the provider`,
-      {
-        retryAfterMs: PENDING_RETRY_MS,
-      },
-    );
+    throw new RailkvError('SERVER_BUSY', pending, { retryAfterMs: PENDING_RETRY_MS });
   }
 
   /**
@@ -472,13 +471,21 @@ export class Payments {
     const known = await readBooking(this.store, order, buyer);
     const { booking, payment } = await this.confirmed(known, await this.#get(id, known));
     const key = keyOfRecord(id, order, number);
-    const cover = coverageOf(booking, payment).covers.find((each) => each.key === key);
+    const { covers } = coverageOf(booking, payment);
+    const cover = covers.find((each) => each.key === key);
     if (cover === undefined)
       throw new RailkvError('DEBT_NOT_FOUND', `${order.reference} has no refund record ${number}`);
     const outcome = outcomeOf(cover, payment);
     if (outcome !== undefined && (outcome.state !== 'failed' || debt.state !== 'failed')) return outcome;
     await this.guard?.checkMayChange(payment);
-    return await this.providerOf(id).refund(id, cover.missing, keyOfTry(key, triesOf(payment, key).length));
+    const provider = this.providerOf(id);
+    const refund = await provider.refund(id, cover.missing, keyOfTry(key, triesOf(payment, key).length));
+    const open = covers.reduce((total, each) => total + (each.debt.note === undefined ? each.missing : 0), 0);
+    if (!refund.needsWhole || open !== payment.paid?.amount) return refund;
+    // Its key names no record, so this refund counts for all of them, including those that have failed.
+    const whole = await provider.refund(id, open, keyOfWhole(id));
+    if (whole.state === 'made') await this.update(booking, await this.#get(id, booking));
+    return whole;
   }
 
   #record(reference: string, buyer: string, news: OrderUpdate): Promise<Order> {

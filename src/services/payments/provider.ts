@@ -82,6 +82,7 @@ export interface PageChoices {
   readonly returnUrl?: string | undefined;
   /** True if the buyer will open the page on a phone. */
   readonly onPhone?: boolean | undefined;
+  readonly language?: string | undefined;
 }
 
 /** The facts about an order that a provider needs to charge for it. */
@@ -167,4 +168,8 @@ export interface ProviderRefund {
   /** `pending` means that the money has not left yet. A refund in the state `made` can still fail days later. */
   readonly state: 'pending' | 'made' | 'failed';
   readonly failure?: string;
+  /** Present if the refund failed because the provider refunds this payment only as a whole. */
+  readonly needsWhole?: true;
+  /** The action of a person that a pending refund needs. */
+  readonly awaits?: string;
 }

@@ -9,13 +9,14 @@
  * from that checkpoint, so no payment is skipped when a process dies or joins. Two processes may reconcile a slice at the same
  * time, which is harmless because reconciliation is idempotent.
  */
+
 import { crc32c } from '@node-rs/crc32';
 import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
 import { makeRandomId } from '../../client/delivery/request-id.js';
 import type { Env } from '../../env/env.js';
 import { RailkvError } from '../../proto/errors.js';
-import { SERVICE_KEYS } from '../../proto/keys.js';
+import { serviceKey } from '../../proto/service-records.js';
 import type { PaymentClusters } from './payments.js';
 
 /** The number of slices, which is also the largest number of processes that can get a share. */
@@ -74,7 +75,7 @@ export class ReconciliationShares {
     private readonly env: Pick<Env, 'clock' | 'random'>,
   ) {
     const former = formerly.length === 0 ? '' : `/${crc32c(formerly.toSorted().join(' ')).toString(16)}`;
-    this.#key = `${SERVICE_KEYS.from}reconciliation/${provider}/${own}${former}`;
+    this.#key = serviceKey('reconciliation/', `${provider}/${own}${former}`);
     this.#name = makeRandomId(env.random);
   }
 

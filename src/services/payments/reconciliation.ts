@@ -2,10 +2,12 @@
  * Reconciliation: compares the provider's payments with their orders. It finds changes whose webhooks were lost, errors of the
  * provider, and sales and refunds that the store lost in a disaster. It stores the differences that remain.
  */
+
 import { type Order, RailkvError } from '../../client/index.js';
 import { describe } from '../../env/describe.js';
 import type { Booking } from '../../sales/booking/money.js';
 import { isOrderGone, isRetired } from '../../sales/booking/read.js';
+import { type ChargebackRule, endDisputedTickets } from './chargebacks.js';
 import { AGREES, type Comparison, type Difference, type Finding, type Pass } from './comparison.js';
 import {
   amountIn,
@@ -41,6 +43,7 @@ export interface Compared {
 export interface ReconciliationParts extends LossParts {
   readonly payments: Payments;
   readonly takeover: Takeover;
+  readonly chargebacks?: ChargebackRule | undefined;
 }
 
 /** The number of payments that are compared concurrently. */
@@ -147,6 +150,8 @@ export class Reconciliation {
     // The first command on a run deletes its orders that ended long ago, so the update itself may have deleted this one.
     if (updated === undefined) return await this.#lost.compare(listed, pass);
     const { findings, open } = await this.#compareArchive(updated, payment, pass);
+    if (!isDry && this.parts.chargebacks === 'end-tickets' && open?.what.includes(CHARGEBACK))
+      await endDisputedTickets(payments.store, updated, payment.id, this.parts.clock.wallMs());
     return { findings: [...updates, ...findings], ...(open && { open }) };
   }
 

@@ -5,6 +5,7 @@
  *     PAYMENT@AAA.BBB#2    refund record 2 of the order with the tag BBB, which got its money from the order with the tag AAA
  *     PAYMENT#2/3          the third attempt
  *     PAYMENT#lost/0       the refund of a payment that has no order
+ *     PAYMENT#whole        all refund records together, if the provider refuses partial refunds
  *
  * Linked orders share a payment, and each numbers its records from 1. Without the tags, the provider would take the refund of a second
  * leg for a repeat of the first, and move no money.
@@ -33,6 +34,8 @@ export const keyOfTry = (first: string, tries: number): string =>
 
 /** @param refunds The number of the payment's earlier refunds. */
 export const keyOfLoss = (payment: string, refunds: number): string => `${payment}#lost/${refunds}`;
+
+export const keyOfWhole = (payment: string): string => `${payment}#whole`;
 
 export interface RecordKey {
   /** The key of the record's first attempt. */

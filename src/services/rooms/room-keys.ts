@@ -5,10 +5,11 @@
  * - `numbers`: a counter of the pass numbers that are left (pass-numbers.ts).
  * - `orders/HASH`: the reference of one buyer's order (order-claims.ts).
  */
-import type { KvApi, RoomSettings, RoomSettingsList } from '../../client/index.js';
-import { SERVICE_KEYS } from '../../proto/keys.js';
 
-const PREFIX = `${SERVICE_KEYS.from}rooms/`;
+import type { KvApi, RoomSettings, RoomSettingsList } from '../../client/index.js';
+import { serviceKey } from '../../proto/service-records.js';
+
+const PREFIX = serviceKey('rooms/');
 const DELETIONS_AT_ONCE = 64;
 
 /**

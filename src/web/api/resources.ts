@@ -1,3 +1,5 @@
+/** Converts the results of `Sales` to the JSON of the API. An undefined field is left out when the JSON is encoded. */
+
 import type { z } from 'zod';
 import type {
   Booking,

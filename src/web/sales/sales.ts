@@ -303,15 +303,24 @@ export class Sales {
   async pay(
     buyer: Buyer,
     id: string,
-    page: { readonly returnUrl?: string | undefined; readonly onPhone?: boolean | undefined } = {},
+    page: {
+      readonly returnUrl?: string | undefined;
+      readonly onPhone?: boolean | undefined;
+      readonly language?: string;
+    } = {},
   ): Promise<PaymentLink> {
-    const { returnUrl, onPhone = false } = page;
+    const { returnUrl, onPhone = false, language } = page;
     if (returnUrl !== undefined && buyer.seller === undefined && !this.#isHarmless(returnUrl))
       throw new PublicError(
         'PERMISSION_DENIED',
         'only a seller may set a returnUrl on another site: omit returnUrl, or use a URL of this site',
       );
-    const options = { buyer: buyer.name, onPhone, ...(returnUrl !== undefined && { returnUrl }) };
+    const options = {
+      buyer: buyer.name,
+      onPhone,
+      ...(language && { language }),
+      ...(returnUrl !== undefined && { returnUrl }),
+    };
     return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), options);
   }
 

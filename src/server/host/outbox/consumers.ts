@@ -163,7 +163,7 @@ export class Consumers {
   /**
    * Chooses the consumer for a task.
    * @param level the cluster level that the consumer must support
-   * @param order the order's unique name
+   * @param order the unique name of the order, or of the payment that it shares
    * @param tried a consumer that did not acknowledge this task. It is chosen only if there is no other subscriber.
    * @returns undefined if no eligible consumer has credit
    */

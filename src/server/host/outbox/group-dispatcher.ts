@@ -238,7 +238,9 @@ export class GroupDispatcher {
   /** @returns false if no eligible consumer has credit */
   #dispatch(owed: OwedOrder, tried?: Consumer): boolean {
     const name = nameOf(owed);
-    const consumer = this.consumers.choose(this.kind, this.#levelFor(owed), name, tried);
+    // Linked orders share a payment, whose refunds must not reach the provider concurrently.
+    const subject = (this.kind === 'money' && usesLinks(owed.order) && owed.order.money?.payment) || name;
+    const consumer = this.consumers.choose(this.kind, this.#levelFor(owed), subject, tried);
     if (consumer === undefined) return false;
     const { run, key, buyer, order, sinceMs } = owed;
     const again = tried !== undefined || sinceMs <= this.consumers.lastDisconnectMs;

@@ -239,3 +239,10 @@ describe("Alipay's signatures", () => {
     expect(rig.fake.calls).toBe(0);
   });
 });
+
+it('lists the refund of a payment that is older than the span of one query', async () => {
+  const { id } = await sold();
+  await clock.advance(100 * 86_400_000);
+  await rig.provider.refund(id, 1, 'in the console');
+  expect(await listed(clock.wallMs() - 86_400_000)).toMatchObject([{ id, refunded: 1 }]);
+});

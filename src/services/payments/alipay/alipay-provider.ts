@@ -64,7 +64,9 @@ const CLOCK_SKEW_MS_MAX = 30_000;
 /** Alipay requires this interval between two refunds of one trade. */
 const REFUND_INTERVAL_MS = 3_000;
 /** Alipay lists at most 31 days in one query. */
-const LISTED_MS_MAX = 30 * DAY_MS;
+const QUERY_MS_MAX = 30 * DAY_MS;
+/** The daily sweep reads the trades of this period. */
+const LISTED_MS_MAX = 12 * QUERY_MS_MAX;
 const PAGE_SIZE = 1_000;
 const RETURN_URL_LENGTH_MAX = 256;
 /** The daily sweep for late refunds is at 04:00 in Beijing, when few buyers need the rate limit. */
@@ -223,7 +225,16 @@ export class AlipayProvider implements PaymentProvider {
       if (!(error instanceof AlipayRejection && error.code.startsWith('ACQ.'))) throw error;
       // The refund may have been rejected because an earlier attempt succeeded: refunding the rest of a trade closes it.
       const [made] = await this.#madeRefund(number, key);
-      return made ?? { id: '', key, amount, state: 'failed', failure: error.message };
+      return (
+        made ?? {
+          id: '',
+          key,
+          amount,
+          state: 'failed',
+          failure: error.message,
+          ...(error.code === 'ACQ.NOT_ALLOW_PARTIAL_REFUND' && { needsWhole: true }),
+        }
+      );
     }
     const [made] = await this.#madeRefund(number, key);
     return made ?? { id, key, amount, state: 'pending' };
@@ -231,7 +242,7 @@ export class AlipayProvider implements PaymentProvider {
 
   /**
    * Alipay lists trades only by their time of creation. The listing therefore starts earlier, and selects the trades whose links were
-   * still payable at `sinceMs`, or that were refunded since then. A listing that spans the daily sweep time reads all 30 days, to
+   * still payable at `sinceMs`, or that were refunded since then. A listing that spans the daily sweep time reads all 360 days, to
    * find the older trades that were refunded in Alipay's console since the previous sweep.
    */
   async *list(
@@ -249,8 +260,7 @@ export class AlipayProvider implements PaymentProvider {
         (expiresMs >= sinceMs || fromBeijingTime(refundedAt ?? '') >= refundedFromMs)
       );
     };
-    for (let page = 1; ; page += 1) {
-      const rows = await withRetries(this.clock, () => this.#bill(fromMs, nowMs + CLOCK_SKEW_MS_MAX, page));
+    for await (const rows of this.#bills(fromMs, nowMs + CLOCK_SKEW_MS_MAX)) {
       yield* fetchEach(
         this.clock,
         rows.filter(isRecent),
@@ -259,7 +269,6 @@ export class AlipayProvider implements PaymentProvider {
           return payment && refunded ? { refunded: fromYuan(refunded), ...payment } : payment;
         },
       );
-      if (rows.length < PAGE_SIZE) return;
     }
   }
 
@@ -360,6 +369,17 @@ export class AlipayProvider implements PaymentProvider {
     const turn: RefundTurn = { nextMs: sent.then(ended, ended), endMs: Number.POSITIVE_INFINITY };
     this.#refundTurns.set(number, turn);
     return await sent;
+  }
+
+  async *#bills(fromMs: number, toMs: number): AsyncGenerator<readonly Fields[]> {
+    for (let endMs = toMs; endMs > fromMs; endMs -= QUERY_MS_MAX)
+      for (let page = 1, isFull = true; isFull; page += 1) {
+        const rows = await withRetries(this.clock, () =>
+          this.#bill(Math.max(fromMs, endMs - QUERY_MS_MAX), endMs, page),
+        );
+        isFull = rows.length >= PAGE_SIZE;
+        yield rows;
+      }
   }
 
   async #bill(fromMs: number, toMs: number, page: number): Promise<readonly Fields[]> {

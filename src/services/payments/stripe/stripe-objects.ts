@@ -103,5 +103,11 @@ export function refundOf({
       state: 'failed',
       failure: `Stripe reports the refund as ${status} (${failure_reason ?? 'no reason given'})`,
     };
+  if (status === 'requires_action')
+    return {
+      ...refund,
+      state: 'pending',
+      awaits: "the buyer's action, such as entering bank details: see Stripe's dashboard",
+    };
   return { ...refund, state: status === 'succeeded' ? 'made' : 'pending' };
 }

@@ -7,6 +7,7 @@ import { Scene } from '../testing/fakes/provider-scene.js';
 import { SkippingClock } from '../testing/fakes/skipping-clock.js';
 import { PAY_MS } from '../testing/orders-in-memory.js';
 import { termsOf } from '../testing/terms.js';
+import { refundOf } from './stripe-objects.js';
 
 const ORDER = { cluster: 'main', reference: 'a/b/2026-12-01/c', buyer: 'alice' };
 const BUSY = { reason: 'SERVER_BUSY' };
@@ -261,4 +262,19 @@ describe('the calls to Stripe', () => {
     expect(String(error)).toContain('401');
     expect(inspect(error, { depth: null })).not.toContain('revoked');
   });
+});
+
+it('does not pause other calls because one payment is locked', async () => {
+  const { id } = await sold();
+  rig.fake.faults.push('lock_timeout');
+  await expect(rig.provider.refund(id, 1, 'k')).rejects.toMatchObject({
+    ...BUSY,
+    message: expect.stringContaining('locked'),
+  });
+  expect(await rig.provider.refund(id, 1, 'k')).toMatchObject({ state: 'made' });
+});
+
+it('says that a refund waits for its buyer', () => {
+  const refund = refundOf({ id: 're_1', amount: 1, currency: 'eur', status: 'requires_action' } as never);
+  expect(refund).toMatchObject({ state: 'pending', awaits: expect.stringContaining('buyer') });
 });

@@ -34,7 +34,7 @@ export interface StripeOptions {
   readonly webhookSecret: string;
   /** The page to which the buyer returns, with `{reference}` in place of the order's reference. */
   readonly returnUrl: string;
-  /** The payment methods to offer, such as `card`. */
+  /** The payment methods that Stripe may offer, such as `card`. */
   readonly methods: readonly string[];
   readonly callsPerSecond: number;
 }
@@ -80,6 +80,8 @@ export class StripeProvider implements PaymentProvider {
   readonly #stripe: Stripe;
   readonly #limiter: RateLimiter;
   readonly #refused: RefusedCalls;
+  /** The latest refund in progress of each payment. */
+  readonly #refunds = new Map<string, Promise<ProviderRefund>>();
 
   /** @param Sdk The default export of the package `stripe`, which is an optional dependency. */
   constructor(
@@ -134,6 +136,7 @@ export class StripeProvider implements PaymentProvider {
     };
     const request: Stripe.Checkout.SessionCreateParams = {
       mode: 'payment',
+      ...((terms.language === 'en' || terms.language === 'zh') && { locale: terms.language }),
       line_items: [{ quantity: 1, price_data: price }],
       allowed_payment_method_types: [
         ...this.options.methods,
@@ -198,7 +201,19 @@ export class StripeProvider implements PaymentProvider {
     return closed;
   }
 
+  /** The refunds of one payment take turns, because Stripe locks the payment for each. */
   async refund(payment: string, amount: number, key: string): Promise<ProviderRefund> {
+    const send = (): Promise<ProviderRefund> => this.#refund(payment, amount, key);
+    const turn = this.#refunds.get(payment)?.then(send, send) ?? send();
+    this.#refunds.set(payment, turn);
+    try {
+      return await turn;
+    } finally {
+      if (this.#refunds.get(payment) === turn) this.#refunds.delete(payment);
+    }
+  }
+
+  async #refund(payment: string, amount: number, key: string): Promise<ProviderRefund> {
     const failed = (failure: string): ProviderRefund => ({ id: '', key, amount, state: 'failed', failure });
     const session = await this.#session(payment);
     if (session?.payment_status !== 'paid') return failed(`Stripe has received no money for ${payment}`);
@@ -368,7 +383,8 @@ export class StripeProvider implements PaymentProvider {
       this.#refused.accepted(call);
       return response;
     } catch (error) {
-      if (error instanceof this.Sdk.errors.StripeRateLimitError) throw this.#limiter.backOff();
+      if (error instanceof this.Sdk.errors.StripeRateLimitError && error.code !== 'lock_timeout')
+        throw this.#limiter.backOff();
       const { statusCode: status, code, headers } = error as Stripe.errors.StripeError;
       // Remove the API key from the message, because Stripe's error messages about a key quote a part of it.
       const message = describe(error)
@@ -381,8 +397,8 @@ export class StripeProvider implements PaymentProvider {
         code,
         isReplay(headers),
       );
-      // Status 409 means that another request with the same idempotency key is in progress.
-      if (status >= 500 || status === 409)
+      // Status 409 means that another request with the same idempotency key is in progress, and 429 one on the same object.
+      if (status >= 500 || status === 409 || status === 429)
         throw new RailkvError('SERVER_BUSY', rejection.message, { cause: rejection });
       if (isDenial(rejection)) this.#refused.refused(call, rejection.message);
       throw rejection;

@@ -1,4 +1,5 @@
 /** A payment service for tests, with a bank and orders in memory, whose cluster can be saved, lost and restored. */
+
 import type { Order } from '../../../client/index.js';
 import { VirtualClock } from '../../../client/testing/virtual-clock.js';
 import { silentLogger } from '../../../env/env.js';
@@ -6,6 +7,7 @@ import { seededRandom } from '../../../env/seeded-random.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
 import { type RestoreRecord, restoreKey } from '../../../proto/restore-record.js';
+import type { ChargebackRule } from '../chargebacks.js';
 import { ProviderPayments } from '../payments-service.js';
 import type { ProviderPayment } from '../provider.js';
 import { returnedBy } from '../refund-coverage.js';
@@ -27,7 +29,7 @@ export class RestorableShop {
   service = this.restart();
 
   /** Replaces the service process with one that has nothing in memory. */
-  restart(): ProviderPayments {
+  restart(chargebacks?: ChargebackRule): ProviderPayments {
     const { orders, clock } = this;
     const subscribe = () => ({ stop: async () => {} });
     this.service = new ProviderPayments({
@@ -38,6 +40,7 @@ export class RestorableShop {
       },
       provider: this.bank.provider,
       clusters: this.clusters,
+      chargebacks,
       probeNode: async () => this.formerNode,
       env: { clock, random: seededRandom(1), log: silentLogger },
     });

@@ -98,7 +98,12 @@ export function changed(
   const { order } = record.outcome;
   if (!addsUp(order)) fail('the amount paid does not equal the fares plus the fees and refunds');
   if (change !== undefined) noteChange(at, order, change, details);
-  run.changed(record, at.nowMs, at.state.usesTerms ? REFUNDED_ORDER_KEPT_MS : OLD_REFUNDED_ORDER_KEPT_MS);
+  run.changed(
+    record,
+    at.nowMs,
+    at.state.usesTerms ? REFUNDED_ORDER_KEPT_MS : OLD_REFUNDED_ORDER_KEPT_MS,
+    at.state.recordsFacts,
+  );
   order.revision = at.state.runChanged(run);
 }
 

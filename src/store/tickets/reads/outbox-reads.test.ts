@@ -218,6 +218,15 @@ describe('an order that has ended', () => {
     expect(isKept(sale, T0 + 2 * REFUNDED_ORDER_KEPT_MS + 1)).toBe(false);
   });
 
+  it('is kept for as long as a failed refund needs an operator', () => {
+    const sale = new Sale();
+    sale.pay(T0);
+    const refund = follow('refund', 'o');
+    sale.send(T0, { ...refund, refund: { ...refund.refund, owed: 1 } });
+    sale.say(T0, { moneyBack: { debt: 1, failure: 'account closed' } });
+    expect(isKept(sale, T0 + 4 * GIVEN_UP_KEPT_MS)).toBe(true);
+  });
+
   it('is kept for half a year with an abandoned task, and for a day once that is resolved', () => {
     const givenUp = { told: { revision: 3, failure: 'no such mailbox' } };
     for (const settles of [false, true]) {

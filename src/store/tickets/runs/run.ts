@@ -468,8 +468,9 @@ export class Run {
    * Must be called after every change to an order. It sets the retention time, which starts once no ticket is live and no payment
    * or refund is pending.
    * @param refundedKeptMs the retention time of an order that has a refund record, or that shares its payment with other orders
+   * @param keepsFailed whether a failed refund keeps the order until an operator resolves it
    */
-  changed(record: OrderRecord, nowMs: number, refundedKeptMs: number): void {
+  changed(record: OrderRecord, nowMs: number, refundedKeptMs: number, keepsFailed = false): void {
     const { order } = record.outcome;
     this.#noteOwes(record);
     const owes = pendingTasksOf(order);
@@ -487,7 +488,8 @@ export class Run {
       this.#dirtyPlan = true;
     }
     const neededUntilMs = linkedMs > 0 ? linkedMs + PRIMARY_KEPT_MS : 0;
-    this.requests.keep(record, lives ? 0 : Math.max(record.notAfterMs, nowMs + keptMs, neededUntilMs));
+    const isKept = lives || (keepsFailed && (owes & TASK_BITS.failedMoney) !== 0);
+    this.requests.keep(record, isKept ? 0 : Math.max(record.notAfterMs, nowMs + keptMs, neededUntilMs));
   }
 
   // --- rows ---

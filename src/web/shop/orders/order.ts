@@ -24,7 +24,7 @@ export async function goToBank(view: View): Promise<Response> {
   const { gateway, sales } = view.shop;
   const id = orderIdOf(view);
   const returnUrl = `${gateway.publicUrl}/${view.language}/orders/${id}?from=bank`;
-  const page = { returnUrl, onPhone: isPhone(view) };
+  const page = { returnUrl, onPhone: isPhone(view), language: view.language };
   return await actOnOrder(
     view,
     async (buyer) => view.context.redirect((await sales.pay(buyer, id, page)).url, 303),

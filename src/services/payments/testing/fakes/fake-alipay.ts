@@ -200,6 +200,8 @@ export class FakeAlipay extends FakeProvider<Trade> {
     if (trade.paid === undefined) return this.error(400, 'ACQ.TRADE_STATUS_ERROR');
     if (this.refundRefusal !== undefined) return this.error(400, this.refundRefusal);
     if (amount > trade.amount - refundedOf(trade)) return this.error(400, 'ACQ.REFUND_AMT_NOT_EQUAL_TOTAL');
+    if (trade.card === 'coupon' && amount < trade.amount)
+      return this.error(400, 'ACQ.NOT_ALLOW_PARTIAL_REFUND');
     if (nowMs < (trade.refundedMs ?? 0) + 3_000)
       return this.error(400, 'ACQ.SYSTEM_ERROR', 'two refunds within 3 s');
     if (trade.card === 'unreturnable') {

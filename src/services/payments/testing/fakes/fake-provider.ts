@@ -25,7 +25,7 @@ export interface FakeAccount extends Pick<ProviderPayment, 'id' | 'order' | 'amo
  * A fault in one API call. `lost` executes the call and drops the response. A number returns an error response with that HTTP
  * status, and does not execute the call.
  */
-export type InjectedFault = 'lost' | number;
+export type InjectedFault = 'lost' | 'lock_timeout' | number;
 
 export interface FakeOptions {
   readonly clock: Clock;
@@ -138,6 +138,7 @@ export abstract class FakeProvider<Account extends FakeAccount = FakeAccount> {
     this.#window = { second, calls: second === this.#window.second ? this.#window.calls + 1 : 1 };
     const fault =
       this.#window.calls > this.callsPerSecond ? 429 : (this.faults.shift() ?? this.options.fault?.());
+    if (fault === 'lock_timeout') return this.error(429, fault, 'another request has locked the object');
     if (typeof fault === 'number') return this.error(fault, 'injected', 'an injected fault');
     if (this.denied?.test(`${request.method} ${url.pathname}`))
       return this.error(403, 'insufficient-isv-permissions', 'the key lacks a permission');
