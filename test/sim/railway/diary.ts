@@ -37,6 +37,8 @@ export const EVENTS = [
   'prepayment refunded',
   'refund by a buyer',
   'free refund for a delay',
+  'free refund for another leg',
+  'message due',
   'refund refused after arrival',
   'ticket check',
   'passenger carried',
@@ -68,6 +70,8 @@ export type Property =
   | 'WaitersGoFirst'
   | 'OneChoiceIsSold'
   | 'LinksSettle'
+  | 'WaivedFeesAreFree'
+  | 'MessagesAreSent'
   | 'PaidOnce'
   | 'BankEqualsStore'
   | 'PaidOrdersAreListed'

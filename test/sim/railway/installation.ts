@@ -1,7 +1,8 @@
 /**
- * The railway's installation of railkv, all of it production code: one node, one process of services, the sandbox bank and the CLI.
+ * The railway's installation of railkv, all of it production code: one node, one or two processes of services, the sandbox bank and the CLI.
  * They share a virtual clock that jumps from one event to the next.
  */
+
 import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { join } from 'node:path';
 import { readGroup, verifyGroup } from '../../../src/backup/group-file.js';
@@ -14,6 +15,7 @@ import { BarcodeVerifier, type RailkvClient, RailkvError } from '../../../src/cl
 import { type Env, silentLogger } from '../../../src/env/env.js';
 import { loadFares } from '../../../src/fares/fare-folder.js';
 import { BarcodeSigner } from '../../../src/proto/barcode.js';
+import { SALES_MODES, type SalesMode } from '../../../src/proto/placement-names.js';
 import { readRules } from '../../../src/sales/rules/rules.js';
 import { planRestore, restoreReplica, takePlacementRows } from '../../../src/server/recovery/restore.js';
 import { factoriesOf } from '../../../src/services/main/make-services.js';
@@ -74,11 +76,15 @@ export class Installation {
   readonly messages: string[] = [];
   /** While this is true, the services cannot write plain keys, such as the buyers' order lists. */
   keysFail = false;
+  readonly sales: SalesMode;
+  readonly processes: number;
+  restoredMs = 0;
   readonly #formerly: string[] = [];
   /** The clock of the bank and the clients. */
   readonly #clock: NodeClock;
   #client: RailkvClient | undefined;
-  #services: ServiceProcess | undefined;
+  #services: ServiceProcess[] = [];
+  #calls = 0;
   #tariff: Tariff | undefined;
   /** When the bank will receive the last of the late payments. */
   #lateMoneyMs: number | undefined;
@@ -89,7 +95,9 @@ export class Installation {
     seed: number,
     private readonly diary: Diary,
   ) {
-    this.cluster = new Cluster({ seed, nodes: 1, replicas: 1, ackQuorum: 1, sales: 'paid' });
+    this.sales = SALES_MODES[seed % SALES_MODES.length]!;
+    this.processes = 1 + (seed % 2);
+    this.cluster = new Cluster({ seed, nodes: 1, replicas: 1, ackQuorum: 1, sales: this.sales });
     this.driver = new TimeDriver(this.cluster.time);
     this.#clock = new NodeClock(this.cluster.time);
     this.bank = new BankInMemory(this.#clock, async ({ headers, body }) => {
@@ -108,9 +116,10 @@ export class Installation {
     return this.#client;
   }
 
+  /** Calls and webhooks alternate between the processes. */
   get #running(): ServiceProcess {
-    if (this.#services === undefined) throw new RailkvError('UNREACHABLE', 'the services are down');
-    return this.#services;
+    if (this.#services.length === 0) throw new RailkvError('UNREACHABLE', 'the services are down');
+    return this.#services[this.#calls++ % this.#services.length]!;
   }
 
   get #node(): SimNode {
@@ -123,7 +132,7 @@ export class Installation {
   }
 
   stop(): void {
-    this.#services?.clock.kill();
+    for (const { clock } of this.#services) clock.kill();
     this.cluster.shutDown();
   }
 
@@ -151,8 +160,8 @@ export class Installation {
       time.skipTo(time.nowMs + wallMs - this.nowMs);
       return await this.driver.sleep(WAKING_MS);
     }
-    for (const clock of [this.#clock, this.#node.clock, this.#services?.clock])
-      if (clock !== undefined) clock.offsetMs += jumpMs;
+    for (const clock of [this.#clock, this.#node.clock, ...this.#services.map((each) => each.clock)])
+      clock.offsetMs += jumpMs;
   }
 
   /** Waits until the services have made every refund and sent every message. */
@@ -209,6 +218,10 @@ export class Installation {
   /** Starts the services, after killing those that run. */
   async restartServices(): Promise<void> {
     await this.#killServices();
+    while (this.#services.length < this.processes) await this.#startServices();
+  }
+
+  async #startServices(): Promise<void> {
     const clock = new NodeClock(this.cluster.time);
     clock.offsetMs = this.#clock.offsetMs;
     const env = this.#env(clock);
@@ -231,7 +244,7 @@ export class Installation {
     const orders = factories.orders(surroundings, payments, rooms);
     const notifications = await factories.notifications(surroundings);
     for (const worker of [orders, payments, notifications]) worker.start?.();
-    this.#services = { clock, railkv, orders, payments, notifications, rooms };
+    this.#services.push({ clock, railkv, orders, payments, notifications, rooms });
   }
 
   /**
@@ -258,15 +271,18 @@ export class Installation {
    * @returns a function that lets those commands arrive late
    */
   async delayUnpaid(call: () => Promise<unknown>): Promise<() => Promise<void>> {
-    const { ledger } = this.#running.railkv;
-    const send = ledger.unpaid.bind(ledger);
-    const delayed: Parameters<typeof send>[] = [];
-    ledger.unpaid = (...command) => {
-      delayed.push(command);
-      return Promise.reject(new RailkvError('DEADLINE_EXCEEDED', 'the command is delayed'));
-    };
+    const ledgers = this.#services.map(({ railkv: { ledger } }) => ({
+      ledger,
+      send: ledger.unpaid.bind(ledger),
+    }));
+    const delayed: Parameters<RailkvClient['ledger']['unpaid']>[] = [];
+    for (const { ledger } of ledgers)
+      ledger.unpaid = (...command) => {
+        delayed.push(command);
+        return Promise.reject(new RailkvError('DEADLINE_EXCEEDED', 'the command is delayed'));
+      };
     await call();
-    ledger.unpaid = send;
+    for (const { ledger, send } of ledgers) ledger.unpaid = send;
     return async () => {
       for (const command of delayed) await this.railkv.ledger.unpaid(...command);
     };
@@ -300,6 +316,7 @@ export class Installation {
     const { cluster } = this;
     const lost = this.#node;
     lost.kill();
+    this.restoredMs = this.nowMs;
     this.#formerly.push(lost.config.clusterId);
     const node = new SimNode(cluster, { ...lost.config, clusterId: `sim-${this.#formerly.length}` });
     node.clock.offsetMs = this.#clock.offsetMs;
@@ -341,10 +358,9 @@ export class Installation {
   }
 
   async #killServices(): Promise<void> {
-    const services = this.#services;
-    this.#services = undefined;
-    services?.clock.kill();
-    await services?.railkv.close();
+    const killed = this.#services.splice(0);
+    for (const { clock } of killed) clock.kill();
+    for (const { railkv } of killed) await railkv.close();
   }
 
   async #connect(): Promise<void> {

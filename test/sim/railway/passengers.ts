@@ -1,8 +1,10 @@
 /** The passengers. They search by station names, choose a train by its time, pay, return tickets and show them, all through the SDK. */
+
 import { formatOrderReference, type Offer, type Order, RailkvError } from '../../../src/client/index.js';
 import type { CardName } from '../../../src/services/payments/sandbox/cards.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { type Diary, ensure } from './diary.js';
+import { checkMessages, isDisrupted, whyFree } from './entitlements.js';
 import { BARCODES, type Installation } from './installation.js';
 import { dateOf, fareOf, type Journey, LAST_STOP } from './trains.js';
 
@@ -40,6 +42,10 @@ export interface Purchase extends Ride {
   soldMs?: number | undefined;
   /** The tickets that the buyer returned, each with the time. */
   readonly returned: Map<string, number>;
+  /** Those of them whose train was late or retimed then. */
+  readonly givenUp: Set<string>;
+  /** The retiming of the train at the purchase. */
+  readonly retimedMinutes: number;
   /** The fees that the buyer was quoted for returning them. */
   fees: number;
   /** Whether a coach was removed, and the other one had too few seats. */
@@ -178,6 +184,8 @@ export class Passengers {
       fare,
       placedMs: this.site.nowMs,
       returned: new Map<string, number>(),
+      givenUp: new Set<string>(),
+      retimedMinutes: journey.retimedMinutes,
       fees: 0,
     };
     this.purchases.push(purchase);
@@ -262,12 +270,41 @@ export class Passengers {
     );
     await site.railkv.orders.refund(reference, quote, options);
     for (const passenger of options.passengers) purchase.returned.set(passenger, site.nowMs);
+    if (isDisrupted(purchase) && site.nowMs < journey.plannedDepartureMs(from))
+      for (const passenger of options.passengers) purchase.givenUp.add(passenger);
+    await this.#checkFees(purchase.booking);
     purchase.fees += quote.fee;
     this.diary.count(
       'refund by a buyer',
       `${options.passengers.join(' and ')} of ${reference}, fee ${quote.fee}`,
     );
     return quote.fee;
+  }
+
+  /** Checks the messages and the refund quotes of a train's passengers, after a change to it has been reported. */
+  async checkEntitlements(journey: Journey): Promise<void> {
+    const purchases = this.on(journey);
+    if (purchases.length === 0) return;
+    await this.site.settle();
+    for (const purchase of purchases) {
+      if (checkMessages(this.site, purchase) > 0) this.diary.count('message due', purchase.reference);
+      await this.#checkFees(purchase.booking);
+    }
+  }
+
+  async #checkFees(booking: readonly Purchase[]): Promise<void> {
+    for (const purchase of booking.filter(({ journey }) => !journey.isDisrupted))
+      for (const passenger of keptTickets(purchase)) {
+        const { reference, buyer } = purchase;
+        const why = whyFree(this.site, purchase, passenger);
+        if (why === undefined) continue;
+        const { fee } = await this.site.railkv.orders.quoteRefund(reference, {
+          buyer,
+          passengers: [passenger],
+        });
+        ensure(fee === 0, 'WaivedFeesAreFree', `the refund of ${reference} costs ${fee}, although ${why}`);
+        if (!isDisrupted(purchase)) this.diary.count('free refund for another leg', `${reference}: ${why}`);
+      }
   }
 
   /** A conductor checks the tickets of the passengers who are on board after a stop. */

@@ -62,7 +62,7 @@ export async function simulateRailway(seed: number): Promise<RailwayOutcome> {
   figures.simulatedMs = site.cluster.time.nowMs;
   figures.happened = diary.counts;
   figures.sales = diary.counts.sale ?? 0;
-  const shape = `a feed ${feed.hasNumbers ? 'with' : 'without'} train numbers`;
+  const shape = `a feed ${feed.hasNumbers ? 'with' : 'without'} train numbers, sales mode ${site.sales}, service processes: ${site.processes}`;
   return { hash: diary.hash, figures, failure, shape, diary: diary.lines };
 }
 
@@ -165,6 +165,8 @@ class Railway implements Scene {
     for (let left = changes; left > 0; left -= 1) this.#changeFeed(day);
     if (changes > 0) await this.#publishFeed();
     await this.#import();
+    for (const journey of this.#popular)
+      if (journey.day > day && !journey.runsAsPlanned) await this.passengers.checkEntitlements(journey);
   }
 
   #changeFeed(day: number): void {

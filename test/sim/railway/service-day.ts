@@ -32,9 +32,6 @@ export class ServiceDay {
   readonly #reports = new Map<Journey, Report>();
   /** The trains about which the follower has asked a person to decide, by their number in the store. */
   readonly #undecided = new Set<string>();
-  /** The trains whose delay has been compared with the store. */
-  readonly #compared = new Set<Journey>();
-
   /** Whether the latest snapshot was wrong about the cancellations. The next one is then right. */
   #flaps = false;
 
@@ -104,7 +101,7 @@ export class ServiceDay {
     for (const { run, change } of round.applied) diary.note(`realtime: ${run.train} ${change}`);
     for (const { train } of round.heldDays.flatMap(({ runs }) => runs)) this.#undecided.add(train);
     for (const [journey, { untilMs }] of this.#reports) {
-      const isNews = journey.delay !== undefined && !this.#compared.has(journey);
+      const isNews = journey.delay !== undefined && !journey.isDelayReported;
       if (isNews && delayKnownMs(journey) <= nowMs && nowMs <= untilMs) await this.#compareDelay(journey);
     }
     return (
@@ -115,7 +112,7 @@ export class ServiceDay {
   /** The store must have the true delay at each stop, and a passenger who waits for a very late train gets a free refund. */
   async #compareDelay(journey: Journey): Promise<void> {
     const { site, passengers, diary, random } = this.scene;
-    this.#compared.add(journey);
+    journey.isDelayReported = true;
     const { stops, delays } = await site.railkv.tickets.run(journey.run!, { read: 'linearizable' });
     const stored = stops
       .map((_, stop) => (delays?.stops[stop]?.[stop === 0 ? 'departureS' : 'arrivalS'] ?? 0) / 60)
@@ -126,6 +123,7 @@ export class ServiceDay {
       'DelaysAreKnown',
       `${journey.name} is late by ${real} minutes, but the store has ${stored}`,
     );
+    await passengers.checkEntitlements(journey);
     const waiting = passengers
       .on(journey)
       .find(

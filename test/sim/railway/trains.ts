@@ -68,6 +68,8 @@ export function makeNetwork(): { readonly stations: Station[]; readonly trains: 
 export class Journey {
   retimedMinutes = 0;
   wasRetimed = false;
+  /** Whether the realtime feed has reported `delay`. */
+  isDelayReported = false;
   /** The last stop that the train reaches, or -1 if it never leaves. */
   lastStop = LAST_STOP;
   /** A stop that the train passes without halting. */
