@@ -1,9 +1,10 @@
-/** Reports the trains that an import did not publish, because it could not tell whether they are already on sale. */
+/** Reports the trains that an import did not publish, because they may already be on sale, and those that it could not amend. */
 import { type CallOptions, type RailkvClient, RailkvError } from '../client/index.js';
 import {
   AMBIGUOUS_KEYS,
   type AmbiguousTrains,
   RESOLVE_AMBIGUITY,
+  type RecordKeys,
   readAmbiguous,
 } from '../proto/ambiguous-trains.js';
 import { plural } from '../text/format.js';
@@ -18,12 +19,13 @@ export async function findAmbiguous(
   { kv }: RailkvClient,
   nowMs: number,
   call: CallOptions,
+  keys: RecordKeys = AMBIGUOUS_KEYS,
 ): Promise<AmbiguousTrains[]> {
   try {
     const first = dateIn('UTC', nowMs - DATE_ENDS_MS);
-    return [
-      ...(await readAmbiguous(kv.scan({ ...call, ...AMBIGUOUS_KEYS, read: 'session' }))).values(),
-    ].filter(({ date }) => date >= first);
+    return [...(await readAmbiguous(kv.scan({ ...call, ...keys, read: 'session' }))).values()].filter(
+      ({ date }) => date >= first,
+    );
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return [];
@@ -37,5 +39,15 @@ export function ambiguousProblems(records: readonly AmbiguousTrains[] = []): Pro
     subject: 'timetable',
     message: `${plural(count, 'run')} of the feed ${count === 1 ? 'is' : 'are'} not published, because the match with the published trains is ambiguous. For example, ${example}`,
     next: `list them with railkv timetable import FEED --from today --days N --amend --dry-run; then, ${RESOLVE_AMBIGUITY}`,
+  }));
+}
+
+export function unamendedProblems(records: readonly AmbiguousTrains[] = []): Problem[] {
+  const count = records.reduce((sum, each) => sum + each.count, 0);
+  return records.slice(0, 1).map(({ example }) => ({
+    kind: 'runs-unamended',
+    subject: 'timetable',
+    message: `the feed has changed ${plural(count, 'run')} that could not be amended, so the old timetable is still on sale. For example, ${example}`,
+    next: 'use railkv run amend or railkv run cancel, and then repeat railkv timetable import FEED --from today --days N --amend, which lists the others',
   }));
 }

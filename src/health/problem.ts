@@ -36,6 +36,7 @@ export const PROBLEM_KINDS = [
   'unpriced-sales',
   'window-short',
   'ambiguous-trains',
+  'runs-unamended',
   'run-suspended',
   'suspension-overdue',
   'search-failed',

@@ -1,11 +1,11 @@
 /** Finds the reasons, other than failed nodes, why passengers cannot buy: a missing service, or a timetable with nothing on sale. */
 
 import { type Line, type RailkvClient, RailkvError, type RunSummary } from '../client/index.js';
-import type { AmbiguousTrains } from '../proto/ambiguous-trains.js';
+import { type AmbiguousTrains, UNAMENDED_KEYS } from '../proto/ambiguous-trains.js';
 import { LEVEL_OF } from '../proto/versions.js';
 import { plural } from '../text/format.js';
 import { shellWord } from '../text/shell-word.js';
-import { ambiguousProblems, findAmbiguous } from './ambiguous-trains.js';
+import { ambiguousProblems, findAmbiguous, unamendedProblems } from './ambiguous-trains.js';
 import { type ClusterView, clusterTimeMs, NODE_TIMEOUT_MS } from './cluster-view.js';
 import { findJobs, type JobView, jobProblems, missingProcesses, unstartedBackup } from './jobs.js';
 import { type Blocker, findBlocker } from './on-sale.js';
@@ -32,6 +32,8 @@ export interface SalesView extends OutboxView {
   readonly emptyDates?: EmptyDates | undefined;
   /** The trains that imports have not published, because they may already be on sale. */
   readonly ambiguous?: readonly AmbiguousTrains[];
+  /** The runs that imports could not amend. */
+  readonly unamended?: readonly AmbiguousTrains[];
   /** The runs with an unconfirmed cancellation. */
   readonly suspended?: readonly RunSummary[];
   /** The periodic jobs of the deployment. */
@@ -68,9 +70,10 @@ export async function viewSales(
     });
     const emptyDates = blocker === undefined ? await findEmptyDates(client, lines, nowMs, call) : undefined;
     const ambiguous = await findAmbiguous(client, nowMs, call);
+    const unamended = await findAmbiguous(client, nowMs, call, UNAMENDED_KEYS);
     const maySuspend = view.nodes.some(({ status }) => (status?.clusterLevel ?? 0) >= LEVEL_OF.corrections);
     const suspended = maySuspend ? await findSuspended(client, lines, call) : [];
-    return { ...known, lines, blocker, emptyDates, ambiguous, suspended };
+    return { ...known, lines, blocker, emptyDates, ambiguous, unamended, suspended };
   } catch (error) {
     if (!(error instanceof RailkvError)) throw error;
     return { ...known, lines, blocker: error };
@@ -92,6 +95,7 @@ export const salesProblems = (view: SalesView): Problem[] => [
   ...expiringCertificates(view.services, clusterTimeMs(view)),
   ...timetableProblems(view),
   ...ambiguousProblems(view.ambiguous),
+  ...unamendedProblems(view.unamended),
   ...suspensionProblems(view.suspended ?? [], clusterTimeMs(view)),
 ];
 

@@ -9,6 +9,14 @@ export const AMBIGUOUS_KEYS = {
   to: 'railkv-timetable/ambiguous0',
 } as const;
 
+/** The runs that the feed has changed, and that an import could not amend. Their records have the same form. */
+export const UNAMENDED_KEYS = {
+  from: 'railkv-timetable/unamended/',
+  to: 'railkv-timetable/unamended0',
+} as const;
+
+export type RecordKeys = typeof AMBIGUOUS_KEYS | typeof UNAMENDED_KEYS;
+
 const schema = z.object({ line: z.string(), date: z.string(), count: z.number(), example: z.string() });
 export type AmbiguousTrains = z.output<typeof schema>;
 

@@ -310,3 +310,27 @@ describe('a cancellation that is entered after the arrival', () => {
     expect((await railkv(`${CANCEL} --since soon --dry-run`)).code).toBe(EXIT.usage);
   });
 });
+
+it('adds a stop with run amend, and the retry of an earlier order still finds that order', async () => {
+  const reference = await paidOrder('a');
+  expect((await railkv(`${AMEND} -y --add-stop XYZ=07:00`)).err).toContain("has 0 stations called 'XYZ'");
+  expect((await railkv(`${AMEND} -y --add-stop NKH=00:10-00:12+0`)).err).toContain(
+    'added, arrives 00:10, departs 00:12',
+  );
+  expect((await read()).inventory[0]?.sold).toEqual([0, 1, 1, 1]);
+  for (const services of [shop, await OrderServices.start(cluster, shop)]) {
+    const { order } = await cluster.finish(
+      services.place('a', { toStop: 3, fromStation: 'VNP', toStation: 'AOH' }),
+    );
+    expect(order).toMatchObject({ reference, fromStop: 1, toStop: 4 });
+  }
+});
+
+it('undoes a check with check --undo', async () => {
+  const reference = await paidOrder('a');
+  const { staff } = shop.railkv;
+  const listed = async () => (await cluster.finish(staff.orders(RUN)[Symbol.asyncIterator]().next())).value;
+  await cluster.finish(staff.check({ ...(await listed()), ticket: 0 }));
+  expect((await railkv(`check --undo ${reference} --reason Mistake`)).out).toContain('undid the check');
+  expect((await listed()).changes.at(-1)).toMatchObject({ kind: 'check undone', reason: 'Mistake' });
+});

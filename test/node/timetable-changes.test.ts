@@ -22,6 +22,7 @@ const TRAINS = 20;
 const LAYOUT = 'examples/layouts/one-class.yaml';
 const CALLS = ['08:00:00,08:00:00,K,1', '08:20:00,08:22:00,D,2', '12:00:00,12:00:00,B,3'];
 const WITHOUT_D = [CALLS[0]!, CALLS[2]!];
+const REORDERED = [CALLS[0]!, CALLS[2]!, '12:30:00,12:30:00,D,4'];
 const LATE_AT_D = [CALLS[0]!, '08:30:00,08:32:00,D,2', CALLS[2]!];
 
 let cluster: Cluster;
@@ -179,10 +180,19 @@ describe('timetable import', () => {
     });
   });
 
-  it('skips a departed run and a change that the store refuses', async () => {
+  it('adds a stop to a run with a ticket', async () => {
     await importFeed();
     await buy(1, 'B');
     setTrains({ 1: [CALLS[0]!, '09:00:00,09:00:00,H,2', CALLS[2]!] });
+    await importFeed(AMEND);
+    expect((await read(1)).inventory[0]?.sold).toEqual([1, 1, 1]);
+    expect(await importJson(...AMEND)).toMatchObject({ amend: { changes: [], skipped: [] } });
+  });
+
+  it('skips a departed run and a change that the store refuses', async () => {
+    await importFeed();
+    await buy(1, 'B');
+    setTrains({ 1: REORDERED });
     expect((await importFeed(AMEND)).stdout).toContain('INVALID_AMENDMENT');
     nowMs += 3 * DAY_MS;
     expect((await importFeed(AMEND)).stdout).toContain('it has departed');

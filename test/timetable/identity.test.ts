@@ -4,8 +4,10 @@ import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { renderTally, unpublishedAdvice } from '../../src/cli/commands/timetable/import-report.js';
 import { runWith } from '../../src/cli/testing/fakes.js';
-import { ambiguousProblems, findAmbiguous } from '../../src/health/ambiguous-trains.js';
+import { ambiguousProblems, findAmbiguous, unamendedProblems } from '../../src/health/ambiguous-trains.js';
+import { UNAMENDED_KEYS } from '../../src/proto/ambiguous-trains.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
+import { recordUnamended } from '../../src/timetable/amend/unamended-record.js';
 import type { Tally } from '../../src/timetable/publish/tally.js';
 import { DEFAULTS, writeFeed } from '../../src/timetable/testing/feeds.js';
 import { type Feed, filesOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
@@ -455,4 +457,24 @@ describe('a through train', () => {
     const railway = await railwayWith(overlapping.slice(0, 1));
     expect(outcome(await railway.import({ trips: overlapping }))).toBe('');
   });
+});
+
+it('reports a run that could not be amended, until an import of its date skips nothing', async () => {
+  const trips = [trip('t1', EARLY)];
+  const railway = await railwayWith(trips);
+  const tally = await railway.import({ trips });
+  const { run } = [...tally.days.values()].flat()[0]!;
+  const problemsAfter = async (...reasons: string[]) => {
+    await recordUnamended(
+      railway.client,
+      tally,
+      reasons.map((why) => ({ run, why })),
+      DEFAULTS.nowMs,
+    );
+    return unamendedProblems(await findAmbiguous(railway.client, DEFAULTS.nowMs, {}, UNAMENDED_KEYS));
+  };
+  expect(await problemsAfter('reordered')).toMatchObject([
+    { kind: 'runs-unamended', message: expect.stringContaining('reordered') },
+  ]);
+  expect(await problemsAfter()).toEqual([]);
 });

@@ -79,13 +79,16 @@ export function amendedRunFrom(
   'sale' | 'amendments' | 'cancelled' | 'adjusting' | 'effects' | 'suspension' | 'suspensionLifted'
 > {
   const { sale, cancelled, adjusting, effects, suspensionLifted } = response;
-  const amendments = response.amendments.map(({ version, reason, atMs, sinceMs, droppedStops }) => ({
-    version,
-    reason,
-    atMs,
-    ...(sinceMs && { sinceMs }),
-    ...(droppedStops.length && { droppedStops }),
-  }));
+  const amendments = response.amendments.map(
+    ({ version, reason, atMs, sinceMs, droppedStops, addedStops }) => ({
+      version,
+      reason,
+      atMs,
+      ...(sinceMs && { sinceMs }),
+      ...(droppedStops.length && { droppedStops }),
+      ...(addedStops.length && { addedStops }),
+    }),
+  );
   return {
     ...(sale && { sale: saleTimesFrom(sale) }),
     ...(amendments.length > 0 && { amendments }),

@@ -332,7 +332,7 @@ export class Tickets implements TicketsApi {
   }
 
   async amend(amendment: Amendment, options: CommandOptions = {}): Promise<Amended> {
-    return await this.#amend(amendment.run, amendFrom(amendment), options);
+    return await this.#amend(amendment.run, await this.#amendment(amendment, options), options);
   }
 
   async cancelRun(cancellation: Cancellation, options: CommandOptions = {}): Promise<Amended> {
@@ -345,6 +345,18 @@ export class Tickets implements TicketsApi {
 
   async previewBackdate(backdating: Backdating, options: ReadCallOptions = {}): Promise<AmendmentPreview> {
     return await this.#preview(backdating.run, await this.#backdating(backdating, options), options);
+  }
+
+  async #amendment(amendment: Amendment, options: CallOptions): Promise<pb.Amend.$Properties> {
+    const amend = { ...amendFrom(amendment), releaseBlocks: [...(amendment.releaseBlocks ?? [])] };
+    // An older node would ignore the blocks, and withdraw the tickets that need their seats.
+    if (amend.releaseBlocks.length > 0)
+      await this.placement.requireLevel(
+        LEVEL_OF.facts,
+        'the amendment releases blocks',
+        this.context.readDeadline(options),
+      );
+    return amend;
   }
 
   async #backdating(
@@ -386,7 +398,7 @@ export class Tickets implements TicketsApi {
   }
 
   async previewAmend(amendment: Amendment, options: ReadCallOptions = {}): Promise<AmendmentPreview> {
-    return await this.#preview(amendment.run, amendFrom(amendment), options);
+    return await this.#preview(amendment.run, await this.#amendment(amendment, options), options);
   }
 
   async previewCancelRun(

@@ -11,7 +11,8 @@ export interface Amendment {
   readonly reason: string;
   /**
    * The new timetable. To drop a stop or to end the run early, leave stops out, or set their `boarding` and `alighting` to `none`. A
-   * dropped stop keeps its index. Stations can be added or reordered only while the run has no orders.
+   * dropped stop keeps its index. A stop can be added anywhere, which raises the indexes of the later stops. Searches find it only if
+   * its station is registered for the line. Stations can be reordered only while the run has no orders.
    */
   readonly stops?: readonly StopTime[];
   /** The numbers of the coaches to remove. */
@@ -21,6 +22,8 @@ export interface Amendment {
    * seat in the same class.
    */
   readonly addCoaches?: readonly Coach[];
+  /** The names of blocks that end with the amendment, so that displaced passengers get their seats before waiters and other buyers. */
+  readonly releaseBlocks?: readonly string[];
   /**
    * When the change took effect, in milliseconds since the epoch. Defaults to now. Tickets whose journeys had ended by that time
    * are not changed. Set it if you enter a change some time after it happened.

@@ -30,6 +30,8 @@ export interface AmendmentSummary {
   readonly sinceMs?: number;
   /** The indexes of the stops that it dropped. Absent if there are none. */
   readonly droppedStops?: readonly number[];
+  /** The indexes of the stops that it inserted, in the plan version that it created. */
+  readonly addedStops?: readonly number[];
 }
 
 /** The unconfirmed cancellation of a run. See `tickets.suspendRun`. */

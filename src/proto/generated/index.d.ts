@@ -18301,6 +18301,9 @@ export namespace railkv {
             /** Amend backdatedVersion. */
             backdatedVersion: number;
 
+            /** Amend releaseBlocks. */
+            releaseBlocks: string[];
+
             /**
              * Creates a new Amend instance using the specified properties.
              * @param [properties] Properties to set
@@ -18359,6 +18362,9 @@ export namespace railkv {
 
                 /** Amend backdatedVersion */
                 backdatedVersion?: (number|null);
+
+                /** Amend releaseBlocks */
+                releaseBlocks?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -23131,6 +23137,9 @@ export namespace railkv {
             /** AmendmentSummary droppedStops. */
             droppedStops: number[];
 
+            /** AmendmentSummary addedStops. */
+            addedStops: number[];
+
             /**
              * Creates a new AmendmentSummary instance using the specified properties.
              * @param [properties] Properties to set
@@ -23177,6 +23186,9 @@ export namespace railkv {
 
                 /** AmendmentSummary droppedStops */
                 droppedStops?: (number[]|null);
+
+                /** AmendmentSummary addedStops */
+                addedStops?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -36010,6 +36022,9 @@ export namespace railkv {
             /** AmendmentRow delays. */
             delays?: (railkv.v1.Delays|null);
 
+            /** AmendmentRow addedStops. */
+            addedStops: number[];
+
             /**
              * Creates a new AmendmentRow instance using the specified properties.
              * @param [properties] Properties to set
@@ -36068,6 +36083,9 @@ export namespace railkv {
 
                 /** AmendmentRow delays */
                 delays?: (railkv.v1.Delays.$Properties|null);
+
+                /** AmendmentRow addedStops */
+                addedStops?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1,5 +1,7 @@
 /** A validated order request, and the price and hold duration that the tariff gives it. */
+
 import { formatAmount } from '../../client/currency.js';
+import type { Order } from '../../client/index.js';
 import type { Fares } from '../../fares/fares.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
@@ -92,3 +94,12 @@ export function holdMs({ plan, from, holdMs: asked }: OrderIntent, { rules }: Ta
 
 export const invalid = (field: string, message: string): RailkvError =>
   new RailkvError('INVALID_REQUEST', message, { metadata: { field } });
+
+/** Whether an order is for these stops. Indexes are comparable only within one version of the plan, because a run can gain stops. */
+export function hasStopsOf(
+  order: Order,
+  { plan, from, to }: Pick<OrderIntent, 'plan' | 'from' | 'to'>,
+): boolean {
+  const field = (order.planVersion ?? 1) === plan.version ? 'stop' : 'station';
+  return order.from[field] === from[field] && order.to[field] === to[field];
+}

@@ -3,6 +3,7 @@
 import type { CallOptions, LinkOptions, Order, Passenger, Price, RailkvClient } from '../../client/index.js';
 import { messageOf, orderFrom } from '../../client/tickets/ticket-results.js';
 import type { Clock, Logger } from '../../env/env.js';
+import { presentStops } from '../../proto/added-stops.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
@@ -15,7 +16,7 @@ import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, entryOf, ordersOf, type Page } from './buyer-orders.js';
 import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
-import { faresOf, invalid, type OrderIntent } from './order-intent.js';
+import { faresOf, hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 import type { Pricing } from './pricing.js';
 import { allowsPurchase, type RunPlans, stopOf } from './run-plans.js';
 import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
@@ -165,7 +166,13 @@ export class PlacingSteps {
       call,
       (cached) => !isTimed && allowsPurchase(cached, purchase, this.parts.clock.wallMs(), rules),
     );
-    const [from, to] = [stopOf(plan, purchase.fromStop ?? 0), stopOf(plan, purchase.toStop ?? 0)];
+    // A retry must find its order even if the run has gained a stop since the first attempt.
+    const [fromStop, toStop] = presentStops(
+      plan,
+      { stop: purchase.fromStop ?? 0, station: purchase.fromStation ?? '' },
+      { stop: purchase.toStop ?? 0, station: purchase.toStation ?? '' },
+    );
+    const [from, to] = [stopOf(plan, fromStop), stopOf(plan, toStop)];
     for (const [stop, station] of [
       [from, purchase.fromStation],
       [to, purchase.toStation],
@@ -349,13 +356,12 @@ export const unknown = (
   );
 
 /** Whether the order matches the request. It compares the chosen seats, because an amendment may have moved a ticket since. */
-export function isOf(order: Order, { from, to, passengers, class: asked }: OrderIntent): boolean {
+export function isOf(order: Order, { plan, from, to, passengers, class: asked }: OrderIntent): boolean {
   const byId = new Map(passengers.map(passengerFrom).map((passenger) => [passenger.id, passenger]));
   return (
     (order.money !== undefined || order.tickets.every(({ kind }) => kind !== undefined)) &&
     order.class === asked &&
-    order.from.stop === from.stop &&
-    order.to.stop === to.stop &&
+    hasStopsOf(order, { plan, from, to }) &&
     order.tickets.length === byId.size &&
     order.tickets.every(({ passengerId, kind, chosenSeat }) => {
       const passenger = byId.get(passengerId);

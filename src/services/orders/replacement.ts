@@ -2,10 +2,11 @@
  * The correction of an unpaid order: the order is cancelled, and a new one is placed. The new order keeps the old payment deadline, so
  * corrections cannot hold seats for longer than one order can, and need not count towards the daily limit on cancellations.
  */
+
 import type { CallOptions, Order, TicketsApi } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { formatOrderReference } from '../../proto/order-reference.js';
-import { invalid, type OrderIntent } from './order-intent.js';
+import { hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 
 /**
  * Checks the order that a request names in `replaces`.
@@ -40,10 +41,12 @@ export function replaceable(order: Order | undefined, intent: OrderIntent, nowMs
 }
 
 /** Whether the order already has the passengers, fares and seats that the request asks for. */
-export const isUnchanged = (order: Order, { from, to, passengers, class: asked }: OrderIntent): boolean =>
+export const isUnchanged = (
+  order: Order,
+  { plan, from, to, passengers, class: asked }: OrderIntent,
+): boolean =>
   order.class === asked &&
-  order.from.stop === from.stop &&
-  order.to.stop === to.stop &&
+  hasStopsOf(order, { plan, from, to }) &&
   order.tickets.length === passengers.length &&
   order.tickets.every(({ passengerId, kind = '', coach, seat }, at) => {
     const wanted = passengers[at];

@@ -3,9 +3,11 @@
  * cause a wrong sale, because the nodes check every purchase against the current plan. It could cause a wrong rejection or a
  * short time to pay, so the plan is read again whenever the cached plan does not allow a request in full.
  */
+
 import type { CallOptions, RailkvClient, RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';
 import type { FareStop } from '../../fares/fare-table.js';
+import type { AddsStops } from '../../proto/added-stops.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { type Rules, timeToPayMs } from '../../sales/rules/rules.js';
@@ -30,6 +32,7 @@ export interface Plan {
   /** The run's key as it was published. */
   readonly run: RunKey;
   readonly version: number;
+  readonly amendments?: readonly AddsStops[] | undefined;
   readonly stops: readonly PlannedStop[];
   readonly classes: readonly string[];
 }
@@ -78,9 +81,19 @@ export class RunPlans {
   }
 }
 
-const planOf = ({ run, stops, dayStartMs, inventory, planVersion, sale, delays }: RunDetail): Plan => ({
+const planOf = ({
+  run,
+  stops,
+  dayStartMs,
+  inventory,
+  planVersion,
+  sale,
+  delays,
+  amendments,
+}: RunDetail): Plan => ({
   run,
   version: planVersion,
+  amendments,
   stops: stops.map(({ station, name, arrivalS, departureS }, stop) => ({
     station,
     name,

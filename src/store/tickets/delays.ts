@@ -81,13 +81,18 @@ export function journeyDelay(
  * as much as its time moves later. An undated amendment (see `train-progress.ts`) instead clears all delays if it changes a time.
  */
 export function delaysFor(delays: Delays, before: RunPlan, after: RunPlan): Delays {
-  if (after.cancelled || !before.hasStationsOf(after.stops)) return onTime(delays.asOfMs);
+  if (after.cancelled || !after.continues(before)) return onTime(delays.asOfMs);
   if (after.isDated) {
-    const carried = (time: 'arrivalS' | 'departureS'): number[] =>
-      delays[time].map((delayS, at) => {
-        const movedS = after.stops[at]![time] - before.stops[at]![time];
-        return delayS === 0 ? 0 : Math.min(DELAY_S_MAX, Math.max(0, delayS - movedS));
-      });
+    const indexes = after.indexesIn(before);
+    const delayAt = (at: number, time: 'arrivalS' | 'departureS'): number => {
+      const was = indexes[at] ?? -1;
+      // An added stop gets the delay with which the train leaves the stop before it.
+      if (was < 0) return at > 0 ? delayAt(at - 1, 'departureS') : 0;
+      const delayS = delays[time][was] ?? 0;
+      const movedS = after.stops[at]![time] - before.stops[was]![time];
+      return delayS === 0 ? 0 : Math.min(DELAY_S_MAX, Math.max(0, delayS - movedS));
+    };
+    const carried = (time: 'arrivalS' | 'departureS'): number[] => indexes.map((_, at) => delayAt(at, time));
     return delaysOf({ ...delays, arrivalS: carried('arrivalS'), departureS: carried('departureS') });
   }
   const keepsTimes = after.stops.every(

@@ -1,10 +1,11 @@
 /**
  * One immutable version of a run's plan: its stops, its times and the seats of each class. Version 1 is the published plan, and each
- * amendment derives the next one. Orders store stop indexes and seat positions, so an amendment never changes either: a dropped stop
- * and a removed seat stay in their places.
+ * amendment derives the next one. An amendment rewrites no order, so a dropped stop and a removed seat stay in their places. An added
+ * stop raises the indexes after it. An order keeps the indexes with which it was bought, and `stretchOf` translates them for each version.
  */
 
 import { fail } from '../../env/invariant.js';
+import { stopAfter } from '../../proto/added-stops.js';
 import type { TrainProgress } from '../../proto/expected-times.js';
 import { pb } from '../../proto/index.js';
 import { hashOfPlan } from '../../proto/plan-hash.js';
@@ -129,6 +130,22 @@ function layoutsOf(
   );
 }
 
+/** The part of an order that names its class and stops. */
+export interface BoughtJourney {
+  readonly className: string;
+  /** The indexes of the stops in the plan version under which the order was bought. */
+  readonly boughtFrom: number;
+  readonly boughtTo: number;
+  readonly amended: { readonly boughtVersion: number; readonly timedVersion: number } | undefined;
+}
+
+/** The seats of one class between two stops. */
+export interface Stretch {
+  readonly className: string;
+  readonly fromStop: number;
+  readonly toStop: number;
+}
+
 export class RunPlan {
   readonly version: number;
   readonly stops: readonly Stop[];
@@ -222,9 +239,40 @@ export class RunPlan {
     return bytes + earlier.bytes;
   }
 
-  hasStationsOf(stops: readonly Stop[]): boolean {
-    const own = this.stops;
-    return own.length === stops.length && own.every(({ station }, at) => station === stops[at]?.station);
+  /** The index in this version of a stop of an earlier version. */
+  indexOf(stop: number, version: number): number {
+    return version >= this.version ? stop : stopAfter(this.amendments.slice(version - 1), stop);
+  }
+
+  /** The stops of an order in this version, which must not be older than the order. */
+  stretchOf({ className, boughtFrom, boughtTo, amended }: BoughtJourney): Stretch {
+    const version = amended?.boughtVersion ?? 1;
+    return {
+      className,
+      fromStop: this.indexOf(boughtFrom, version),
+      toStop: this.indexOf(boughtTo, version),
+    };
+  }
+
+  /** Translates how far the train had come from the stops of an earlier version to those of this version. */
+  progressFrom({ stopsReached, stopsLeft }: TrainProgress, version: number): TrainProgress {
+    const countOf = (count: number): number => this.indexOf(count - 1, version) + 1;
+    return { stopsReached: countOf(stopsReached), stopsLeft: countOf(stopsLeft) };
+  }
+
+  /** The index in an earlier version of each stop, or -1 for a stop that was added since. */
+  indexesIn({ stops, version }: RunPlan): number[] {
+    const indexes = this.stops.map(() => -1);
+    for (const stop of stops.keys()) indexes[this.indexOf(stop, version)] = stop;
+    return indexes;
+  }
+
+  /** Whether this version has exactly the stops of an earlier one, plus inserted stops. Only a run without orders can get others. */
+  continues({ stops, version }: RunPlan): boolean {
+    return (
+      this.indexOf(stops.length, version) === this.stops.length &&
+      stops.every(({ station }, at) => station === this.stops[this.indexOf(at, version)]?.station)
+    );
   }
 
   get segments(): number {

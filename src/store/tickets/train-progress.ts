@@ -6,10 +6,11 @@
  * Its progress can then be moved back, by an earlier time or by a report that the train was later than assumed. It never moves
  * forward, because refunds cannot be undone.
  */
+
 import { expectedAt, progressAt, type TrainProgress } from '../../proto/expected-times.js';
 import type { pb } from '../../proto/index.js';
 import { type Delays, timedRun } from './delays.js';
-import type { RunPlan } from './run-plan.js';
+import type { BoughtJourney, RunPlan } from './run-plan.js';
 
 const NOT_STARTED: TrainProgress = { stopsReached: 0, stopsLeft: 0 };
 
@@ -20,9 +21,13 @@ export function dated(
   delays: Delays | undefined,
   after: RunPlan,
 ): pb.AmendmentRow.$Properties {
-  if (!before.hasStationsOf(after.stops)) return { ...NOT_STARTED, sinceMs };
+  if (!after.continues(before)) return { ...NOT_STARTED, sinceMs };
   const known = delays?.arrivalS.length ? { arrivalS: delays.arrivalS, departureS: delays.departureS } : null;
-  return { ...progressAt(timedRun(before, delays), sinceMs), sinceMs, delays: known };
+  return {
+    ...after.progressFrom(progressAt(timedRun(before, delays), sinceMs), before.version),
+    sinceMs,
+    delays: known,
+  };
 }
 
 /**
@@ -35,7 +40,7 @@ export function undated(
   delays: Delays | undefined,
   after: RunPlan,
 ): TrainProgress {
-  if (!before.hasStationsOf(after.stops)) return NOT_STARTED;
+  if (!after.continues(before)) return NOT_STARTED;
   const run = timedRun(before, delays);
   const countPast = (time: 'arrivalS' | 'departureS'): number => {
     const next = before.stops.findIndex(
@@ -58,14 +63,15 @@ function progressAgain(
   delays: Delays | undefined,
 ): TrainProgress {
   const [before, { amendment, progress }] = [plan.at(version - 1), plan.at(version)];
-  if (!before.hasStationsOf(plan.stops)) return progress;
+  if (!plan.continues(before)) return progress;
   const delaysS = (time: 'arrivalS' | 'departureS'): number[] =>
     before.stops.map((stop, at) => {
-      const presentS = stop[time] === plan.stops[at]![time] ? (delays?.[time][at] ?? 0) : 0;
+      const now = plan.indexOf(at, before.version);
+      const presentS = stop[time] === plan.stops[now]![time] ? (delays?.[time][now] ?? 0) : 0;
       return Math.max(presentS, amendment.delays?.[time]?.[at] ?? 0);
     });
   const run = timedRun(before, { arrivalS: delaysS('arrivalS'), departureS: delaysS('departureS') });
-  const { stopsReached, stopsLeft } = progressAt(run, sinceMs);
+  const { stopsReached, stopsLeft } = plan.at(version).progressFrom(progressAt(run, sinceMs), before.version);
   return {
     stopsReached: Math.min(stopsReached, progress.stopsReached),
     stopsLeft: Math.min(stopsLeft, progress.stopsLeft),
@@ -100,14 +106,19 @@ export function withDelays(plan: RunPlan, delays: Delays): RunPlan {
 /**
  * Whether a journey had ended when the amendment that created `plan` took effect. An earlier amendment may have moved the arrival
  * into the future after the passenger had arrived. The arrival time that this earlier amendment found then still counts.
- * @param timedVersion the version whose times the buyer was last given
  */
-export function hadEnded(plan: RunPlan, toStop: number, timedVersion: number): boolean {
-  if (toStop < plan.progress.stopsReached) return true;
+export function hadEnded(plan: RunPlan, order: BoughtJourney): boolean {
+  const timedVersion = order.amended?.timedVersion ?? 1;
+  const toStopIn = (version: number): number => plan.at(version).stretchOf(order).toStop;
+  if (toStopIn(plan.version) < plan.progress.stopsReached) return true;
   for (let version = timedVersion + 1; version < plan.version; version += 1) {
     const { amendment, progress } = plan.at(version);
-    if (toStop >= progress.stopsReached) continue;
-    const arrivalMs = expectedAt(timedRun(plan.at(version - 1), amendment.delays), toStop, 'arrivalS');
+    if (toStopIn(version) >= progress.stopsReached) continue;
+    const arrivalMs = expectedAt(
+      timedRun(plan.at(version - 1), amendment.delays),
+      toStopIn(version - 1),
+      'arrivalS',
+    );
     if (arrivalMs <= (plan.amendment.sinceMs ?? 0)) return true;
   }
   return false;

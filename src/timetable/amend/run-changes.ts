@@ -20,6 +20,8 @@ import type { Tally } from '../publish/tally.js';
 /** A preview reads every order of its run, so only a few are in progress at a time. */
 const CALLS_IN_FLIGHT = 8;
 
+export const HAS_DEPARTED = 'it has departed';
+
 export interface RunChange {
   readonly run: RunKey;
   /** Undefined if the run is to be cancelled. */
@@ -66,7 +68,7 @@ async function previewAmendment(
 ): Promise<RunChange | string> {
   const present = await tickets.run(run, { read: 'linearizable' });
   const first = present.stops.find(({ boarding }) => boarding !== 'none');
-  if (present.dayStartMs + 1_000 * (first?.departureS ?? 0) <= nowMs) return 'it has departed';
+  if (present.dayStartMs + 1_000 * (first?.departureS ?? 0) <= nowMs) return HAS_DEPARTED;
   if (isAmendedByStaff(present)) return 'both the staff and the timetable have changed it: amend it by hand';
   if (present.dayStartMs !== plan.dayStartMs || present.timezone !== plan.timezone)
     return 'the time zone of a run cannot be amended';

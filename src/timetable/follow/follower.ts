@@ -3,10 +3,12 @@
  * which is unrelated to the Raft role. Each round is an ordinary idempotent import and nothing is persisted between rounds, so a
  * follower can be restarted at any time, and several can run concurrently.
  */
+
 import type { RailkvClient } from '../../client/index.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { type DayLosses, exceededDays, STABLE_FOR_MS } from '../amend/cancellation-limit.js';
 import { applyChanges, previewChanges, type RunChanges } from '../amend/run-changes.js';
+import { recordUnamended } from '../amend/unamended-record.js';
 import { publishedIds } from '../match/match-feed.js';
 import { type PublishValues, publishPlan } from '../publish/publish-plan.js';
 import { type SaleRules, saleSchedule } from '../publish/sale-rules.js';
@@ -146,6 +148,7 @@ export class TimetableFollower {
     const allowed = changes.filter(({ run }) => !heldDays.some(({ date }) => date === run.date));
     const stable = allowed.filter(({ key }) => nowMs - firstSeenMs(key) >= STABLE_FOR_MS);
     const applied = await applyChanges(client, stable);
+    await recordUnamended(client, tally, [...skipped, ...applied.skipped], nowMs);
     return {
       changes: applied.changes,
       skipped: [...skipped, ...applied.skipped],

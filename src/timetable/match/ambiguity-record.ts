@@ -1,5 +1,7 @@
 /** Describes the ambiguous trains of an import, and records them in the cluster for `railkv status`. */
-import type { RailkvClient } from '../../client/index.js';
+
+import type { RailkvClient, RunKey } from '../../client/index.js';
+import type { RecordKeys } from '../../proto/ambiguous-trains.js';
 import { AMBIGUOUS_KEYS, readAmbiguous } from '../../proto/ambiguous-trains.js';
 import { groupBy } from '../group-by.js';
 import type { Ambiguity } from './match-date.js';
@@ -19,16 +21,30 @@ export async function recordAmbiguous(
   { ambiguous, lineIds, timetable }: MatchedFeed,
   expiredBefore: string,
 ): Promise<void> {
-  const stored = await readAmbiguous(kv.scan({ ...AMBIGUOUS_KEYS, read: 'linearizable' }));
-  const wanted = groupBy(ambiguous, ({ run }) => [`${AMBIGUOUS_KEYS.from}${run.date}/${run.line}`]);
+  await replaceRecords(
+    kv,
+    AMBIGUOUS_KEYS,
+    ambiguous.map((each) => ({ run: each.run, example: describeAmbiguity(each) })),
+    (line, date) =>
+      date < expiredBefore || (lineIds.has(line) && timetable.dates.some((each) => each.date === date)),
+  );
+}
+
+/** Writes one record for each line and date of `runs`, and deletes the other records that are outdated. */
+export async function replaceRecords(
+  kv: Pick<RailkvClient['kv'], 'scan' | 'put' | 'delete'>,
+  keys: RecordKeys,
+  runs: readonly { readonly run: RunKey; readonly example: string }[],
+  isOutdated: (line: string, date: string) => boolean,
+): Promise<void> {
+  const stored = await readAmbiguous(kv.scan({ ...keys, read: 'linearizable' }));
+  const wanted = groupBy(runs, ({ run }) => [`${keys.from}${run.date}/${run.line}`]);
   for (const [key, [first, ...others]] of wanted) {
     if (first === undefined) continue;
     const { line, date } = first.run;
-    const value = JSON.stringify({ line, date, count: 1 + others.length, example: describeAmbiguity(first) });
+    const value = JSON.stringify({ line, date, count: 1 + others.length, example: first.example });
     if (JSON.stringify(stored.get(key)) !== value) await kv.put(key, value);
   }
-  for (const [key, { line, date }] of stored) {
-    const isCovered = lineIds.has(line) && timetable.dates.some((each) => each.date === date);
-    if (!wanted.has(key) && (isCovered || date < expiredBefore)) await kv.delete(key);
-  }
+  for (const [key, { line, date }] of stored)
+    if (!wanted.has(key) && isOutdated(line, date)) await kv.delete(key);
 }

@@ -32,7 +32,10 @@ export function compareRun(summary: RunSummary, run: RunDetail, plan: RunPlan): 
   // unknown. The timetable is then assumed to be unchanged.
   const wasImportedAgain = run.amendments?.some(({ reason }) => reason === IMPORT_REASON) === true;
   // The hash covers the stations' names, so the timetable's stops are given the names under which they were published.
-  const stops = plan.stops.map((stop, at) => ({ ...stop, name: run.stops[at]?.name ?? stop.name }));
+  const stops = plan.stops.map((stop) => ({
+    ...stop,
+    name: run.stops.find(({ station }) => station === stop.station)?.name ?? stop.name,
+  }));
   return wasImportedAgain || summary.publishedHash === planHash({ ...plan, stops })
     ? 'overridden'
     : 'differs';

@@ -1,14 +1,18 @@
 /** `railkv run amend`: changes the times, stops or coaches of a published run. */
+
 import type { Command } from 'commander';
 import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';
+import { addedStop, withAddedStops } from './added-stops.js';
 import { alreadyCancelled, backdating, type ChangeValues, changeRun, newPlanOptions } from './change-run.js';
 import { type CoachValues, coachChanges, describeCoaches } from './coach-changes.js';
 import { repeated, runOptions } from './run-options.js';
 import { amendedStops, describeStops, namedDrops, type StopValues } from './stop-changes.js';
 
-type AmendValues = ChangeValues & StopValues & CoachValues;
+type AmendValues = ChangeValues &
+  StopValues &
+  CoachValues & { readonly addStop?: readonly string[]; readonly unblock?: readonly string[] };
 
 const NOTES = `Flags can be combined, and all but --start-at and --end-at can be repeated.
 A station is its name, its code, or the index of its stop, such as @3.
@@ -27,12 +31,18 @@ export function addAmend(parent: Command, cli: Cli): void {
     .option('--shift <[station=]duration>', 'move all times, or those from a station on: 30m, -5m', repeated)
     .option('--arrive <station=time>', 'set the local time of one arrival', repeated)
     .option('--depart <station=time>', 'set the local time of one departure', repeated)
+    .option('--add-stop <station=time>', 'also stop at this station of the line: TAK=10:42-10:45', repeated)
     .option('--drop <station>', 'do not stop at this station', repeated)
     .option('--start-at <station>', 'drop the stops before this station')
     .option('--end-at <station>', 'drop the stops after this station')
     .option('--add-coach <coach>', 'add a coach: 17,like=4', repeated)
     .option('--remove-coach <number>', 'remove a coach', repeated)
-    .option('--swap-coach <coach>', 'replace a coach with another of the same number: 4,rows=12', repeated);
+    .option('--swap-coach <coach>', 'replace a coach with another of the same number: 4,rows=12', repeated)
+    .option(
+      '--unblock <name>',
+      'release a block, first for the passengers whose seats are removed',
+      repeated,
+    );
   const amend = 'railkv run amend --train G1 --date tomorrow';
   newPlanOptions(command)
     .addHelpText(
@@ -55,18 +65,32 @@ function amendRun(values: AmendValues, invocation: Invocation): Promise<Result> 
   const changesStops =
     (values.shift ?? values.arrive ?? values.depart ?? values.drop ?? values.startAt ?? values.endAt) !==
     undefined;
-  if (!changesStops && (values.addCoach ?? values.removeCoach ?? values.swapCoach) === undefined)
+  if (
+    !changesStops &&
+    (values.addStop ?? values.addCoach ?? values.removeCoach ?? values.swapCoach) === undefined
+  )
     throw new UsageError(
       'the command names no change to the train',
       'add a flag such as --shift, --drop, --end-at or --remove-coach: see railkv run amend --help',
     );
-  return changeRun(values, invocation, (client, detail, common) => {
+  return changeRun(values, invocation, async (client, detail, common) => {
     if (detail.cancelled) throw alreadyCancelled(detail);
     const { tickets } = client;
     const stops = changesStops ? amendedStops(detail, values) : undefined;
     const coaches = coachChanges(detail, values);
-    const amendment = { ...common, ...(stops && { stops }), ...coaches };
-    const lines = [...describeStops(detail, stops ?? []), ...describeCoaches(detail, coaches)];
+    const added = await Promise.all(
+      (values.addStop ?? []).map((text) => addedStop(client, detail, text, invocation.call)),
+    );
+    const route =
+      added.length > 0 ? withAddedStops(detail, stops ?? detail.stops, added) : { stops, lines: [] };
+    const releaseBlocks = values.unblock ?? [];
+    const amendment = { ...common, ...(route.stops && { stops: route.stops }), ...coaches, releaseBlocks };
+    const lines = [
+      ...describeStops(detail, stops ?? []),
+      ...route.lines,
+      ...describeCoaches(detail, coaches),
+      ...releaseBlocks.map((name) => `block ${name}: released`),
+    ];
     if (lines.length === 0 && common.sinceMs !== undefined && common.baseVersion === detail.planVersion) {
       // The command repeats an amendment to correct its time.
       const drops = namedDrops(detail, values);

@@ -94,7 +94,7 @@ type Common = Cancellation & { readonly baseVersion: number };
 export async function changeRun(
   values: ChangeValues,
   invocation: Invocation,
-  prepare: (client: RailkvClient, detail: RunDetail, common: Common) => Change,
+  prepare: (client: RailkvClient, detail: RunDetail, common: Common) => Change | Promise<Change>,
 ): Promise<Result> {
   checkDate(values.date);
   const asked =
@@ -107,7 +107,7 @@ export async function changeRun(
   const client = await invocation.client();
   const run = await findRun(client, values, invocation);
   const detail = await client.tickets.run(run, { ...invocation.call, read: 'linearizable' });
-  const change = prepare(client, detail, {
+  const change = await prepare(client, detail, {
     run: detail.run,
     reason: values.reason ?? '',
     baseVersion: asked ?? detail.planVersion,

@@ -16,9 +16,10 @@ export interface StopValues {
 
 type Stop = { -readonly [Field in keyof StopTime]: StopTime[Field] };
 
-const DAY_S = 86_400;
+export const DAY_S = 86_400;
 
-const isDropped = ({ boarding, alighting }: StopTime): boolean => boarding === 'none' && alighting === 'none';
+export const isDropped = ({ boarding, alighting }: StopTime): boolean =>
+  boarding === 'none' && alighting === 'none';
 
 /**
  * @returns Every stop of the run, including the dropped ones, which forbid boarding and alighting.
@@ -81,13 +82,14 @@ function setTime(
   stop[field] = presentS + byS - DAY_S * Math.round(byS / DAY_S);
 }
 
-const secondsOf = (time: string): number => 3_600 * Number(time.slice(0, 2)) + 60 * Number(time.slice(3));
+export const secondsOf = (time: string): number =>
+  3_600 * Number(time.slice(0, 2)) + 60 * Number(time.slice(3));
 
 /**
  * Adjusts the times that no passenger uses, because the store requires all times of a run to be in order. These are the times at
  * dropped stops, the arrival at the first stop and the departure from the last.
  */
-function alignUnusedTimes(stops: readonly Stop[]): void {
+export function alignUnusedTimes(stops: readonly Stop[]): void {
   const served = stops.filter((stop) => !isDropped(stop));
   const [origin, terminus] = [served[0], served.at(-1)];
   if (origin === undefined || terminus === undefined || origin === terminus)
@@ -106,7 +108,7 @@ function alignUnusedTimes(stops: readonly Stop[]): void {
   }
 }
 
-function checkTimes(plan: RunPlan, stops: readonly StopTime[]): void {
+export function checkTimes(plan: RunPlan, stops: readonly StopTime[]): void {
   const events = stops.flatMap((stop, at) => {
     const event = (verb: string, timeS: number) => ({
       timeS,

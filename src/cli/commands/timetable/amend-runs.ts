@@ -1,4 +1,5 @@
 /** `railkv timetable import --amend`: shows what the feed's changes do to passengers, asks for confirmation, and applies them. */
+
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { type DayLosses, exceededDays, isIrreversible } from '../../../timetable/amend/cancellation-limit.js';
@@ -8,6 +9,7 @@ import {
   type RunChange,
   type RunChanges,
 } from '../../../timetable/amend/run-changes.js';
+import { recordUnamended } from '../../../timetable/amend/unamended-record.js';
 import type { Tally } from '../../../timetable/publish/tally.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation } from '../../invocation.js';
@@ -26,6 +28,7 @@ export async function amendRuns(tally: Tally, consent: Consent, invocation: Invo
   const exceeded = await exceededDays(client.tickets, changes, tally.days);
   if (changes.length > 0) await askFirst(changes, exceeded, consent, invocation);
   const applied = await applyChanges(client, changes);
+  await recordUnamended(client, tally, [...skipped, ...applied.skipped], invocation.terminal.now());
   return { changes: applied.changes, skipped: [...skipped, ...applied.skipped] };
 }
 

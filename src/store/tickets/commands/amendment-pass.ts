@@ -107,7 +107,11 @@ export function continuePass(at: Applying, run: Run, ordersMax: number): number 
  * before the last stop that the train had reached are not checked.
  */
 function assertSeated({ classes, presentPlan }: Run): void {
-  const firstSegment = Math.max(...presentPlan.amendments.map(({ stopsReached }) => stopsReached ?? 0)) - 1;
+  const firstSegment = Math.max(
+    ...presentPlan.amendments.map(({ stopsReached }, at) =>
+      presentPlan.indexOf((stopsReached ?? 0) - 1, at + 2),
+    ),
+  );
   for (const { displaced } of classes.values())
     if (displaced.some((count, segment) => count > 0 && segment >= firstSegment))
       fail('a ticket still has a removed seat after the pass of an amendment');

@@ -206,7 +206,7 @@ describe('an amendment', () => {
       { addCoaches: LARGE_TRAIN.map((coach, at) => ({ ...coach, number: 11 + at })) },
       'INVALID_AMENDMENT',
     ],
-    ['a new station', { stops: STOPS }, 'INVALID_AMENDMENT'],
+    ['an unknown block', { removeCoaches: [1], releaseBlocks: ['crew'] }, 'BLOCK_NOT_FOUND'],
     ['a call that could be either of two', { stops: twice.slice(0, 2) }, 'INVALID_AMENDMENT'],
     ['an unknown run', { ...CANCEL, run: { ...RUN, train: 'G9' } }, 'RUN_NOT_FOUND'],
   ])('with %s is refused, also by the preview, and changes nothing', (_, change, reason) => {

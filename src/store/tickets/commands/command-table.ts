@@ -222,6 +222,12 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     problem: amendProblem,
     apply: onRun(amend),
     later: [
+      {
+        level: LEVEL_OF.facts,
+        what: 'the amendment releases blocks',
+        isIn: ({ releaseBlocks }) => !!releaseBlocks?.length,
+        drop: (body) => void Object.assign(body, { releaseBlocks: [] }),
+      },
       LABELLED_STOPS,
       {
         level: LEVEL_OF.corrections,

@@ -4,12 +4,13 @@ import { pb } from '../../../proto/index.js';
 import { DELAY_S_MAX } from '../../../proto/run-limits.js';
 import {
   AMENDMENT_REASON_LENGTH_MAX,
+  BLOCKS_MAX,
   COACHES_MAX,
   OPENS_MS_MAX,
   STOP_TIME_S_MAX,
   STOPS_MAX,
 } from '../limits.js';
-import { countProblem, type Problem, runProblem } from './field-rules.js';
+import { countProblem, isName, type Problem, runProblem } from './field-rules.js';
 import { coachesProblem, stopsProblem } from './plan-rules.js';
 
 const REASON = new RegExp(`^[^\\p{Cc}\\p{Cs}]{1,${AMENDMENT_REASON_LENGTH_MAX}}$`, 'u');
@@ -43,6 +44,12 @@ export function amendProblem(amend: pb.Amend.$Properties): Problem | undefined {
   if (problem !== undefined) return problem;
   const [stops, added, removed] = [amend.stops ?? [], amend.addCoaches ?? [], amend.removeCoaches ?? []];
   const isEmpty = stops.length + added.length + removed.length === 0;
+  const released = amend.releaseBlocks ?? [];
+  if (released.length > (isEmpty ? 0 : BLOCKS_MAX) || !released.every(isName))
+    return {
+      field: 'release_blocks',
+      message: `must be at most ${BLOCKS_MAX} names, and needs a change of stops or coaches`,
+    };
   if (amend.backdatedVersion) {
     const isValid = isEmpty && !amend.cancel && amend.backdatedVersion > 1 && amend.sinceMs;
     const message = 'must be at least 2, needs since_ms, and cannot be combined with a change';

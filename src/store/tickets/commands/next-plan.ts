@@ -1,10 +1,12 @@
 /** Works out the plan that an Amend command gives a run, or why the command is refused. It changes nothing. */
+
 import type { pb } from '../../../proto/index.js';
 import { AMENDMENTS_MAX, CLASSES_MAX, SEAT_POSITIONS_MAX } from '../limits.js';
 import { type Result, refuseCancelled, refuseChanging, refuseWith } from '../refusals.js';
-import { dropped, RunPlan, type Stop, stopsOf } from '../run-plan.js';
+import { RunPlan, stopsOf } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 import { backdated, dated, undated } from '../train-progress.js';
+import { nextStops } from './next-stops.js';
 import { coachesProblem } from './plan-rules.js';
 
 const invalid = (message: string): Result => refuseWith('INVALID_AMENDMENT', message);
@@ -12,6 +14,7 @@ const invalid = (message: string): Result => refuseWith('INVALID_AMENDMENT', mes
 /**
  * @param amend must have valid fields
  * @param dates whether the group uses CORRECTIONS_ENTRY_FORMAT, in which amendments are dated and can be backdated
+ * @param inserts whether the group uses FACTS_ENTRY_FORMAT, in which a run with orders can gain stops
  * @returns the amended plan, the present `plan` if the command would not change it, or a refusal. A backdated plan keeps its version.
  */
 export function nextPlan(
@@ -20,6 +23,7 @@ export function nextPlan(
   amend: pb.Amend.$Properties,
   nowMs: number,
   dates: boolean,
+  inserts: boolean,
 ): RunPlan | Result {
   // A cancellation without a time of its own confirms the run's suspension.
   const sinceMs = Math.min(amend.sinceMs || (amend.cancel && run.suspension?.sinceMs) || nowMs, nowMs);
@@ -56,65 +60,20 @@ export function nextPlan(
   if (amend.cancel) return amended({ cancel: true });
   if (run.isAdjusting) return refuseChanging();
 
-  const stops = nextStops(run, plan, stopsOf(amend.stops));
-  if (!Array.isArray(stops)) return stops;
+  const block = amend.releaseBlocks?.find((name) => !run.blocks.all.some((each) => each.name === name));
+  if (block !== undefined) return refuseWith('BLOCK_NOT_FOUND', `the run has no block ${block}`, { block });
+  const route = nextStops(run, stopsOf(amend.stops), inserts);
+  if (typeof route === 'string') return invalid(route);
   const coaches = nextCoaches(plan, amend);
   if (!Array.isArray(coaches)) return coaches;
-  const next = amended({ stops, coaches });
+  const next = amended({ ...route, coaches });
   if (next.hash !== plan.hash) return refuseLimits(next) ?? next;
   // The command repeats the latest amendment of its kind, so its only news can be an earlier time.
-  const kind = stops.length > 0 ? 'stops' : 'coaches';
+  const kind = route.stops.length > 0 ? 'stops' : 'coaches';
   return backdate(plan.amendments.findLastIndex((each) => each[kind]?.length) + 2);
 }
 
 export const isPlan = (found: RunPlan | Result): found is RunPlan => found instanceof RunPlan;
-
-/** @returns all stops of the amended plan, or none if they do not change */
-function nextStops(run: Run, plan: RunPlan, given: Stop[]): Stop[] | Result {
-  if (given.length === 0) return given;
-  const indexes = indexesIn(plan.stops, given);
-  const fromEnd = indexesIn(plan.stops.toReversed(), given.toReversed())?.toReversed();
-  const last = plan.stops.length - 1;
-  if (indexes?.every((index, at) => index === last - fromEnd![at]!)) return withDropped(plan, given, indexes);
-  // Orders store the indexes of their stops, so the list can be replaced only while there is no order.
-  if (!run.requests.hasOrders()) return given;
-  return invalid(
-    indexes === undefined
-      ? 'stations cannot be added or reordered, because the run has orders: cancel it and publish another train'
-      : 'the train calls at a station twice, so it is unclear which call is dropped: list every stop, and forbid boarding and alighting at the dropped ones',
-  );
-}
-
-/**
- * Matches the stops of `kept`, in order, to their earliest indexes in `stops`. Returns undefined if `kept` has a station that `stops`
- * lacks, or lists the stations in a different order.
- */
-function indexesIn(stops: readonly Stop[], kept: readonly Stop[]): number[] | undefined {
-  const indexes: number[] = [];
-  for (const [index, { station }] of stops.entries())
-    if (station === kept[indexes.length]?.station) indexes.push(index);
-  return indexes.length === kept.length ? indexes : undefined;
-}
-
-/**
- * Returns the full stop list for an amendment that omits some stops. Each omitted stop keeps its index but allows no boarding or
- * alighting. Its times are made to lie between those of its neighbours.
- */
-function withDropped(plan: RunPlan, kept: readonly Stop[], indexes: readonly number[]): Stop[] {
-  let next = 0;
-  let earliestS = 0;
-  return plan.stops.map((stop, index) => {
-    if (index === indexes[next]) {
-      const given = kept[next]!;
-      next += 1;
-      earliestS = given.departureS;
-      return given;
-    }
-    const latestS = kept[next]?.arrivalS ?? Number.POSITIVE_INFINITY;
-    const clamp = (timeS: number): number => Math.min(latestS, Math.max(earliestS, timeS));
-    return { ...dropped(stop), arrivalS: clamp(stop.arrivalS), departureS: clamp(stop.departureS) };
-  });
-}
 
 /** @returns all coaches of the amended plan, or none if they do not change */
 function nextCoaches(plan: RunPlan, amend: pb.Amend.$Properties): pb.Coach.$Properties[] | Result {

@@ -34,9 +34,12 @@ export function publish(at: ApplyingCommand, run: Run, { sale, ...plan }: pb.Pub
 /** Changes the plan immediately. The orders are adjusted by the following entries: see `amendment-pass.ts`. */
 export function amend(at: ApplyingCommand, run: Run, command: pb.Amend.$Properties): Result {
   if (run.plan === undefined) return runNotFound(at, run);
-  const next = nextPlan(run, run.plan, command, at.nowMs, at.state.usesCorrections);
+  const next = nextPlan(run, run.plan, command, at.nowMs, at.state.usesCorrections, at.state.recordsFacts);
   if (!isPlan(next)) return next;
+  const released = run.blocks.all.filter(({ name }) => command.releaseBlocks?.includes(name));
+  for (const block of released) run.blocks.end(block);
   if (next !== run.plan) changePlan(at, run, next);
+  else if (released.length > 0) at.state.noteDue(run);
   return { planVersion: next.version };
 }
 

@@ -8,6 +8,7 @@ import { requestRow } from '../buckets.js';
 import { PAID, sumOf } from '../orders/money.js';
 import { HELD, type Order, orderState, SOLD } from '../orders/order.js';
 import { transitionFor } from '../orders/order-states.js';
+import { departureOf } from '../orders/order-times.js';
 import { type Result, refuse, refuseSuspended, refuseWith } from '../refusals.js';
 import { isOrder, type OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
@@ -67,7 +68,7 @@ export function refuseOldSender(
  */
 export function refuseHold(at: Applying, run: Run, order: Order): Result | undefined {
   if (!at.refusesDepartedHolds || order.states[0] !== HELD) return undefined;
-  if (at.nowMs >= run.presentPlan.departureMs(order.fromStop)) return refuse('DEPARTED');
+  if (at.nowMs >= departureOf(order, run.presentPlan)) return refuse('DEPARTED');
   return run.suspension && refuseSuspended(run.suspension.reason);
 }
 

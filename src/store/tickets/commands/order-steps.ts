@@ -2,6 +2,7 @@
  * Carries out a state transition of an order. This is the only place that does so. It updates the tickets, the seats, the payment
  * state, the change history and the retention time.
  */
+
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
 import { payerLink } from '../../../proto/order-links.js';
@@ -23,6 +24,7 @@ import {
 } from '../orders/order.js';
 import { type ChangeKind, recordChange, startHistory } from '../orders/order-history.js';
 import type { Step } from '../orders/order-states.js';
+import { departureOf } from '../orders/order-times.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
 import type { Applying } from './applying.js';
@@ -59,7 +61,7 @@ export function applyStep(
   if (order.links !== undefined && before === HELD) {
     if (tickets !== undefined) decideLinks(order.links, tickets === SOLD, at.nowMs);
     // The primary may have been paid, so a secondary keeps its seats for as long as they are of any use.
-    if (money === CLOSING && payerLink(order)) order.settleByMs = run.presentPlan.departureMs(order.fromStop);
+    if (money === CLOSING && payerLink(order)) order.settleByMs = departureOf(order, run.presentPlan);
   }
   if (money === CLOSING || isWaiting(order)) run.noteHold(record);
   changed(at, run, record, change, details);

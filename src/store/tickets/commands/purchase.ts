@@ -56,8 +56,8 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   if (money?.refundTerms) at.state.useTerms();
   const order: Order = {
     className,
-    fromStop,
-    toStop,
+    boughtFrom: fromStop,
+    boughtTo: toStop,
     createdMs: at.nowMs,
     deadlineMs,
     passengers,
@@ -101,7 +101,7 @@ function placeLinked(
   { links, waitUntilMs, passengers }: pb.Purchase.$Properties,
 ): void {
   const { order } = record.outcome;
-  const { className, fromStop, toStop, money, seats } = order;
+  const { money, seats } = order;
   at.state.markers.add(ROW_LINKS);
   if (links?.length) order.links = links.map(linkOf);
   if (waitUntilMs) order.waitUntilMs = waitUntilMs;
@@ -113,7 +113,7 @@ function placeLinked(
   }
   order.wasQueued = true;
   const preferences = (passengers ?? []).map(({ preference }) => preference ?? '');
-  run.waitlist.add({ key: record.key, className, fromStop, toStop, preferences });
+  run.waitlist.add({ key: record.key, ...run.stretchOf(order), preferences });
 }
 
 /**

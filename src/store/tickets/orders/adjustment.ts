@@ -51,7 +51,8 @@ interface Needs {
  * a journey that had ended, and dropping the boarding stop does not apply to passengers who were on board.
  */
 function needsOf(order: Order, live: readonly number[], plan: RunPlan): Needs {
-  const { fromStop, toStop, className, seats } = order;
+  const { className, seats } = order;
+  const { fromStop, toStop } = plan.stretchOf(order);
   const { boughtVersion = 1, timedVersion = 1 } = order.amended ?? {};
   const isRemoved = (ticket: number, version: RunPlan): boolean =>
     version.layouts.get(className)?.isRemoved(seats[ticket]!) === true;
@@ -76,12 +77,13 @@ function needsOf(order: Order, live: readonly number[], plan: RunPlan): Needs {
       cause = plan.at(cause.version - 1);
     return !isPast(cause);
   };
-  const hasEnded = (version: RunPlan): boolean => hadEnded(version, toStop, timedVersion);
-  const isOnBoard = (version: RunPlan): boolean => fromStop < version.progress.stopsLeft || hasEnded(version);
+  const hasEnded = (version: RunPlan): boolean => hadEnded(version, order);
+  const isOnBoard = (version: RunPlan): boolean =>
+    version.stretchOf(order).fromStop < version.progress.stopsLeft || hasEnded(version);
   const isWithdrawn =
     suffers(({ cancelled }) => cancelled, hasEnded) ||
-    suffers(({ stops }) => !mayAlight(stops[toStop]!), hasEnded) ||
-    suffers(({ stops }) => !mayBoard(stops[fromStop]!), isOnBoard);
+    suffers((version) => !mayAlight(version.stops[version.stretchOf(order).toStop]!), hasEnded) ||
+    suffers((version) => !mayBoard(version.stops[version.stretchOf(order).fromStop]!), isOnBoard);
   return {
     isServed: !isWithdrawn,
     isRetimed: isRetimed && (plan.isDated ? timesOfSale(order, plan) === plan : !hasEnded(plan)),
@@ -113,7 +115,8 @@ export function adjustmentOf(order: Order, plan: RunPlan, inventory: Inventory):
   const { isServed, isRetimed, displaced: tickets } = needsOf(order, live, plan);
   if (!isServed) return withdrawal(order, live);
   const preferences = tickets.map((ticket) => inventory.layout.kindOf(order.seats[ticket]!));
-  const seats = tickets.length === 0 ? [] : inventory.choose(order.fromStop, order.toStop, preferences);
+  const { fromStop, toStop } = plan.stretchOf(order);
+  const seats = tickets.length === 0 ? [] : inventory.choose(fromStop, toStop, preferences);
   if (seats === undefined) return withdrawal(order, live);
   return isRetimed || tickets.length > 0 ? { kind: 'revise', isRetimed, tickets, seats } : undefined;
 }
@@ -124,9 +127,14 @@ function withdrawal({ money }: Order, tickets: readonly number[]): Withdrawal {
 }
 
 /** Frees the present seats of the adjusted tickets in an inventory, and takes their new seats if they get any. */
-export function exchangeSeats(inventory: Inventory, order: Order, adjustment: Adjustment): void {
+export function exchangeSeats(
+  inventory: Inventory,
+  order: Order,
+  adjustment: Adjustment,
+  plan: RunPlan,
+): void {
   if (isWaiting(order)) return;
-  const { fromStop, toStop } = order;
+  const { fromStop, toStop } = plan.stretchOf(order);
   const holding = holdingOf(order);
   for (const ticket of adjustment.tickets) inventory.release(order.seats[ticket]!, fromStop, toStop, holding);
   if (adjustment.kind === 'revise')

@@ -42,8 +42,8 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
     throw damage('an order row whose passengers, seats and states do not match');
   const order: Order = {
     className: row.class ?? '',
-    fromStop: row.fromStop ?? 0,
-    toStop: row.toStop ?? 0,
+    boughtFrom: row.fromStop ?? 0,
+    boughtTo: row.toStop ?? 0,
     createdMs: row.createdMs ?? 0,
     deadlineMs: row.deadlineMs ?? 0,
     passengers,
@@ -177,12 +177,22 @@ function bytesOf(states: readonly number[]): Uint8Array {
 
 /** Returns the fields of the order's row. Serialize them immediately, because they share arrays with the mutable order. */
 export function encodeOrder(order: Order): pb.OrderRow.$Properties {
-  const { className, fromStop, toStop, createdMs, deadlineMs, passengers, seats, states, money, history } =
-    order;
+  const {
+    className,
+    boughtFrom,
+    boughtTo,
+    createdMs,
+    deadlineMs,
+    passengers,
+    seats,
+    states,
+    money,
+    history,
+  } = order;
   const row: pb.OrderRow.$Properties = {
     class: className,
-    fromStop,
-    toStop,
+    fromStop: boughtFrom,
+    toStop: boughtTo,
     createdMs,
     deadlineMs,
     passengers: passengers as string[],

@@ -7,12 +7,20 @@ import { formatOrderReference } from '../../../proto/order-reference.js';
 import { labelJourney } from '../../../proto/stop-labels.js';
 import type { Delays } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
-import type { RunPlan } from '../run-plan.js';
+import type { BoughtJourney, RunPlan } from '../run-plan.js';
 import type { Holding } from '../seats/inventory.js';
 import { type Link, linkOf } from './link.js';
 import { CLOSING, describeMoney, type Money, PAID, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
-import { isSuspended, journeyOf, type Suspension, timesDiffer, timesOfSale } from './order-times.js';
+import {
+  arrivalOf,
+  departureOf,
+  isSuspended,
+  journeyOf,
+  type Suspension,
+  timesDiffer,
+  timesOfSale,
+} from './order-times.js';
 
 /** The states of a ticket. The numbers are part of the row format. */
 export const HELD = 1;
@@ -30,10 +38,7 @@ export const TICKET_WORDS: Readonly<Record<TicketStatus, string>> = {
   [REFUNDED]: 'refunded',
 };
 
-export interface Order {
-  readonly className: string;
-  readonly fromStop: number;
-  readonly toStop: number;
+export interface Order extends BoughtJourney {
   createdMs: number;
   /** The deadline of the hold, or 0 if the order was bought without a hold. */
   deadlineMs: number;
@@ -222,18 +227,19 @@ export function describeOrder(
   const seats = when === 'bought' ? boughtSeatsOf(order) : order.seats;
   const bought: TicketStatus = order.deadlineMs > 0 ? HELD : SOLD;
   const layout = plan.layouts.get(order.className) ?? fail('an order of a class the run does not have');
-  const from = plan.stops[order.fromStop] ?? fail('an order from a stop the run does not have');
-  const to = plan.stops[order.toStop] ?? fail('an order to a stop the run does not have');
+  const stretch = plan.stretchOf(order);
+  const from = plan.stops[stretch.fromStop] ?? fail('an order from a stop the run does not have');
+  const to = plan.stops[stretch.toStop] ?? fail('an order to a stop the run does not have');
   const { line, train, date } = run;
   const { money, history, passengers } = order;
-  const { fromTimezone, toTimezone, boarding, alighting } = stopRulesOf(order, plan);
+  const { fromTimezone, toTimezone, boarding, alighting } = stopRulesOf(stretch, plan);
   const described: pb.Order.$Properties = {
     ref: { run: { line, train, date }, orderId },
     reference: formatOrderReference({ line, train, date, orderId }),
     state: TICKET_WORDS[when === 'now' ? orderState(order) : bought],
     class: order.className,
-    fromStop: order.fromStop,
-    toStop: order.toStop,
+    fromStop: stretch.fromStop,
+    toStop: stretch.toStop,
     fromStation: from.station,
     toStation: to.station,
     tickets: order.passengers.map((passengerId, at) => {
@@ -249,8 +255,8 @@ export function describeOrder(
     createdMs: order.createdMs,
     fromName: from.name,
     toName: to.name,
-    departureMs: plan.departureMs(order.fromStop),
-    arrivalMs: plan.arrivalMs(order.toStop),
+    departureMs: plan.departureMs(stretch.fromStop),
+    arrivalMs: plan.arrivalMs(stretch.toStop),
     fromTimezone,
     toTimezone,
     boarding,
@@ -292,8 +298,8 @@ function describeAmended(order: Order, plan: RunPlan): pb.Order.$Properties {
   return {
     ...(withdrawnVersion > 0 && { withdrawn: plan.at(withdrawnVersion).reason }),
     ...(timesDiffer(order, bought, order.states.includes(SOLD) ? timesOfSale(order, plan) : plan) && {
-      boughtDepartureMs: bought.departureMs(order.fromStop),
-      boughtArrivalMs: bought.arrivalMs(order.toStop),
+      boughtDepartureMs: departureOf(order, bought),
+      boughtArrivalMs: arrivalOf(order, bought),
     }),
   };
 }

@@ -43,14 +43,21 @@ export function previewAmend(
   const { plan } = run;
   if (plan === undefined) throw errorOf(refuse('RUN_NOT_FOUND'));
   const dates = state.usesCorrections || level >= LEVEL_OF.corrections;
-  const next = nextPlan(run, plan, amend, Math.max(nowMs, state.timeMs), dates);
+  const next = nextPlan(
+    run,
+    plan,
+    amend,
+    Math.max(nowMs, state.timeMs),
+    dates,
+    state.recordsFacts || level >= LEVEL_OF.facts,
+  );
   if (!isPlan(next)) throw errorOf(next);
-  const effects = effectsOf(run, next, next !== plan).describe();
+  const effects = effectsOf(run, next, next !== plan, amend.releaseBlocks ?? []).describe();
   return { planVersion: plan.version, changesPlan: next !== plan, effects };
 }
 
-function effectsOf(run: Run, plan: RunPlan, changesPlan: boolean): Effects {
-  const inventories = run.inventoriesFor(plan);
+function effectsOf(run: Run, plan: RunPlan, changesPlan: boolean, released: readonly string[]): Effects {
+  const inventories = run.inventoriesFor(plan, released);
   const effects = new Effects();
   const staged = [...run.requests.orderRowsAfter('')]
     .flatMap(({ orders }) => orders)
@@ -63,7 +70,7 @@ function effectsOf(run: Run, plan: RunPlan, changesPlan: boolean): Effects {
     if (adjustment?.kind !== 'withdraw' && isCounted) effects.addKept(order);
     if (adjustment === undefined) continue;
     effects.add(order, adjustment);
-    exchangeSeats(inventory, order, adjustment);
+    exchangeSeats(inventory, order, adjustment, plan);
   }
   return effects;
 }

@@ -78,12 +78,13 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
     dayStartMs: plan.dayStartMs,
     timezone: plan.timezone,
     planVersion: plan.version,
-    amendments: plan.amendments.map(({ reason, atMs, sinceMs }, at) => ({
+    amendments: plan.amendments.map(({ reason, atMs, sinceMs, addedStops }, at) => ({
       version: at + 2,
       reason: reason ?? '',
       atMs: atMs ?? 0,
       sinceMs: sinceMs ?? 0,
       droppedStops: droppedBy(plan, at + 2),
+      addedStops: addedStops ?? [],
     })),
     cancelled: plan.cancelled,
   }).finish();
@@ -92,9 +93,11 @@ function encodePlan({ plan, line, train, date }: Run): Uint8Array {
 /** The indexes of the stops at which an amendment ended both boarding and alighting. It is empty for a cancellation. */
 function droppedBy(plan: RunPlan, version: number): number[] {
   const [before, after] = [plan.at(version - 1), plan.at(version)];
-  if (after.cancelled || !before.hasStationsOf(after.stops)) return [];
+  if (after.cancelled || !after.continues(before)) return [];
   const isServed = ({ stops }: RunPlan, at: number): boolean => mayBoard(stops[at]!) || mayAlight(stops[at]!);
-  return [...after.stops.keys()].filter((at) => isServed(before, at) && !isServed(after, at));
+  return [...before.stops.keys()]
+    .filter((at) => isServed(before, at) && !isServed(after, after.indexOf(at, before.version)))
+    .map((at) => plan.indexOf(at, before.version));
 }
 
 function inventoryOf(run: Run): pb.ClassInventory.$Properties[] {

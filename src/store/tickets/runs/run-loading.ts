@@ -192,14 +192,15 @@ function checkInventory({ classes, train, date }: Run, rows: Rows): void {
 }
 
 /** Checks that the waitlist has exactly the orders that wait, with their classes, stops and party sizes. */
-function checkWaitlist({ waitlist, train, date }: Run, waiting: Map<RowKey, Order>): void {
+function checkWaitlist({ waitlist, plan, train, date }: Run, waiting: Map<RowKey, Order>): void {
   const isListed = waitlist.all.every(({ key, className, fromStop, toStop, preferences }) => {
     const order = waiting.get(key);
     waiting.delete(key);
+    const stretch = order && plan?.stretchOf(order);
     return (
       order?.className === className &&
-      order.fromStop === fromStop &&
-      order.toStop === toStop &&
+      stretch?.fromStop === fromStop &&
+      stretch.toStop === toStop &&
       order.passengers.length === preferences.length
     );
   });

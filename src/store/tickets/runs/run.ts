@@ -40,6 +40,7 @@ import type { Suspension } from '../orders/order-times.js';
 import { type GroupOutbox, pendingTasksOf, TASK_BITS } from '../orders/outbox.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { RequestTable } from '../requests/request-table.js';
+import type { Stretch } from '../run-plan.js';
 import { RunPlan } from '../run-plan.js';
 import { Blocks } from '../seats/blocks.js';
 import { Inventory } from '../seats/inventory.js';
@@ -214,6 +215,7 @@ export class Run {
   amend(plan: RunPlan): void {
     this.sale &&= saleTimesFor(this.sale, this.presentPlan, plan);
     this.delays &&= delaysFor(this.delays, this.presentPlan, plan);
+    this.waitlist.renumber((stop) => plan.indexOf(stop, this.presentPlan.version));
     this.#setPlan(plan);
     this.effects = new Effects();
     if (plan.cancelled) this.setSuspension(undefined);
@@ -230,16 +232,17 @@ export class Run {
     this.#dirtyPlan = true;
   }
 
-  /** New inventories for a plan, with the seats that are taken now. The number of stops changes only in a run without orders. */
-  inventoriesFor(plan: RunPlan): Map<string, Inventory> {
+  /** New inventories for a plan, with the seats that are taken now. @param released the blocks that count as ended */
+  inventoriesFor(plan: RunPlan, released: readonly string[] = []): Map<string, Inventory> {
     const { layouts, segments } = plan;
+    const before = this.plan ?? plan;
     return new Map(
       [...layouts].map(([name, layout]) => {
         const present = this.classes.get(name);
-        if (present?.segments !== segments) return [name, new Inventory(layout, segments)];
+        if (present === undefined || !plan.continues(before)) return [name, new Inventory(layout, segments)];
         const copy = present.copyFor(layout);
-        this.blocks.releaseLost(copy, name, this.presentPlan, plan);
-        return [name, copy];
+        this.blocks.releaseLost(copy, name, before, plan, released);
+        return [name, copy.withSegments(segments, (stop) => plan.indexOf(stop, before.version))];
       }),
     );
   }
@@ -301,6 +304,10 @@ export class Run {
     return inventory.remaining(from, to) + this.blocks.quotaSeats(className, from, to).length;
   }
 
+  stretchOf(order: Order): Stretch {
+    return this.presentPlan.stretchOf(order);
+  }
+
   classOf(order: Order): Inventory {
     return this.classes.get(order.className) ?? fail('an order of a class the run does not have');
   }
@@ -354,7 +361,7 @@ export class Run {
   /** Takes the seats of a new order and records it under its request id. @param sharesRow with other orders of the run */
   place(record: OrderRecord, sharesRow: boolean): void {
     const { order } = record.outcome;
-    this.blocks.sell(order, order.seats);
+    this.blocks.sell(this.stretchOf(order), order.seats);
     this.takeSeats(order);
     this.#dirtyClasses.add(order.className);
     this.requests.add(record, sharesRow);
@@ -367,7 +374,7 @@ export class Run {
     const { order } = record.outcome;
     this.waitlist.remove(record.key);
     order.seats = seats;
-    this.blocks.sell(order, seats);
+    this.blocks.sell(this.stretchOf(order), seats);
     this.takeSeats(order);
     this.#dirtyClasses.add(order.className);
   }
@@ -381,10 +388,10 @@ export class Run {
 
   takeSeats(order: Order): void {
     const inventory = this.classOf(order);
+    const { fromStop, toStop } = this.stretchOf(order);
     for (let at = 0; at < order.seats.length; at += 1) {
       const state = order.states[at]!;
-      if (isLive(state))
-        inventory.take(order.seats[at]!, order.fromStop, order.toStop, state === HELD ? 'held' : 'sold');
+      if (isLive(state)) inventory.take(order.seats[at]!, fromStop, toStop, state === HELD ? 'held' : 'sold');
     }
     if (order.states[0] === HELD) this.#noteHeldMs(order);
   }
@@ -427,15 +434,16 @@ export class Run {
 
   confirm(record: OrderRecord): void {
     const { order } = record.outcome;
+    const { fromStop, toStop } = this.stretchOf(order);
     for (const at of order.states.keys()) {
       moveTicket(order, at, SOLD);
-      this.classOf(order).confirm(order.fromStop, order.toStop);
+      this.classOf(order).confirm(fromStop, toStop);
     }
   }
 
   /** Moves tickets to other seats. The order keeps the seats that were bought, because a retry of the purchase must show them. */
   reseat(order: Order, revision: Revision): void {
-    exchangeSeats(this.classOf(order), order, revision);
+    exchangeSeats(this.classOf(order), order, revision, this.presentPlan);
     const amended = amendedOf(order);
     if (amended.boughtSeats.length === 0) amended.boughtSeats = order.seats;
     order.seats = order.seats.map((seat, ticket) => revision.seats[revision.tickets.indexOf(ticket)] ?? seat);
@@ -451,15 +459,16 @@ export class Run {
       return;
     }
     const inventory = this.classOf(order);
+    const { fromStop, toStop } = this.stretchOf(order);
     for (const at of tickets) {
       const was = order.states[at] === HELD ? 'held' : 'sold';
       if (!this.requests.liveOrdersOf(order.passengers[at]!).includes(record))
         fail('the ticket that ends is not a live one of its passenger');
       moveTicket(order, at, as);
-      inventory.release(order.seats[at]!, order.fromStop, order.toStop, was);
+      inventory.release(order.seats[at]!, fromStop, toStop, was);
       // A seat that was sold from a quota (see `blocks.ts`) normally returns to it. While orders are being adjusted to an
       // amendment it stays free instead, so that a passenger whose seat was removed can get it.
-      this.blocks.ticketEnded(order, order.seats[at]!, !this.isAdjusting);
+      this.blocks.ticketEnded(this.stretchOf(order), order.seats[at]!, !this.isAdjusting);
     }
     this.#dirtyClasses.add(order.className);
   }

@@ -45,10 +45,10 @@ export function refuseSaleTime(
 
 /** Carries opening times over to a plan with other stations. A station that is new gets the latest of the times. */
 export function saleTimesFor(sale: SaleTimes, before: RunPlan, after: RunPlan): SaleTimes {
-  if (sale.opensMs.length <= 1 || before.hasStationsOf(after.stops)) return sale;
-  const opensMs = after.stops.map(
-    ({ station }) =>
-      sale.opensMs[before.stops.findIndex((stop) => stop.station === station)] ?? Math.max(...sale.opensMs),
-  );
+  if (sale.opensMs.length <= 1) return sale;
+  const indexes = after.continues(before)
+    ? after.indexesIn(before)
+    : after.stops.map(({ station }) => before.stops.findIndex((stop) => stop.station === station));
+  const opensMs = indexes.map((was) => sale.opensMs[was] ?? Math.max(...sale.opensMs));
   return { ...sale, opensMs };
 }

@@ -55,6 +55,13 @@ export class Waitlist {
     this.#count(this.#waiters.splice(this.#indexOf(key), 1)[0]!, -1);
   }
 
+  /** Gives the stops of all waiters their indexes in an amended plan. */
+  renumber(indexOf: (stop: number) => number): void {
+    this.#demands.clear();
+    for (const waiter of this.#waiters.splice(0))
+      this.add({ ...waiter, fromStop: indexOf(waiter.fromStop), toStop: indexOf(waiter.toStop) });
+  }
+
   #count(demand: Demand, by: number): void {
     const name = nameOf(demand);
     const counted = this.#demands.get(name) ?? { demand, count: 0 };

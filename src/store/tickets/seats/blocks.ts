@@ -5,17 +5,11 @@
  * sold, and returns when its ticket ends. If it did not return, a buyer could move every seat of a quota to general sale by
  * holding and cancelling it.
  */
+
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
+import type { RunPlan, Stretch } from '../run-plan.js';
 import type { Inventory } from './inventory.js';
-import type { SeatLayout } from './seat-layout.js';
-
-/** The seats of one class between two stops. */
-export interface Stretch {
-  readonly className: string;
-  readonly fromStop: number;
-  readonly toStop: number;
-}
 
 export interface Block extends Stretch {
   readonly name: string;
@@ -26,13 +20,6 @@ export interface Block extends Stretch {
   seats: number[];
   /** The positions of the seats that were sold from this quota and whose tickets are still held or sold. */
   sold: number[];
-}
-
-/** The parts of a run's plan on which its blocks depend. */
-interface Plan {
-  readonly cancelled: boolean;
-  readonly stops: readonly { readonly station: string; readonly boarding: pb.StopUse }[];
-  readonly layouts: ReadonlyMap<string, SeatLayout>;
 }
 
 const BLOCK_BYTES = 400;
@@ -162,26 +149,35 @@ export class Blocks {
   }
 
   /** Frees the blocked seats that do not survive an amendment (see `keptBy`). It changes only `copy`, a copy of the class's inventory. */
-  releaseLost(copy: Inventory, className: string, before: Plan, next: Plan): void {
+  releaseLost(
+    copy: Inventory,
+    className: string,
+    before: RunPlan,
+    next: RunPlan,
+    released: readonly string[],
+  ): void {
     for (const block of this.#all) {
       if (block.className !== className) continue;
       const isKept = keptBy(block, before, next);
       release(
         copy,
         block,
-        block.seats.filter((seat) => !isKept(seat)),
+        block.seats.filter((seat) => released.includes(block.name) || !isKept(seat)),
       );
     }
   }
 
-  /** Forgets the seats that `releaseLost` frees, and the blocks that have none left. */
-  amend(before: Plan, next: Plan): void {
+  /** Forgets the seats that `releaseLost` frees, and the blocks that have none left. The others stay between their stations. */
+  amend(before: RunPlan, next: RunPlan): void {
     for (const block of this.#all) {
       const isKept = keptBy(block, before, next);
       block.seats = block.seats.filter(isKept);
       block.sold = block.sold.filter(isKept);
     }
-    this.#all = this.#all.filter(({ seats, sold }) => seats.length + sold.length > 0);
+    const indexOf = (stop: number): number => next.indexOf(stop, before.version);
+    this.#all = this.#all
+      .filter(({ seats, sold }) => seats.length + sold.length > 0)
+      .map((block) => ({ ...block, fromStop: indexOf(block.fromStop), toStop: indexOf(block.toStop) }));
   }
 
   describe(): pb.Block.$Properties[] {
@@ -215,11 +211,14 @@ function release(inventory: Inventory, { fromStop, toStop }: Block, seats: reado
  * - The amendment replaces the stations, so that the block's stop indexes would mean other stations.
  * - The block is a quota, and boarding is forbidden at its first stop.
  */
-function keptBy({ className, quota, fromStop }: Block, before: Plan, next: Plan): (seat: number) => boolean {
+function keptBy(
+  { className, quota, fromStop }: Block,
+  before: RunPlan,
+  next: RunPlan,
+): (seat: number) => boolean {
   const layout = next.layouts.get(className) ?? fail('an amendment dropped the layout of a class');
-  const isSameRoute =
-    before.stops.length === next.stops.length &&
-    before.stops.every(({ station }, at) => station === next.stops[at]?.station);
-  const isUnsellable = quota && next.stops[fromStop]?.boarding === pb.StopUse.STOP_USE_NONE;
+  const isSameRoute = next.continues(before);
+  const isUnsellable =
+    quota && next.stops[next.indexOf(fromStop, before.version)]?.boarding === pb.StopUse.STOP_USE_NONE;
   return (seat) => isSameRoute && !isUnsellable && !next.cancelled && !layout.isRemoved(seat);
 }

@@ -108,6 +108,24 @@ export class Inventory {
     return new Inventory(layout, this.segments, taken, [...this.held], [...this.blocked]);
   }
 
+  /**
+   * The inventory of a run that has gained stops. Each part of a divided segment is taken like the whole, and segments beyond the
+   * former ends are free.
+   * @param indexOf returns the new index of a stop
+   */
+  withSegments(segments: number, indexOf: (stop: number) => number): Inventory {
+    if (segments === this.segments) return this;
+    const next = new Inventory(this.layout, segments);
+    for (let segment = 0; segment < this.segments; segment += 1) {
+      const [from, to] = [indexOf(segment), indexOf(segment + 1)];
+      next.held.fill(this.held[segment]!, from, to);
+      next.blocked.fill(this.blocked[segment]!, from, to);
+      for (let seat = 0; seat < this.layout.count; seat += 1)
+        if (!this.isFree(seat, segment, segment + 1)) next.taken.set(seat, from, to);
+    }
+    return next;
+  }
+
   /** The approximate size in memory, without the layout, which runs share. */
   get bytes(): number {
     const derived = this.#derived;

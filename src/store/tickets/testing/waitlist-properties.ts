@@ -5,16 +5,19 @@
  * - NoWaiterFits: while the run is on sale, no waiter could get seats.
  * - WaitlistInOrder: no order got seats that would have served an earlier waiter, and places follow the order of arrival.
  */
+
 import { isWaiting, liveTickets, type Order } from '../orders/order.js';
+import type { Stretch } from '../run-plan.js';
 import type { Run } from '../runs/run.js';
 
+type Placed = Order & Stretch;
 type Violation = [property: string, message: string];
 
-const overlap = (a: Order, b: Order): boolean =>
+const overlap = (a: Placed, b: Placed): boolean =>
   a.className === b.className && a.fromStop < b.toStop && b.fromStop < a.toStop;
 
 /** The boarding stops must be equal, because a quota's seats serve only one stop. */
-const wouldServe = (seated: Order, waiter: Order): boolean =>
+const wouldServe = (seated: Placed, waiter: Placed): boolean =>
   seated.className === waiter.className &&
   seated.fromStop === waiter.fromStop &&
   seated.toStop >= waiter.toStop &&
@@ -23,11 +26,11 @@ const wouldServe = (seated: Order, waiter: Order): boolean =>
 export function waitlistViolation(run: Run, nowMs: number): Violation | undefined {
   const { presentPlan: plan } = run;
   const isOnSale = !(plan.cancelled || run.closed || run.suspension || (run.isAdjusting && run.hasDisplaced));
-  const waiters: Order[] = [];
-  const owners = new Map<number, Order[]>();
+  const waiters: Placed[] = [];
+  const owners = new Map<number, Placed[]>();
   // The rows have the orders in the order in which they were placed.
   for (const record of [...run.requests.orderRowsAfter('')].flatMap(({ orders }) => orders)) {
-    const { order } = record.outcome;
+    const order = { ...record.outcome.order, ...run.stretchOf(record.outcome.order) };
     const { className, fromStop, toStop, passengers } = order;
     const name = `order ${record.requestId} of ${run.train}`;
     if (!isWaiting(order)) {
