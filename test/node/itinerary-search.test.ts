@@ -214,7 +214,7 @@ it('serves itineraries over HTTP, whose legs are offers', async () => {
 });
 
 it('shows connections in the shop in both languages, a page at a time', async () => {
-  for (let at = 1; at <= 6; at += 1) {
+  for (let at = 1; at <= 10; at += 1) {
     await publish(coast(`E${at}`), ['VNP', at], ['AOH', 100 + at]);
     await publish(coast(`F${at}`), ['AOH', 120 + at], ['HGH', 150 + at]);
   }
@@ -223,8 +223,30 @@ it('shows connections in the shop in both languages, a page at a time', async ()
   await visitor.open(`/en/trains?${new URLSearchParams(JOURNEY)}`);
   for (const text of ['No direct train', '20 min to change trains', 'from ¥626', 'F5'])
     expect(visitor.text).toContain(text);
-  expect(visitor.text).not.toContain('F6');
-  expect((await visitor.follow('Later connections')).text).toContain('F6');
+  expect(visitor.text).not.toContain('F10');
+  expect((await visitor.follow('Later trains')).text).toContain('F10');
+});
+
+it('sorts direct trains and connections in one list', async () => {
+  await publish(coast('SLOW'), ['VNP', 5], ['HGH', 400]);
+  await publish(coast('E1'), ['VNP', 10], ['AOH', 40]);
+  await publish(coast('F1'), ['AOH', 60], ['HGH', 90]);
+  const visitor = new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity));
+  const sorted = async (sort: string) =>
+    (await visitor.open(`/en/trains?${new URLSearchParams({ ...JOURNEY, sort })}`)).text;
+  expect(await sorted('departure')).toMatch(/SLOW.*E1/);
+  expect(await sorted('duration')).toMatch(/E1.*SLOW/);
+});
+
+it.each([
+  [{ date: '2027-03-01' }, 'This day is not on sale yet', 'Last day on sale'],
+  [{ time: '23:59' }, 'No train fits your filters', 'Show all trains'],
+])('explains why %j has no connection, and links to some', async (query, reason, link) => {
+  const visitor = new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity));
+  expect((await visitor.open(`/en/trains?${new URLSearchParams({ ...JOURNEY, ...query })}`)).text).toContain(
+    reason,
+  );
+  expect((await visitor.follow(link)).text).toContain('to change trains');
 });
 
 it('still shows the direct trains if connections cannot be searched', async () => {

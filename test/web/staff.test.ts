@@ -167,7 +167,7 @@ describe.skipIf(lacksBrowser)('the staff site', () => {
     await press(clerk.page, 'Refund the selected');
     await sees(clerk, 'By the terms of sale');
     await clerk.page.locator('#reason').fill('Illness');
-    await press(clerk.page, 'Refund ¥553 in full');
+    await press(clerk.page, 'Refund ¥553.00 in full');
     await sees(clerk, 'The selected tickets are refunded');
     await audited('clerk-1', 'Illness');
 

@@ -1,10 +1,12 @@
 /** `railkv ticket`: saves the tickets of an order as one HTML file, or its journey as a calendar entry. */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { describe } from '../../env/describe.js';
 import { brandOf, shopUrlOf } from '../../launch/brand.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../local-cluster/data-directory.js';
+import { journeyWithBarcodes } from '../../sales/booking/journey.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { viewOrder } from '../../sales/order-view.js';
 import { LANGUAGES, type Language } from '../../sales/texts/language.js';
@@ -63,15 +65,16 @@ export function addTicket(parent: Command, cli: Cli): void {
         const nowMs = invocation.terminal.now();
         const view = viewOrder(placed, nowMs);
         requireSold(view);
+        const journey = await journeyWithBarcodes(client, view, call, nowMs);
         const style = await ticketStyle(
           client.tickets,
-          view,
+          journey,
           values.language ?? languageOf(invocation.terminal),
           site,
         );
         const { name, content } = values.calendar
-          ? calendarEntry(view, style)
-          : ticketFile(view, style, nowMs);
+          ? calendarEntry(journey, style)
+          : ticketFile(journey, style, nowMs);
         const { file = name } = values;
         const json = { reference, bookingCode: bookingCode(view.order.orderId) };
         if (file === '-') return { human: Buffer.from(content), json: { ...json, content } };

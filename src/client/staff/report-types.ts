@@ -50,10 +50,12 @@ export interface SalesTotals {
   readonly unpriced: number;
   /** The tickets whose seats are held now. */
   readonly held: number;
-  /** The passengers on the waitlist. A request with several choices counts on each of their runs. */
+  /** The passengers on the waitlist. A request with several choices counts on each of their runs, but once in a report's totals. */
   readonly waiting: number;
   /** The tickets that were sold and then refunded, including those that were changed or that an amendment of the run ended. */
   readonly refunded: number;
+  /** The part of `refunded` that was changed to other tickets. */
+  readonly changed: number;
   /** The money in each currency, sorted by currency. */
   readonly money: readonly MoneyTotals[];
 }

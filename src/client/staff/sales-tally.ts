@@ -1,5 +1,7 @@
 /** The arithmetic of a sales report: it adds up the tickets and money of orders, and computes load factors. */
+
 import { compareText } from '../../env/sorted.js';
+import { payerLink } from '../../proto/order-links.js';
 import type { Order, RunDetail } from '../types/ticket-types.js';
 import type { Load, MoneyTotals, SalesTotals, SegmentLoad } from './report-types.js';
 
@@ -13,15 +15,23 @@ interface Amounts {
 }
 
 export class SalesTally {
-  readonly #counts = { orders: 0, sold: 0, unpriced: 0, held: 0, refunded: 0, waiting: 0 };
+  readonly #counts = { orders: 0, sold: 0, unpriced: 0, held: 0, refunded: 0, changed: 0, waiting: 0 };
+  /** The waitlist requests that have been counted, by buyer and by the reference of the order that takes the payment. */
+  readonly #requests = new Set<string>();
   readonly #amounts = new Map<string, Amounts>();
 
-  add({ state, tickets, money, waiting }: Order): void {
+  add(order: Order & { readonly buyer?: string }): void {
+    const { state, tickets, money, waiting, links = [] } = order;
     const counts = this.#counts;
+    if (waiting) {
+      const request = `${order.buyer} ${(payerLink(order) ?? order).reference}`;
+      if (!this.#requests.has(request)) counts.waiting += tickets.length;
+      this.#requests.add(request);
+    }
+    for (const { kind, passengers = [] } of links) if (kind === 'change') counts.changed += passengers.length;
     if (state === 'sold' || state === 'refunded') counts.orders += 1;
     for (const [at, ticket] of tickets.entries()) {
-      if (waiting) counts.waiting += 1;
-      else if (ticket.state === 'held' || ticket.state === 'refunded') counts[ticket.state] += 1;
+      if ((ticket.state === 'held' && !waiting) || ticket.state === 'refunded') counts[ticket.state] += 1;
       if (ticket.state !== 'sold') continue;
       counts.sold += 1;
       const fare = money?.fares[at];

@@ -19,3 +19,7 @@ export const successorsOf = ({ links = [] }: Order): OrderLink[] =>
     ({ kind, role, amount }) =>
       role === 'primary' && (kind === 'change' || (kind === 'choice' && amount > 0)),
   );
+
+/** The part of an order's payment that has paid for its successors. */
+export const movedAmount = (order: Order): number =>
+  successorsOf(order).reduce((total, { amount }) => total + amount, 0);

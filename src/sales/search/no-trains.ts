@@ -56,7 +56,11 @@ interface EmptySearch {
   readonly offersOn: (date: string) => Promise<readonly Offer[]>;
 }
 
-export async function explainNoTrains(search: EmptySearch, nowMs: number): Promise<NoTrains> {
+export async function explainNoTrains(
+  search: EmptySearch,
+  nowMs: number,
+  probesMax = PROBES_MAX,
+): Promise<NoTrains> {
   const { date, lines, departed } = search;
   if (lines.length === 0) return { reason: 'no-direct-train' };
   const calendars: LineDates[] = [];
@@ -74,12 +78,12 @@ export async function explainNoTrains(search: EmptySearch, nowMs: number): Promi
   if (departed.length > 0) reason = 'departed';
   if (date < today) reason = 'past';
   let isServed = departed.length > 0 || search.hasCancelled;
-  for (const other of others.slice(0, PROBES_MAX)) {
+  for (const other of others.slice(0, probesMax)) {
     const offers = await search.offersOn(other);
     if (offers.some(({ departureMs }) => departureMs > nowMs))
       return other > date ? { reason, nextDate: other } : { reason, lastDate: other };
     isServed ||= offers.length > 0;
   }
-  const isNeverServed = !isServed && dates.length > 0 && others.length <= PROBES_MAX;
+  const isNeverServed = !isServed && dates.length > 0 && others.length <= probesMax;
   return { reason: isNeverServed ? 'no-direct-train' : reason };
 }

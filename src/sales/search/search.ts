@@ -169,6 +169,34 @@ export async function explained(
   return { ...list, ...(noTrains && { noTrains }) };
 }
 
+/** The most other dates that are searched for connections, each of which costs far more than a search for direct trains. */
+const CONNECTION_PROBES_MAX = 3;
+
+/** Explains why a day has no connection between places that no direct train serves. */
+export function explainNoConnections(
+  { railkv, call, caches }: SearchSources,
+  query: ItineraryQuery,
+  { from }: Places,
+  search: (query: ItineraryQuery) => Promise<ItineraryList>,
+  nowMs: number,
+): Promise<NoTrains> {
+  return cached(caches?.noTrains, `connections ${JSON.stringify(query)}`, () =>
+    explainNoTrains(
+      {
+        date: query.date,
+        lines: from.lines,
+        departed: [],
+        hasCancelled: false,
+        datesOf: (line) =>
+          cached(caches?.lineDates, line, () => lineDates(railkv, line, { ...call, read: 'stale' })),
+        offersOn: async (date) => (await search({ ...query, date })).itineraries.map(({ legs }) => legs[0]!),
+      },
+      nowMs,
+      CONNECTION_PROBES_MAX,
+    ),
+  );
+}
+
 export async function priceOffers(
   sources: SearchSources,
   offers: readonly Offer[],

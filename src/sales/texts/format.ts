@@ -1,7 +1,7 @@
 /** Formats money, dates, durations, seat classes and kinds of passenger for one language. */
 import { LRUCache } from 'lru-cache';
 import { currencyDigits } from '../../client/currency.js';
-import { documentEnding } from '../../client/index.js';
+import { documentEnding, type Offer } from '../../client/index.js';
 import { dateIn, timeIn } from '../../text/time-zones.js';
 import { type Language, LOCALES, type Translated } from './language.js';
 import { CLASS_NAMES, KIND_NAMES, TICKET_TEXTS_IN } from './ticket-texts.js';
@@ -47,7 +47,6 @@ export class Format {
         currencyDisplay: 'narrowSymbol',
         minimumFractionDigits: digits,
         maximumFractionDigits: digits,
-        trailingZeroDisplay: 'stripIfInteger',
       });
     this.#currencies.set(currency, format);
     return format.format(amount / 10 ** digits);
@@ -70,6 +69,13 @@ export class Format {
   duration(ms: number): string {
     const minutes = Math.ceil(ms / 60_000);
     return TICKET_TEXTS_IN[this.language].duration(Math.floor(minutes / 60), minutes % 60);
+  }
+
+  /** Returns the text on a train's signs, such as `RE1 towards Cedar`. It is empty if the timetable has neither part. */
+  sign({ run, lineName, headsign }: Pick<Offer, 'run' | 'lineName' | 'headsign'>): string {
+    return [lineName !== run.train && lineName, headsign && TICKET_TEXTS_IN[this.language].towards(headsign)]
+      .filter(Boolean)
+      .join(' ');
   }
 
   seatClass(name: string): string {

@@ -38,6 +38,26 @@ export const TICKET_TEXTS = {
     (coach, seat) => `${coach} 车 ${seat} 号`,
   ),
   bookingCode: both('Booking code', '预订码'),
+  ticketsForTrains: both(
+    (trains: string) => `Your tickets for ${trains}`,
+    (trains) => `${trains} 次列车车票`,
+  ),
+  ticketsMissing: both(
+    (trains: string) => `The tickets for ${trains} are not included yet. Open your order to get them.`,
+    (trains) => `此处暂未包含 ${trains} 的车票，请打开订单查看。`,
+  ),
+  towards: both(
+    (destination: string) => `towards ${destination}`,
+    (destination) => `开往${destination}`,
+  ),
+  platform: both(
+    (name: string) => `Platform\u00a0${name}`,
+    (name) => `${name} 站台`,
+  ),
+  journeyTotal: both(
+    (amount: string) => `Total for all trains: ${amount}`,
+    (amount) => `各程合计：${amount}`,
+  ),
   savedAt: both(
     (when: string) => `Saved on ${when}. This file does not show later changes.`,
     (when) => `保存于 ${when}，此后的变动不会显示在本文件中。`,

@@ -1,16 +1,44 @@
-/** Writes the journey of an order as an iCalendar file (RFC 5545). */
-import ical, { ICalCalendarMethod, ICalEventStatus } from 'ical-generator';
+/** Writes a journey as an iCalendar file (RFC 5545) with one event for each train. */
+import ical, { ICalCalendarMethod, type ICalEventData, ICalEventStatus } from 'ical-generator';
 import { bookingCode } from '../booking-code.js';
 import { orderIdOf } from '../ids.js';
 import type { OrderView } from '../order-view.js';
 import { TICKET_TEXTS_IN } from '../texts/ticket-texts.js';
 import { fileNameOf, routeOf, type TicketFile, type TicketStyle } from './ticket-document.js';
 
+/** The file for downloading. It has no METHOD, because that needs an organizer (RFC 5546, section 3.2.1). */
+export const calendarEntry = (journey: readonly OrderView[], style: TicketStyle): TicketFile =>
+  mailedCalendar(journey, style, undefined);
+
+/** @param sender The railway's e-mail address. A calendar updates an event only for the organizer that published it. */
+export function mailedCalendar(
+  journey: readonly OrderView[],
+  style: TicketStyle,
+  sender: string | undefined,
+): TicketFile {
+  const organizer = sender ? { name: style.brand.name[style.language], email: sender } : null;
+  const calendar = ical({
+    method: organizer && ICalCalendarMethod.PUBLISH,
+    prodId: { company: 'railkv', product: 'tickets' },
+    events: journey.map((view) => ({ ...eventOf(view, style), organizer })),
+  });
+  return {
+    name: fileNameOf(journey[0]!, 'ics'),
+    contentType: `text/calendar; charset=utf-8${organizer ? '; method=PUBLISH' : ''}`,
+    content: `${calendar.toString()}\r\n`,
+  };
+}
+
+const STATUSES: Partial<Record<OrderView['order']['state'], ICalEventStatus>> = {
+  sold: ICalEventStatus.CONFIRMED,
+  held: ICalEventStatus.TENTATIVE,
+};
+
 /**
  * The entry has the times of the timetable, because a late train can make up time. Every entry of an order has the same UID, and a
  * later one has a higher sequence number, so that a calendar replaces the entry after a change or marks it as cancelled.
  */
-export function calendarEntry(view: OrderView, style: TicketStyle): TicketFile {
+function eventOf(view: OrderView, style: TicketStyle): ICalEventData {
   const { order, changes } = view;
   const { language, brand, link, nameOf } = style;
   const texts = TICKET_TEXTS_IN[language];
@@ -20,27 +48,18 @@ export function calendarEntry(view: OrderView, style: TicketStyle): TicketFile {
       ({ passengerId, coach, seat }) =>
         `${style.passengerOf(passengerId)}: ${texts.seatInCoach(coach, seat)}`,
     );
-  const calendar = ical({
-    method: ICalCalendarMethod.PUBLISH,
-    prodId: { company: 'railkv', product: 'tickets' },
-  });
-  calendar.createEvent({
+  return {
     id: `${orderIdOf(order.reference)}.${order.createdMs}`,
     sequence: changes.length,
     stamp: new Date(changes.at(-1)?.atMs ?? order.createdMs),
     start: new Date(order.departureMs),
     end: new Date(order.arrivalMs),
-    status: order.state === 'sold' ? ICalEventStatus.CONFIRMED : ICalEventStatus.CANCELLED,
+    status: STATUSES[order.state] ?? ICalEventStatus.CANCELLED,
     summary: `${order.run.train} ${routeOf(view, style)}`,
-    location: nameOf(order.from),
+    location: `${nameOf(order.from)}${order.from.platform ? `, ${texts.platform(order.from.platform)}` : ''}`,
     description: [...seats, `${texts.bookingCode}: ${bookingCode(order.orderId)}`, brand.name[language]].join(
       '\n',
     ),
     url: link ?? null,
-  });
-  return {
-    name: fileNameOf(view, 'ics'),
-    contentType: 'text/calendar; charset=utf-8',
-    content: `${calendar.toString()}\r\n`,
   };
 }

@@ -59,12 +59,14 @@ const STATIONS_TIMEOUT_MS = 1_000;
 /** @param tickets Looks up the names of the stations in `language`. If it is undefined or fails, the timetable's names are shown. */
 export async function ticketStyle(
   tickets: Pick<RailkvClient['tickets'], 'stations'> | undefined,
-  { order }: Pick<OrderView, 'order'>,
+  journey: readonly Pick<OrderView, 'order'>[],
   language: Language,
   { brand = DEFAULT_BRAND, shopUrl }: TicketSite,
 ): Promise<TicketStyle> {
+  const { order } = journey.find((each) => each.order.state === 'sold') ?? journey[0]!;
+  const codes = new Set(journey.flatMap(({ order: { from, to } }) => [from.station, to.station]));
   const found = await tickets
-    ?.stations([order.from.station, order.to.station], { timeoutMs: STATIONS_TIMEOUT_MS })
+    ?.stations([...codes], { timeoutMs: STATIONS_TIMEOUT_MS })
     .catch((error: unknown) => {
       if (error instanceof RailkvError) return [];
       throw error;
@@ -99,21 +101,35 @@ export function requireSold({ order: { state } }: OrderView): void {
 }
 
 /**
- * Returns the valid tickets of an order as one HTML file.
- * @param view An order that was read with its barcodes.
- * @throws RailkvError as `requireSold` does.
+ * Returns the valid tickets of a journey as one HTML file.
+ * @param journey Its orders by departure, which were read with their barcodes.
+ * @throws RailkvError as `requireSold` does, if none of them is sold.
  */
-export function ticketFile(view: OrderView, style: TicketStyle, nowMs: number): TicketFile {
+export function ticketFile(journey: readonly OrderView[], style: TicketStyle, nowMs: number): TicketFile {
+  const sold = journey.filter(({ order }) => order.state === 'sold');
+  const view = sold[0] ?? journey[0]!;
   requireSold(view);
   const { language, brand, link } = style;
   const [texts, format] = [TICKET_TEXTS_IN[language], FORMAT_IN[language]];
-  const disruption = disruptionOf(view, language, nowMs);
   const logo =
     brand.logo && `data:${brand.logo.contentType};base64,${Buffer.from(brand.logo.bytes).toString('base64')}`;
-  const content = html`${disruption && html`<p style="margin:0 0 16px;padding:12px 16px;border-radius:8px;background:#fff4dc;color:#6b4000"><b>${disruption.title}</b><br>${disruption.detail}</p>`}
-${ticketCards(view, style, (barcode) => qrCode(barcode, texts.qrCode))}
+  const warning = (text: Markup | string): Markup =>
+    html`<p style="margin:0 0 16px;padding:12px 16px;border-radius:8px;background:#fff4dc;color:#6b4000">${text}</p>`;
+  const legs = journey.map((leg) => {
+    const { state, run } = leg.order;
+    if (state === 'held') return warning(texts.ticketsMissing(run.train));
+    const disruption = disruptionOf(leg, language, nowMs);
+    if (state !== 'sold' && disruption === undefined) return undefined;
+    return html`${journey.length > 1 && html`<h2 style="margin:24px 0 8px;font-size:16px;break-after:avoid">${run.train} ${routeOf(leg, style)}</h2>`}
+${disruption && warning(html`<b>${disruption.title}</b><br>${disruption.detail}`)}
+${ticketCards(leg, style, (barcode) => qrCode(barcode, texts.qrCode))}`;
+  });
+  const content = html`${legs}
 <p style="${MUTED}">${texts.savedAt(format.moment(view.fromZone, nowMs))} ${link && html`<a href="${link}" style="color:inherit">${texts.viewOrder}</a>`}</p>`;
-  const title = `${view.order.run.train} ${routeOf(view, style)}`;
+  const title =
+    sold.length > 1
+      ? texts.ticketsForTrains(sold.map(({ order }) => order.run.train).join(', '))
+      : `${view.order.run.train} ${routeOf(view, style)}`;
   return {
     name: fileNameOf(view, 'html'),
     contentType: 'text/html; charset=utf-8',
@@ -159,9 +175,10 @@ export function ticketCards(
   const { language, brand, nameOf } = style;
   const [texts, format] = [TICKET_TEXTS_IN[language], FORMAT_IN[language]];
   const { primary, accent, tint } = paletteOf(brand);
+  const sign = format.sign(order);
   const date = dateIn(fromZone, order.departureMs);
   const stop = (at: OfferStop, zone: string, ms: number, delayS: number | undefined, align: string): Markup =>
-    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br><b>${nameOf(at)}</b>
+    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br><b>${nameOf(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
 ${dateIn(zone, ms) !== date && html`<br><span style="${MUTED}">${format.date(dateIn(zone, ms), 'short')}</span>`}
 ${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${texts.expected(timeIn(zone, expectedMs(ms, delayS)))}</b>`}</td>`;
   const fact = (name: string, value: Markup | string | number, size = 16): Markup =>
@@ -170,7 +187,7 @@ ${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${text
     html`<div style="margin:0 0 16px;border:1px solid #d9e0e8;border-radius:14px;background:#fff;overflow:hidden;break-inside:avoid">
 <table ${TABLE} style="background:${primary};color:#fff;border-bottom:3px solid ${accent}"><tr><td style="padding:10px 16px"><b>${texts.eTicket}</b></td><td align="right" style="padding:10px 16px"><b>${format.date(date)}</b></td></tr></table>
 ${barcode && html`<div style="padding:8px;border-bottom:2px dashed #d9e0e8"><div style="width:240px;height:240px;margin:0 auto">${qrOf(barcode)}</div></div>`}
-<div style="padding:16px">
+<div style="padding:16px">${sign && html`<p style="margin:0 0 4px;${MUTED}">${sign}</p>`}
 <table ${TABLE}><tr>${stop(order.from, fromZone, order.departureMs, order.delay?.departureS, 'left')}
 <td align="center" valign="top" style="padding-top:4px"><b style="display:block;color:${primary};border-bottom:2px solid ${primary}">${order.run.train}</b><span style="${MUTED}">${format.duration(order.arrivalMs - order.departureMs)}</span></td>
 ${stop(order.to, toZone, order.arrivalMs, order.delay?.arrivalS, 'right')}</tr></table>

@@ -1,9 +1,11 @@
 /** Builds the notification service with the configured delivery channels and the optional event queue. */
+
 import type { RailkvClient } from '../../client/index.js';
 import type { Env } from '../../env/env.js';
 import { Contacts } from '../contacts.js';
 import { webhookSend } from '../http/webhook-client.js';
 import { lossNotices } from '../loss-notices.js';
+import { BookingMail } from '../notifications/booking-mail.js';
 import { ConsoleChannel } from '../notifications/console-channel.js';
 import { MailChannel } from '../notifications/mail-channel.js';
 import type { MailSender } from '../notifications/mail-content.js';
@@ -49,10 +51,17 @@ export async function makeNotifications(
   const contacts = new Contacts(railkv.kv, env, addresses);
   const channels = [
     new WebhookChannel(webhookSend(addresses), contacts, env.clock, clusterId),
-    new MailChannel(mail && new MailClient(mail), templates, env.clock, {
-      ...sender,
-      tickets: railkv.tickets,
-    }),
+    new MailChannel(
+      mail && new MailClient(mail),
+      templates,
+      env.clock,
+      {
+        ...sender,
+        from: mail?.from,
+        tickets: railkv.tickets,
+      },
+      new BookingMail(railkv, env.clock),
+    ),
     ...(show ? [new ConsoleChannel(show, templates)] : []),
   ];
   const queued = queue === undefined ? undefined : await queuedOrders(surroundings, queue, queuePassword);

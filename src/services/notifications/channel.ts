@@ -28,6 +28,8 @@ export interface Channel extends Partial<HasFaults> {
   receiver(contact: Contact | undefined): string | undefined;
   /** Returns the contact's address at its receiver, such as the webhook's URL. It defaults to the receiver's name. */
   address?(contact: Contact | undefined): string | undefined;
+  /** Completes a message before it takes one of the receiver's connections. Resolves to undefined if there is nothing to send. */
+  prepare?(message: AnyMessage): Promise<AnyMessage | undefined>;
   /** Makes one delivery attempt, and resolves to undefined on success. */
   send(message: AnyMessage, contact: Contact | undefined): Promise<Failure | undefined>;
   /** Closes pooled connections. */

@@ -65,9 +65,21 @@ export class Delivery implements HasMetrics {
     const key = attemptKey(channel, contact, message);
     const attempt =
       this.#inProgress.get(key) ??
-      this.#sendInLane(channel, message, contact).finally(() => this.#inProgress.delete(key));
+      this.#prepareAndSend(channel, message, contact).finally(() => this.#inProgress.delete(key));
     this.#inProgress.set(key, attempt);
     return attempt;
+  }
+
+  #prepareAndSend(
+    channel: Channel,
+    message: AnyMessage,
+    contact: Contact | undefined,
+  ): Promise<AttemptResult | undefined> {
+    if (channel.prepare === undefined) return this.#sendInLane(channel, message, contact);
+    return channel.prepare(message).then(
+      (prepared) => (prepared === undefined ? {} : this.#sendInLane(channel, prepared, contact)),
+      (error: unknown) => ({ failure: { why: `the message cannot be made: ${describe(error)}` } }),
+    );
   }
 
   #sendInLane(

@@ -33,7 +33,7 @@ const currentTickets = (message: Message) =>
   ticketsOf(message).filter((ticket) => isCurrent(message, ticket));
 
 /** Names the run of an order, as in `G105 (2026-12-22)`. */
-function runOf(reference = ''): string {
+export function runOf(reference = ''): string {
   const run = parseOrderReference(reference);
   return run === undefined ? '' : `${run.train} (${run.date})`;
 }
@@ -66,15 +66,17 @@ export const FIELDS = {
   },
   from: ({ order }) => order.from.name,
   missed_train: ({ order }) => runOf(order.waivers?.at(-1)?.brokenAt),
+  line: ({ order }, language) => FORMAT_IN[language].sign(order),
   new_train: (message) => runOf(successorOf(message)),
-  other_choices: ({ order: { links = [] } }, language) =>
-    links
-      .flatMap(({ kind, reference }) => (kind === 'choice' ? runOf(reference) : []))
+  other_choices: ({ order: { links = [] }, remainingChoices }, language) =>
+    (remainingChoices ?? links.flatMap(({ kind, reference }) => (kind === 'choice' ? reference : [])))
+      .map(runOf)
       .join(BETWEEN[language]),
   passengers: (message, language) =>
     currentTickets(message)
       .map(({ passengerId }) => FORMAT_IN[language].passenger(passengerId))
       .join(BETWEEN[language]),
+  platform: ({ order }) => order.from.platform ?? '',
   reason: ({ kind, change, order }) => {
     if (kind === 'suspended') return order.suspension?.reason ?? '';
     return (kind === 'delayed' ? order.delay?.reason : change.reason) ?? '';

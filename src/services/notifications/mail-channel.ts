@@ -1,7 +1,9 @@
 /** The e-mail channel. It renders a message in the buyer's language and passes it to a mail server. */
+
 import type { Clock } from '../../env/env.js';
 import { type Contact, DEFAULT_LANGUAGE } from '../contacts.js';
 import type { Fault } from '../services.js';
+import type { BookingMail } from './booking-mail.js';
 import type { Channel, Failure } from './channel.js';
 import { type MailContent, type MailSender, mailContent } from './mail-content.js';
 import type { AnyMessage } from './message.js';
@@ -43,6 +45,7 @@ export class MailChannel implements Channel {
     private readonly templates: Templates,
     private readonly clock: Clock,
     private readonly sender: MailSender = {},
+    private readonly bookings?: BookingMail,
   ) {
     if (mailer === undefined) this.blocker = NO_SERVER;
   }
@@ -58,6 +61,12 @@ export class MailChannel implements Channel {
 
   address(contact: Contact | undefined): string | undefined {
     return contact?.email;
+  }
+
+  async prepare(message: AnyMessage): Promise<AnyMessage | undefined> {
+    return message.kind === 'lost' || this.bookings === undefined
+      ? message
+      : await this.bookings.adapt(message);
   }
 
   async send(message: AnyMessage, contact: Contact | undefined): Promise<Failure | undefined> {

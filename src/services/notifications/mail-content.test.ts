@@ -81,3 +81,22 @@ it('without a barcode key, a shop and a brand, the text is that of the template'
   expect(text).toBe(TEMPLATES.render(messagesOf(SOLD, 'alice')[0]!, 'en').text);
   expect(html).not.toMatch(/<img|<a /);
 });
+
+it('a calendar entry that is published names its method and its organizer', async () => {
+  const { attachments } = await mailOf(SOLD, 0, { from: 'Tickets <tickets@railway.example>' });
+  expect(attachments.at(-1)?.contentType).toContain('method=PUBLISH');
+  expect(String(attachments.at(-1)?.content)).toMatch(
+    /METHOD:PUBLISH.*ORGANIZER.*mailto:tickets@railway.example\r/s,
+  );
+});
+
+it('shows the line, the destination and the platform', async () => {
+  const { text, html } = await mailOf({
+    ...SOLD,
+    lineName: 'RE1',
+    headsign: 'Cedar',
+    from: { ...SOLD.from, platform: '7' },
+  });
+  expect(text).toContain('RE1 towards Cedar\nDeparture platform: 7');
+  expect(html).toMatch(/RE1 towards Cedar.*Platform\s7/s);
+});

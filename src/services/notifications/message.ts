@@ -34,6 +34,11 @@ export interface Message {
   readonly change: OrderChange;
   /** The order in its current state, which may be later than the change. */
   readonly order: Order;
+  /** In the confirmation e-mail of an itinerary, the sales of its other legs, and the references of those that are not known to be sold. */
+  readonly otherLegs?: readonly Message[];
+  readonly missingLegs?: readonly string[];
+  /** In the e-mail about a withdrawn choice of a waitlist request, the references of the choices that remain. */
+  readonly remainingChoices?: readonly string[];
   /** If a disruption has broken the order's itinerary, the legs that can be refunded or changed without a fee. */
   readonly freeLegs?: readonly Order[];
 }

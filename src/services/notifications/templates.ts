@@ -23,12 +23,12 @@ export interface RenderedMessage {
   readonly text: string;
 }
 
-const nameOf = (language: Language, kind: AnyMessage['kind']): string =>
+const nameOf = (language: Language, kind: AnyMessage['kind'] | 'choice withdrawn'): string =>
   `${language}/${kind.replaceAll(' ', '-')}.txt`;
 
 /** The language and message kind of every template, such as `en/sold.txt`. */
 export const TEMPLATE_NAMES: readonly string[] = LANGUAGES.flatMap((language) =>
-  [...MESSAGE_KINDS, 'lost' as const].map((kind) => nameOf(language, kind)),
+  [...MESSAGE_KINDS, 'lost' as const, 'choice withdrawn' as const].map((kind) => nameOf(language, kind)),
 );
 
 export class Templates {
@@ -55,7 +55,8 @@ export class Templates {
     const message = original.kind === 'lost' ? original : upToDate(original);
     const textOf = (field: FieldName): string =>
       message.kind === 'lost' ? (lossFields(message)[field] ?? '') : FIELDS[field](message, language);
-    const lines = (this.#lines.get(nameOf(language, message.kind)) ?? []).flatMap((parts, at) => {
+    const kind = message.kind === 'withdrawn' && message.remainingChoices ? 'choice withdrawn' : message.kind;
+    const lines = (this.#lines.get(nameOf(language, kind)) ?? []).flatMap((parts, at) => {
       const texts = parts.map((part) =>
         typeof part === 'string' ? part : escapeControls(textOf(part.field)),
       );

@@ -57,7 +57,7 @@ export class Turn {
     if (position === 0) return new RailkvError('SOLD_OUT', soldOut.message, { metadata });
     return new RailkvError(
       'SOLD_OUT',
-      `too few seats are left on these segments, and you are number ${position} on the waitlist: to stay on it, order again with a new key every ${RENEW_MS / 1_000} seconds`,
+      'too few seats are left on these segments, and no seat is kept for you: to get seats that return, join the prepaid waitlist',
       { metadata: { ...metadata, waitlist: String(position) }, retryAfterMs: RENEW_MS },
     );
   }

@@ -3,7 +3,8 @@
  * places in the waiting room's queue. Without a waitlist, these seats would go to the bot that retries most often.
  *
  * A buyer who finds no seat stays on the waitlist for `LISTED_MS`, and renews the entry by ordering again. A buyer may take seats
- * only if enough remain for the listed buyers with earlier places. Each process keeps its own waitlists in memory.
+ * only if enough remain for the listed buyers with earlier places. Each process keeps its own waitlists in memory,
+ * so a position is no promise. Only the prepaid waitlist, which the nodes keep and serve first, guarantees an order of service.
  */
 import type { RunDetail, RunKey } from '../../client/index.js';
 import type { Clock } from '../../env/env.js';

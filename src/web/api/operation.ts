@@ -186,7 +186,7 @@ export function buyerCall<
 export function orderFile(
   call: Pick<Description, 'operationId' | 'path' | 'summary' | 'description' | 'response' | 'refusals'> & {
     readonly produces: string;
-    fileOf(order: BuyerOrder, style: TicketStyle, nowMs: number): TicketFile;
+    fileOf(journey: readonly BuyerOrder[], style: TicketStyle, nowMs: number): TicketFile;
   },
 ): Operation {
   const { fileOf, ...description } = call;
@@ -204,8 +204,9 @@ export function orderFile(
           const language = query.language ?? acceptedLanguage(context.req.header('accept-language')) ?? 'en';
           const order = await sales.order(buyer, id);
           requireSold(order);
+          const journey = await sales.journey(buyer, order);
           return downloadResponse(
-            fileOf(order, await sales.ticketStyle(order, language), gateway.clock.wallMs()),
+            fileOf(journey, await sales.ticketStyle(journey, language), gateway.clock.wallMs()),
           );
         } catch (error) {
           return problemResponse(gateway, error);

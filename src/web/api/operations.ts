@@ -165,7 +165,7 @@ export const OPERATIONS: readonly Operation[] = [
     path: '/orders/{id}/ticket',
     summary: 'Download the tickets',
     description:
-      'Returns the valid tickets of a sold order with their QR codes, as one file that opens and prints without a connection.',
+      'Returns the valid tickets of a sold order, and of the other legs of its itinerary, with their QR codes, as one file that opens and prints without a connection.',
     produces: 'text/html',
     response: schemas.ticketFile,
     refusals: FILE_REFUSALS,
@@ -175,7 +175,8 @@ export const OPERATIONS: readonly Operation[] = [
     operationId: 'getCalendarEntry',
     path: '/orders/{id}/calendar',
     summary: 'Download a calendar entry',
-    description: "Returns the journey of a sold order as an event with the timetable's times.",
+    description:
+      "Returns the journey of a sold order as one event for each train, with the timetable's times.",
     produces: 'text/calendar',
     response: schemas.calendarFile,
     refusals: FILE_REFUSALS,

@@ -17,7 +17,6 @@ function showTotal(output) {
     currencyDisplay: 'narrowSymbol',
     minimumFractionDigits: digits,
     maximumFractionDigits: digits,
-    trailingZeroDisplay: 'stripIfInteger',
   });
   const update = () => {
     const total = new FormData(output.form)

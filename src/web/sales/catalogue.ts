@@ -19,6 +19,7 @@ import type { LineDates, NoTrains } from '../../sales/search/no-trains.js';
 import type { Place } from '../../sales/search/places.js';
 import {
   explained,
+  explainNoConnections,
   listOffers,
   pricedOffer,
   priceOffers,
@@ -131,6 +132,16 @@ export class Catalogue {
     return (
       (await this.#memory.itineraries(query)) ??
       (await this.#fromNodes(this.#itineraries, query, () => this.#connections(query)))
+    );
+  }
+
+  noConnections(query: ItineraryQuery, { places }: OfferList): Promise<NoTrains> {
+    return explainNoConnections(
+      this.#sources,
+      query,
+      places,
+      (other) => this.itineraries(other),
+      this.gateway.clock.wallMs(),
     );
   }
 

@@ -28,11 +28,13 @@ import {
 import { isLoopback } from '../../edge/address.js';
 import { DOCUMENT_SHAPE } from '../../proto/passenger-document.js';
 import { parsePass } from '../../proto/room-pass.js';
+import { readJourney } from '../../sales/booking/journey.js';
 import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
 import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
 import { hasReason, invalidField, PublicError } from '../../sales/public-error.js';
 import { passesByRoom, placeOrder } from '../../sales/purchase.js';
 import { refundOnce } from '../../sales/refund.js';
+import type { NoTrains } from '../../sales/search/no-trains.js';
 import type { Place } from '../../sales/search/places.js';
 import type { Language } from '../../sales/texts/language.js';
 import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-document.js';
@@ -115,6 +117,11 @@ export class Sales {
    */
   itineraries(query: ItineraryQuery): Promise<ItineraryList> {
     return this.#catalogue.itineraries(query);
+  }
+
+  /** Explains why `itineraries` found nothing. @param direct The empty result of `search`. */
+  noConnections(query: ItineraryQuery, direct: OfferList): Promise<NoTrains> {
+    return this.#catalogue.noConnections(query, direct);
   }
 
   /**
@@ -261,10 +268,15 @@ export class Sales {
     return this.#view(placed);
   }
 
+  /** Returns all orders of the journey to which an order belongs, as `readJourney` does. */
+  journey(buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[]> {
+    return readJourney(placed, (reference) => this.order(buyer, orderIdOf(reference)));
+  }
+
   /** Returns the brand, the link and the station names with which a ticket file or a calendar entry shows the order. */
-  ticketStyle(placed: BuyerOrder, language: Language): Promise<TicketStyle> {
+  ticketStyle(journey: readonly BuyerOrder[], language: Language): Promise<TicketStyle> {
     const { railkv, brand, publicUrl } = this.gateway;
-    return ticketStyle(railkv.tickets, placed, language, { brand, shopUrl: publicUrl });
+    return ticketStyle(railkv.tickets, journey, language, { brand, shopUrl: publicUrl });
   }
 
   /** @param page.limit 1 to 100, by default 20. */

@@ -71,7 +71,7 @@ describe('the first page', () => {
 
   it('reaches trains in one click', async () => {
     await (await alice.open('/en/')).follow('VNP To AOH');
-    expect(alice.text).toContain('G1 Second class ¥553 Available');
+    expect(alice.text).toContain('G1 Second class ¥553.00 Available');
   });
 
   it('suggests no journey that has no fare', async () => {
@@ -200,7 +200,7 @@ describe('an order', () => {
     const order = await buy('AAAAA1');
     await sim.railway.tickets.cancelRun({ run: runOf('G1'), reason: 'Typhoon' });
     await sim.cluster.run(5_000);
-    expect((await alice.open(order)).text).toMatch(/Reason: Typhoon.*¥553 is on its way back/);
+    expect((await alice.open(order)).text).toMatch(/Reason: Typhoon.*¥553.00 is on its way back/);
     expect(alice.markup).not.toContain('class="qr"');
   });
 });

@@ -1,4 +1,5 @@
 /** Tests itineraries, ticket changes and the waitlist as a browser without script uses them, on a simulated cluster. */
+
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { ride, runOf, type Train } from '../../../test/node/booking-office.js';
 import { flatFares } from '../../../test/sim/order-services.js';
@@ -7,9 +8,12 @@ import { FARE, headerIdentity, JOURNEY, type SimGateway, simGateway } from '../.
 import { RailkvError } from '../../client/index.js';
 import { pb } from '../../proto/index.js';
 import { offerIdOf, orderIdOf } from '../../sales/ids.js';
+import { readRules } from '../../sales/rules/rules.js';
 import { shopApp } from './app.js';
 import { Visitor } from './testing/visitor.js';
+import { TEXTS_IN } from './texts/texts.js';
 
+const { en } = TEXTS_IN;
 const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
 const RESERVE = 'Reserve and continue';
 const JOIN = 'Join the waitlist';
@@ -104,7 +108,7 @@ describe('an itinerary', () => {
       throw new RailkvError('UNKNOWN', 'no response');
     });
     await (await (await alice.open(CONNECTION)).press(RESERVE, ONE)).press('Check again');
-    expect(alice.text).toContain('Pay ¥1,106');
+    expect(alice.text).toContain('Pay ¥1,106.00');
     expect(await states()).toEqual(['G1 held', 'G5 held']);
   });
 
@@ -127,7 +131,7 @@ describe('an itinerary', () => {
       await sim.cluster.run(30_000);
       await alice.press('Check again');
     }
-    expect(alice.text).toContain('Pay ¥1,106');
+    expect(alice.text).toContain('Pay ¥1,106.00');
   });
 
   it('reports a broken connection first, and changes the missed leg without a fee', async () => {
@@ -139,7 +143,7 @@ describe('an itinerary', () => {
     expect((await alice.open('/en/orders')).text).toContain('Your connection is broken');
     const { url } = await alice.follow('View the order');
     expect(alice.markup).toMatch(/<h1[^>]*>Your connection is broken/);
-    expect((await alice.follow('Refund without a fee G5')).text).toContain('You get back ¥553');
+    expect((await alice.follow('Refund without a fee G5')).text).toContain('You get back ¥553.00');
     await (await (await alice.open(url)).follow('Change without a fee G5')).follow('G3 Second class');
     expect(alice.text).toContain('would leave before the previous one arrives');
     await (await alice.follow('Choose another train')).follow('G7 Second class');
@@ -156,6 +160,71 @@ describe('an itinerary', () => {
     vi.spyOn(sim.sales, 'order').mockResolvedValue({ ...leg, confirming: true });
     expect((await alice.open(`/en/orders/${leg.id}`)).text).toContain('We are confirming your tickets');
     expect(alice.markup).not.toMatch(/\/(pay|cancel)"/);
+  });
+});
+
+describe('a journey of several trains', () => {
+  const RETURN = CONNECTION.replace('onward', 'back');
+  async function buy(form = CONNECTION, party: Record<string, string | string[]> = ONE): Promise<string> {
+    await (await alice.open(form)).press(RESERVE, party);
+    return await pay();
+  }
+  const COUPLE = { ...TWO, fare: [`:${2 * FARE}`, `:${2 * FARE}`] };
+
+  it('has one total, ticket file and calendar file, also after one passenger has changed a leg', async () => {
+    const url = await buy(CONNECTION, COUPLE);
+    expect(alice.text).toContain('Total ¥2,212.00');
+    await (await (await alice.follow('G5')).follow('Change tickets')).press('Find trains', { ticket: '0' });
+    await (await alice.follow('G7 Second class')).press('Change now');
+    expect((await alice.open(url)).text).toContain('Total ¥2,212.00');
+    expect((await alice.open(`${url}/ticket`)).text.match(/(?<=jinghu\/)G\d/g)).toEqual([
+      'G1',
+      'G1',
+      'G5',
+      'G7',
+    ]);
+    expect(alice.markup.match(/class="qr"/g)).toHaveLength(4);
+    expect((await alice.open(`${url}/calendar`)).markup.match(/BEGIN:VEVENT/g)).toHaveLength(3);
+  });
+
+  it('is refunded in one step, and a repeated request completes an interrupted one', async () => {
+    await buy();
+    expect((await alice.follow('Refund tickets')).text).toContain('You get back ¥1,106.00');
+    const request = alice.form(en.refundNow);
+    const refund = sim.sales.refund.bind(sim.sales);
+    vi.spyOn(sim.sales, 'refund')
+      .mockImplementationOnce(refund)
+      .mockRejectedValueOnce(new RailkvError('SERVER_BUSY', 'busy'));
+    expect((await alice.open(...request)).text).toMatch(/tickets for G1 are refunded.*You get back ¥553.00/);
+    for (const _ of [1, 2]) expect((await alice.open(...request)).text).toContain('Refunded −¥1,106.00');
+    expect(await states()).toEqual(['G1 refunded', 'G5 refunded']);
+  });
+
+  it('refunds nothing if one amount is outdated, and only the chosen trains otherwise', async () => {
+    await buy();
+    await (await alice.follow('Refund tickets')).press(en.refundNow, { back: [`${FARE}`, '1'] });
+    expect(alice.text).toContain('The refund has changed to ¥1,106.00');
+    expect(await states()).toEqual(['G1 sold', 'G5 sold']);
+    const train = alice.form(en.refundNow)[1]!.getAll('train').slice(1);
+    await (await (await alice.follow(en.refundPart)).press(en.showRefund, { train })).press(en.refundNow);
+    expect(await states()).toEqual(['G1 sold', 'G5 refunded']);
+  });
+
+  it('is refunded without a fee if its buyer gives up a late train', async () => {
+    sim.services.rules = { ...sim.services.rules, ...readRules('freeRefund: 0s', 'rules.yaml') };
+    const url = await buy(RETURN.replace(idOf('G5', 1, 3), idOf('G7', 1, 3)));
+    expect((await alice.follow('Refund tickets')).text).not.toContain('You get back ¥1,106.00');
+    const stops = Array.from({ length: 4 }, () => ({ arrivalS: 9_000, departureS: 9_000 }));
+    await sim.railway.tickets.setDelays(runOf('G1'), { stops });
+    await sim.cluster.run(2_000);
+    expect((await alice.open(`${url}/refund`)).text).toContain('You get back ¥1,106.00');
+    expect((await alice.press(en.refundNow)).text).toContain('Refunded −¥1,106.00');
+  });
+
+  it('takes a seat from the map of each train', async () => {
+    await (await alice.open(RETURN)).press('Seats on G5', { ...ONE, preference: 'window', seat: '1-3B' });
+    await alice.press('Seats on G1', { seat: '1-1D' });
+    expect((await alice.press(RESERVE)).text).toMatch(/G1.*3B.*G5.*1D.*Pay ¥/);
   });
 });
 
@@ -176,7 +245,7 @@ describe('a ticket change', () => {
     expect(alice.text).not.toMatch(/Change tickets|•••• 1111/);
     expect(await states()).toEqual(['G1 sold', 'G5 sold']);
     expect((await alice.follow('Show the earlier order')).text).toMatch(
-      /2222 Changed.*Paid ¥1,106 Used for the new tickets −¥553/,
+      /2222 Changed.*Paid ¥1,106.00 Used for the new tickets −¥553/,
     );
   });
 
@@ -184,8 +253,10 @@ describe('a ticket change', () => {
     const old = await buyTwo();
     await quote('0', '1');
     sim.services.fares = flatFares(60_000);
-    expect((await alice.press('Change now')).text).toMatch(/cost of the change is different.*You pay ¥1,200/);
-    expect((await alice.press(RESERVE)).text).toContain('get ¥1,106 back');
+    expect((await alice.press('Change now')).text).toMatch(
+      /cost of the change is different.*Cost of the change ¥94.00/,
+    );
+    expect((await alice.press(RESERVE)).text).toContain('get ¥1,106.00 back');
     expect(await states()).toEqual(['G1 sold', 'G5 held']);
     await pay();
     expect((await alice.open(old)).text).toContain('These tickets were changed');
@@ -234,7 +305,7 @@ describe('the waitlist', () => {
     await pay();
     expect(alice.text).toContain(`Wait until ${moment}`);
     await (await alice.follow('Leave the waitlist')).press('Leave the waitlist');
-    expect(alice.text).toMatch(/no longer on this waitlist.*¥553 (is on its way back|was returned)/);
+    expect(alice.text).toMatch(/no longer on this waitlist.*¥553.00 (is on its way back|was returned)/);
     expect(alice.text).not.toContain('Coach');
   });
 });

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FARE, JOURNEY, type SimGateway, simGateway } from '../../../test/web/sim-gateway.js';
 import { type Order, RailkvError } from '../../client/index.js';
 import { bookingCode } from '../../sales/booking-code.js';
@@ -85,9 +85,64 @@ describe('the staff site', () => {
     );
     expect((await (await openTrain('check')).press('Check', { code })).text).toContain('Ask for the new one');
     expect((await visitor.follow(bookingCode(order.orderId))).text).toMatch(
-      /Used for linked orders ¥1,106.*Changed to/,
+      /Used for linked orders ¥1,106.*Buyer/,
     );
-    expect((await visitor.follow('jinghu/G3')).text).toContain(`Changed from ${order.reference}`);
+    expect((await visitor.follow('G3 2 Dec')).text).toMatch(
+      /Other trains of this booking G1 2 Dec \S+ Changed/,
+    );
+  });
+
+  it('warns before a check on another day, and undoes a check with a reason', async () => {
+    const { code } = (await sim.gateway.railkv.orders.get(order.reference, { ...ALICE, barcodes: true }))
+      .barcodes![0]!;
+    expect((await openTrain('check')).text).toContain('does not run today');
+    await (await visitor.press('Check', { code })).follow(bookingCode(order.orderId));
+    expect((await visitor.press('Undo a check', { reason: ' ' })).status).toBe(400);
+    expect((await visitor.press('Undo a check', { reason: 'Wrong day' })).text).toMatch(
+      /was undone.*Wrong day/,
+    );
+    expect(visitor.text).not.toContain('Checked on');
+    vi.spyOn(sim.gateway.clock, 'wallMs').mockReturnValue(order.departureMs);
+    await (await visitor.open('/en/sign-in')).press('Sign in', { token: 'employee-1' });
+    expect((await openTrain('check')).text).toMatch(/Stops Scan a ticket/);
+  });
+
+  it('shows no deadline for the free refund on a suspended train, and lifts the suspension', async () => {
+    await sim.railway.tickets.suspendRun({ run: order.run, reason: 'Storm' });
+    await sim.cluster.run(2_000);
+    expect(await find({ text: order.reference })).toContain('without a fee while the train is suspended');
+    expect((await (await openTrain('run')).press('Lift the suspension')).text).toContain('On time');
+  });
+
+  it('ends a waitlist request from any of its choices, which a report counts once', async () => {
+    const { orders } = sim.gateway.railkv;
+    const choices = ['G1', 'G3'].map((train) => ({ ...JOURNEY, train, class: 'second' }));
+    for (const choice of choices)
+      for (let at = 0; at < 7; at++)
+        await sim.railway.tickets.buy({ ...choice, passengers: [`a${at}`, `b${at}`, `c${at}`] });
+    const { reference } = (await orders.placeWaiting({ choices, passengers: [...'vwxyz'], ...ALICE })).order;
+    await sim.payAtBank((await orders.pay(reference, ALICE)).payment);
+    await orders.get(reference, ALICE);
+    expect(await sim.railway.staff.report({ date })).toMatchObject({
+      totals: { waiting: 5 },
+      runs: [{ waiting: 5 }, { waiting: 5 }],
+    });
+    await find({ text: reference });
+    await (await visitor.follow('On the waitlist')).press('End the waitlist request');
+    expect((await orders.get(reference, ALICE)).order).toMatchObject({
+      state: 'cancelled',
+      money: { debts: [{ amount: 5 * FARE }] },
+    });
+  });
+
+  it('lets a clerk cancel no other order', async () => {
+    const request = { reference: order.reference, ...ALICE };
+    const cancelling = sim.services.orders.cancel(
+      { id: 'clerk-1', role: 'clerk' },
+      request,
+      sim.gateway.clock.wallMs() + 5_000,
+    );
+    await expect(sim.cluster.finish(cancelling)).rejects.toMatchObject({ reason: 'PERMISSION_DENIED' });
   });
 
   it('finds an order in each way, and says what a search lacks', async () => {

@@ -10,8 +10,8 @@ import { LANGUAGES } from '../../sales/texts/language.js';
 import { safeReturnPath } from '../identity/return-path.js';
 import { field, message, notice } from '../shop/parts/layout.js';
 import { showCheck } from './check.js';
-import { cancelTrain, previewCancellation, reportDelay, showTrain } from './dispatch.js';
-import { downloadTicket, findOrders, showOrder } from './orders.js';
+import { cancelTrain, liftSuspension, previewCancellation, reportDelay, showTrain } from './dispatch.js';
+import { correctOrder, downloadTicket, findOrders, showOrder } from './orders.js';
 import { type Handler, Page, type StaffSite, statusOf, type Task } from './page.js';
 import { showPassengers } from './passengers.js';
 import { refund, showRefund } from './refund.js';
@@ -22,11 +22,13 @@ const ROUTES: readonly (readonly [path: string, task: Task, get: Handler | undef
   ['/trains', 'view', showTrains],
   ['/trains/run', 'view', showTrain],
   ['/trains/run', 'dispatch', undefined, reportDelay],
+  ['/trains/resume', 'dispatch', showTrain, liftSuspension],
   ['/trains/cancel', 'dispatch', previewCancellation, cancelTrain],
   ['/trains/check', 'check', showCheck, showCheck],
   ['/trains/passengers', 'list', showPassengers],
   ['/orders', 'list', findOrders, findOrders],
   ['/orders/order', 'list', showOrder],
+  ['/orders/order', 'refund', undefined, correctOrder],
   ['/orders/ticket', 'refund', downloadTicket],
   ['/orders/refund', 'refund', showRefund, refund],
 ];

@@ -1,4 +1,5 @@
 /** The conductor's page: takes a scanned or pasted barcode, records the check, and shows the verdict. assets/staff.js adds the camera. */
+
 import { html } from 'hono/html';
 import {
   type BarcodeVerifier,
@@ -7,9 +8,10 @@ import {
   RailkvError,
   type Ticket,
 } from '../../client/index.js';
-import { hasArrived } from '../../proto/expected-times.js';
+import { expectedAt, hasArrived } from '../../proto/expected-times.js';
 import { bookingCode } from '../../sales/booking-code.js';
 import { isChanged } from '../../sales/order-view.js';
+import { dateIn } from '../../text/time-zones.js';
 import { field, notice } from '../shop/parts/layout.js';
 import type { Html } from '../shop/view.js';
 import { orderLink } from './orders.js';
@@ -40,6 +42,7 @@ export async function showCheck(page: Page, railkv: RailkvClient): Promise<Respo
   const isFailure = result instanceof RailkvError;
   const content = html`${trainHeading(page, train)}
 <div class="stack single">
+${!runsToday(train, page.nowMs) && notice('warn', texts.notToday(page.format.date(train.run.date)))}
 <div id="verdict" role="status">${isFailure ? verdict('unknown', texts.noVerdict, texts.scanAgain, page.failure(result)) : result}</div>
 <video id="camera" aria-label="${texts.camera}" muted playsinline hidden></video>
 <button id="scan" class="button primary" data-next="${texts.scanNext}" data-stop="${texts.stopCamera}" hidden>${texts.scan}</button>
@@ -54,6 +57,15 @@ ${field({ id: 'code', name: 'code', label: texts.barcode, value: '', attributes:
 <template id="no-camera">${notice('warn', texts.noCamera)}</template>
 ${['jsQR.js', 'staff.js'].map((name) => html`<script defer src="${gateway.basePath}/assets/${name}"></script>`)}`;
   return page.render(title, content, isFailure ? statusOf(result) : 200);
+}
+
+/** An overnight or late train runs on every day until its last arrival. */
+function runsToday(train: Train, nowMs: number): boolean {
+  const zone = train.timezone || 'UTC';
+  const today = dateIn(zone, nowMs);
+  return (
+    train.run.date <= today && today <= dateIn(zone, expectedAt(train, train.stops.length - 1, 'arrivalS'))
+  );
 }
 
 async function check(

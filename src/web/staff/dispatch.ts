@@ -29,7 +29,7 @@ function trainPage(page: Page, train: Train, failure?: RailkvError | string): Re
           : effects && effectFacts(page, effects)
       }</section>`
     : page.may('dispatch') &&
-      html`<div class="stack">${delayForm(page, train, fault)}${cancelForm(page, train)}</div>`;
+      html`<div class="stack">${suspension && liftForm(page, train)}${delayForm(page, train, fault)}${cancelForm(page, train)}</div>`;
   const content = html`${trainHeading(page, train)}
 ${refusal && page.failure(refusal)}${saved && notice('good', texts.delaySaved)}
 ${saved === 'kept' && notice('warn', texts.pastStopsKept)}${saved === 'moved' && notice('warn', texts.pastStopsMoved)}
@@ -62,12 +62,22 @@ function stopTable(page: Page, train: Train): Html {
 function delayForm(page: Page, train: Train, error: string | undefined): Html {
   const { texts } = page;
   const stops = train.stops.map((stop, at) => [String(at), train.nameOf(stop)] as const);
-  return html`<form class="card stack" method="post"><h2>${texts.reportDelay}</h2>
+  return html`<form class="card stack" method="post" action="${page.link('/trains/run', { ...train.run })}"><h2>${texts.reportDelay}</h2>
 ${field({ id: 'minutes', name: 'minutes', label: texts.minutesLate, value: page.posted('minutes') ?? '', error, attributes: html`type="number" min="0" max="${DELAY_MINUTES_MAX}" required` })}
 ${select({ id: 'stop', name: 'stop', label: texts.appliesFrom, value: page.posted('stop') ?? '', options: [['', texts.presentPosition], ...stops] })}
 ${reasonField('delay-reason', texts.delayReason, page.posted('reason') ?? train.delays?.reason ?? '', 'optional')}
 <button class="button primary">${texts.saveDelay}</button><p class="hint">${texts.delayHint}</p>
 </form>`;
+}
+
+const liftForm = (page: Page, { run }: Train): Html =>
+  html`<form class="card stack" method="post" action="${page.link('/trains/resume', { ...run })}"><h2>${page.texts.trainRuns}</h2>
+<p>${page.texts.liftDetail}</p><button class="button">${page.texts.liftSuspension}</button></form>`;
+
+export async function liftSuspension(page: Page, railkv: RailkvClient): Promise<Response> {
+  const { run, suspension } = await readTrain(page, railkv);
+  if (suspension) await railkv.tickets.resumeRun(run, { lift: true });
+  return page.redirect('/trains/run', { ...run });
 }
 
 const cancelForm = (page: Page, { run, suspension }: Train): Html =>

@@ -1,4 +1,5 @@
 /** The clerk's pages: the search for an order, the order itself, and its ticket file for reprinting. */
+
 import { html } from 'hono/html';
 import {
   type ListedOrder,
@@ -8,6 +9,8 @@ import {
   RailkvError,
 } from '../../client/index.js';
 import { forwarded } from '../../proto/order-links.js';
+import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
+import { statusOf as orderStatusOf } from '../../sales/booking/status.js';
 import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
 import { ordersOfReference, searchOrders } from '../../sales/order-lookup.js';
 import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
@@ -15,9 +18,11 @@ import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import { isCalendarDate } from '../../text/dates.js';
 import { downloadResponse } from '../http/download.js';
 import { icon } from '../shop/parts/icons.js';
-import { badge, field, notice } from '../shop/parts/layout.js';
+import { badge, field, hidden, notice, select } from '../shop/parts/layout.js';
+import { STATES } from '../shop/parts/order-status.js';
+import { TEXTS_IN as SHOP_TEXTS_IN } from '../shop/texts/texts.js';
 import type { Html } from '../shop/view.js';
-import { attempt, fact, hiddenFields, type Page, type Query, statusOf } from './page.js';
+import { attempt, fact, hiddenFields, type Page, type Query, reasonField, statusOf } from './page.js';
 
 const SEARCH_KINDS = ['byTicket', 'byDocument', 'byPassengerId'] as const;
 
@@ -33,21 +38,11 @@ export const addressOf = ({ reference, buyer }: ListedOrder): Query => ({ refere
 export const orderLink = (page: Page, order: ListedOrder): string =>
   page.link('/orders/order', addressOf(order));
 
-export function stateBadge({ texts }: Page, order: ListedOrder): Html {
-  const { state, waiting, tickets } = order;
-  if (tickets.every((ticket) => isChanged(order, ticket))) return badge('bad', texts.ticketChanged);
-  return badge(
-    state === 'sold' ? 'good' : state === 'held' ? 'warn' : 'bad',
-    waiting ? texts.onWaitlist : state === 'cancelled' ? texts.orderCancelled : texts[state],
-  );
+/** Staff see the same words as the buyer. An order that has ended is red, because it is not valid for travel. */
+export function stateBadge({ language }: Page, order: ListedOrder): Html {
+  const { tone, name } = STATES[orderStatusOf(order)];
+  return badge(tone === 'plain' ? 'bad' : tone, SHOP_TEXTS_IN[language][name]);
 }
-
-const LINK_NAMES = {
-  leg: 'otherLeg',
-  choice: 'otherChoice',
-  replaces: 'changedFrom',
-  'replaced-by': 'changedTo',
-} as const;
 
 /** The search is a POST, which keeps document numbers out of addresses, and therefore out of logs and the browser's history. */
 export async function findOrders(page: Page, railkv: RailkvClient): Promise<Response> {
@@ -68,7 +63,7 @@ export async function findOrders(page: Page, railkv: RailkvClient): Promise<Resp
   const none = notice('bad', search.by === 'byTicket' ? texts.noOrder : texts.noOrderOfPassenger);
   return page.render(
     texts.findOrder,
-    html`${form}${found.length === 0 ? none : await orderList(page, found)}`,
+    html`${form}${found.length === 0 ? none : await orderList(page, texts.ordersFound(found.length), found)}`,
   );
 }
 
@@ -110,7 +105,7 @@ ${input('date', texts.travelDate, html`type="date"`)}${input('train', texts.trai
 </form>`;
 }
 
-async function orderList(page: Page, orders: readonly ListedOrder[]): Promise<Html> {
+async function orderList(page: Page, title: string, orders: readonly ListedOrder[]): Promise<Html> {
   const { texts, format } = page;
   const nameOf = await page.timetable.names(
     orders.flatMap(({ from, to }) => [from, to]),
@@ -122,19 +117,20 @@ async function orderList(page: Page, orders: readonly ListedOrder[]): Promise<Ht
     ) => html`<li><a href="${orderLink(page, order)}"><b class="key">${order.run.train}</b> <b>${format.moment(order.from.timezone ?? 'UTC', order.departureMs)}</b>
 ${stateBadge(page, order)} <span class="way">${texts.journey(nameOf(order.from), nameOf(order.to))} · ${order.tickets.map(({ passengerId }) => format.passenger(passengerId)).join(', ')}</span></a></li>`,
   );
-  return html`<h2>${texts.ordersFound(orders.length)}</h2><ul class="card list">${rows}</ul>`;
+  return html`<h2>${title}</h2><ul class="card list">${rows}</ul>`;
 }
 
 /** Reads the order from its run's list, because that read is audited, needs no order service, and is open to conductors too. */
-export async function readOrder(page: Page, railkv: RailkvClient): Promise<ListedOrder> {
-  const order = (await ordersOfReference(railkv, page.query('reference'))).find(
-    ({ buyer }) => buyer === page.query('buyer'),
-  );
+export const readOrder = (page: Page, railkv: RailkvClient): Promise<ListedOrder> =>
+  orderOf(railkv, page.query('reference'), page.query('buyer'));
+
+async function orderOf(railkv: RailkvClient, reference: string, buyer: string): Promise<ListedOrder> {
+  const order = (await ordersOfReference(railkv, reference)).find((each) => each.buyer === buyer);
   if (order === undefined) throw new RailkvError('ORDER_NOT_FOUND', 'the address names no order');
   return order;
 }
 
-export async function showOrder(page: Page, railkv: RailkvClient): Promise<Response> {
+export async function showOrder(page: Page, railkv: RailkvClient, failure?: RailkvError): Promise<Response> {
   const { texts, format } = page;
   const order = await readOrder(page, railkv);
   const view = viewOrder({ order }, page.nowMs);
@@ -146,18 +142,72 @@ export async function showOrder(page: Page, railkv: RailkvClient): Promise<Respo
   const content = html`<div class="row"><h1>${title}</h1>${stateBadge(page, order)}</div>
 ${hasRefund && outcome === 'refunded' && notice('good', texts.refundDone)}${hasRefund && outcome === 'repeated' && notice('plain', texts.refundRepeated)}
 ${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
-${view.freeRefund && notice('plain', texts.freeRefundUntil(format.moment(view.fromZone, view.freeRefund.untilMs)))}
+${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.freeRefund.untilMs ? texts.freeRefundUntil(format.moment(view.fromZone, view.freeRefund.untilMs)) : texts.freeWhileSuspended)}
 <div class="split"><div class="stack">
 <section class="card stack"><div class="row"><h2>${texts.journey(nameOf(order.from), nameOf(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
-<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${order.run.train}</a>`)}${fact(texts.seatClass, format.seatClass(order.class))}
+<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${order.run.train}</a> ${format.sign(order)}`)}${fact(texts.seatClass, format.seatClass(order.class))}
 ${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
 ${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
-${ticketForm(page, order, view)}</div>
+${ticketForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
 <section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
-<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, order.reference)}${fact(texts.buyer, order.buyer)}
-${view.links.map(({ reference, relation }) => fact(texts[LINK_NAMES[relation]], html`<a href="${orderLink(page, { ...order, reference })}">${reference}</a>`))}</dl></section>
+<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, order.reference)}${fact(texts.buyer, order.buyer)}</dl></section>
 </div>`;
-  return page.render(title, content);
+  return page.render(title, content, failure ? statusOf(failure) : 200);
+}
+
+/** Lists the other legs or choices of the order's booking, and the old and new orders of its ticket changes. */
+async function linkedOrders(page: Page, railkv: RailkvClient, order: ListedOrder): Promise<Html | false> {
+  const all = await attempt(
+    readLinked({ order }, async (reference) => ({ order: await orderOf(railkv, reference, order.buyer) })),
+  );
+  if (all instanceof RailkvError) return notice('warn', page.texts.linkedUnavailable);
+  const others = all.flatMap((each) => (each.order === order ? [] : each.order));
+  return others.length > 0 && (await orderList(page, page.texts.linkedOrders, others));
+}
+
+function waitlistForm(page: Page, { order, can }: OrderView): Html | false {
+  const { texts } = page;
+  if (order.waiting === undefined || !can.cancel || !page.may('endWait')) return false;
+  return html`<form class="card stack" method="post">${hidden('action', 'end-wait')}
+<label class="choice"><input type="checkbox" required>${texts.endWaitDetail}</label><button class="button">${texts.endWait}</button></form>`;
+}
+
+function undoForm(page: Page, { tickets, changes, fromZone }: OrderView): Html {
+  const { texts, format } = page;
+  const options = tickets
+    .filter(({ state, checked }) => state === 'sold' && checked)
+    .map(({ passengerId }) => [passengerId, format.passenger(passengerId)] as const);
+  const undone = changes
+    .filter(({ kind }) => kind === 'check undone')
+    .map(({ atMs, reason = '' }) =>
+      notice('plain', `${texts.checkUndone(format.moment(fromZone, atMs))} ${texts.reason(reason)}`),
+    );
+  const form =
+    options.length > 0 &&
+    page.may('undoCheck') &&
+    html`<form class="card stack" method="post"><h2>${texts.undoCheck}</h2>${hidden('action', 'undo-check')}
+${select({ id: 'passenger', name: 'passenger', label: texts.passenger, value: page.posted('passenger') ?? '', options })}
+${reasonField('undo-reason', texts.undoReason, page.posted('reason') ?? '', 'required')}
+<button class="button">${texts.undoCheck}</button><p class="hint">${texts.undoHint}</p></form>`;
+  return html`${undone}${form}`;
+}
+
+/** Handles the two forms that the order's page posts: it ends a waitlist request, or undoes a check. */
+export async function correctOrder(page: Page, railkv: RailkvClient): Promise<Response> {
+  const order = await readOrder(page, railkv);
+  const { reference, buyer } = order;
+  const result = await attempt<unknown>(
+    page.posted('action') === 'end-wait'
+      ? railkv.orders.cancel(reference, { buyer })
+      : railkv.staff.undoCheck(reference, {
+          buyer,
+          passenger: page.posted('passenger') ?? '',
+          reason: page.posted('reason') ?? '',
+        }),
+  );
+  return result instanceof RailkvError && result.reason !== 'ALREADY_CANCELLED'
+    ? await showOrder(page, railkv, result)
+    : page.redirect('/orders/order', addressOf(order));
 }
 
 function ticketForm(page: Page, order: ListedOrder, view: OrderView): Html {
@@ -194,7 +244,12 @@ ${refunds.map((each) => fact(each.note === undefined ? states[each.state] : text
 export async function downloadTicket(page: Page, railkv: RailkvClient): Promise<Response> {
   const { reference, buyer } = await readOrder(page, railkv);
   const view = viewOrder(await railkv.orders.get(reference, { buyer, barcodes: true }), page.nowMs);
+  const journey = await journeyWithBarcodes(railkv, view, { buyer }, page.nowMs);
   return downloadResponse(
-    ticketFile(view, await ticketStyle(railkv.tickets, view, page.language, page.site.gateway), page.nowMs),
+    ticketFile(
+      journey,
+      await ticketStyle(railkv.tickets, journey, page.language, page.site.gateway),
+      page.nowMs,
+    ),
   );
 }

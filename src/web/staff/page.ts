@@ -38,6 +38,8 @@ const TASKS = {
   list: TICKETS.listOrders.roles,
   check: COMMANDS.checked.roles,
   refund: ORDERS.refundInFull.roles,
+  endWait: ORDERS.cancel.roles,
+  undoCheck: COMMANDS.undoCheck.roles,
   dispatch: TICKETS.previewAmend.roles,
 };
 

@@ -116,6 +116,12 @@ export const TEXTS_IN = byLanguage({
     'The train was due to have passed that station. Its passengers now count as still waiting or travelling, and may get refunds.',
     '列车原定已驶过该站。相关旅客现视为仍在候车或乘车，可能获得退款。',
   ),
+  trainRuns: both('Does the train run after all?', '列车是否照常开行？'),
+  liftDetail: both(
+    'The sale resumes, and refunds have their usual fees again. This overrules the feed that reported the cancellation.',
+    '解除后恢复售票，退票按规定收取手续费。此操作优先于数据源的停运报告。',
+  ),
+  liftSuspension: both('Lift the suspension', '解除停运'),
   cancelTrain: both('Cancel the train', '停运列车'),
   cancelReason: both('Reason for the cancellation', '停运原因'),
   previewCancellation: both('Preview the cancellation', '预览停运影响'),
@@ -147,6 +153,11 @@ export const TEXTS_IN = byLanguage({
 
   // Ticket checks and passenger lists
   checkTickets: both('Check tickets', '验票'),
+  notToday: both(
+    (date: string) =>
+      `This is the train of ${date}, which does not run today. A check marks the ticket as used, so its buyer can no longer refund or change it.`,
+    (date) => `这是${date}的列车，并非今日开行。验票后车票将视为已使用，购票人无法再退票或改签。`,
+  ),
   scan: both('Scan a ticket', '扫码验票'),
   scanNext: both('Scan the next ticket', '扫描下一张'),
   stopCamera: both('Stop the camera', '关闭摄像头'),
@@ -251,11 +262,6 @@ export const TEXTS_IN = byLanguage({
     (code: string) => `Order ${code}`,
     (code) => `订单 ${code}`,
   ),
-  held: both('Awaiting payment', '待支付'),
-  onWaitlist: both('On the waitlist', '候补中'),
-  sold: both('Confirmed', '已出票'),
-  expired: both('Expired', '已超时'),
-  orderCancelled: both('Cancelled', '已取消'),
   refunded: both('Refunded', '已退票'),
   tickets: both('Tickets', '车票'),
   reprint: both('Reprint', '补打车票'),
@@ -265,10 +271,30 @@ export const TEXTS_IN = byLanguage({
   noPrice: both('This order was sold without a price.', '该订单未记录票价。'),
   placed: both('Ordered', '下单时间'),
   reference: both('Reference', '订单号'),
-  otherLeg: both('Other leg of the journey', '同一行程的其他车次'),
-  otherChoice: both('Other choice on the waitlist', '其他候补车次'),
-  changedFrom: both('Changed from', '改签前的订单'),
-  changedTo: both('Changed to', '改签后的订单'),
+  linkedOrders: both('Other trains of this booking', '同一预订的其他车次'),
+  linkedUnavailable: both(
+    'The other trains of this booking cannot be read now.',
+    '暂时无法读取同一预订的其他车次。',
+  ),
+  freeWhileSuspended: both(
+    'Unused tickets can be refunded without a fee while the train is suspended.',
+    '停运待确认期间，未使用的车票可免费退票。',
+  ),
+  endWait: both('End the waitlist request', '终止候补'),
+  endWaitDetail: both(
+    'The buyer gives up all chosen trains, and gets any prepayment back.',
+    '购票人放弃全部候补车次，预付款全额退还。',
+  ),
+  undoCheck: both('Undo a check', '撤销验票'),
+  undoReason: both('Why was the check wrong?', '撤销原因'),
+  undoHint: both(
+    'The reason stays in the order’s history, where the buyer can read it.',
+    '原因将保留在订单记录中，购票人可以看到。',
+  ),
+  checkUndone: both(
+    (when: string) => `A check was undone on ${when}.`,
+    (when) => `${when} 已撤销验票。`,
+  ),
   ticketChanged: both('Changed', '已改签'),
   askForNewTicket: both(
     'This ticket is no longer valid. Ask for the new one.',

@@ -171,7 +171,7 @@ function textOf(heading: string, report: SalesReport, { colours, terminal }: Inv
     ['runs', `${runs.length}${cancelled > 0 ? `, ${cancelled} cancelled` : ''}`],
     [
       'tickets',
-      `${totals.sold} sold${totals.unpriced > 0 ? ` (${totals.unpriced} without a price)` : ''}, ${totals.refunded} refunded, ${totals.held} held${totals.waiting > 0 ? `, ${totals.waiting} waiting` : ''}; ${plural(totals.orders, 'order')}`,
+      `${totals.sold} sold${totals.unpriced > 0 ? ` (${totals.unpriced} without a price)` : ''}, ${totals.refunded} refunded${totals.changed > 0 ? ` (${totals.changed} by a change)` : ''}, ${totals.held} held${totals.waiting > 0 ? `, ${totals.waiting} waiting` : ''}; ${plural(totals.orders, 'order')}`,
     ],
     ...totals.money.flatMap(moneyFacts),
     ...(load === undefined

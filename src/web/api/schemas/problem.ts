@@ -51,7 +51,7 @@ export const problem = named(
     room: text('The waiting room that the error is about.', EXAMPLE_ROOM_ID).optional(),
     place: count("The buyer's place in the waiting room.", 4_200).optional(),
     waitlistPosition: count(
-      "The buyer's position among those who wait for returned seats. To keep it, order again after `Retry-After` with a new key.",
+      "The buyer's position among those who recently asked one service process for these seats. It promises no seat: use `POST /waitlist-orders` for that.",
       3,
     ).optional(),
     cancellationReason: text('Why the railway cancelled the train.', 'snow').optional(),

@@ -323,8 +323,8 @@ describe('a waiting room', () => {
     ]);
   });
 
-  it('keeps a buyer on the waitlist with new keys until seats come back', async () => {
-    const key = keyOf(await openForm());
+  it('leads a buyer whose class has sold out to the prepaid waitlist, and promises no other place', async () => {
+    await openForm();
     await sim.cluster.run(25_000);
     const others = await Promise.all(
       [1, 2, 3, 4, 5].map((n) => openForm(visitor({ 'x-railkv-caller': `b${n}` }))),
@@ -335,10 +335,16 @@ describe('a waiting room', () => {
       await other.press(RESERVE, { document, fare: document.map(() => `:${FARE}`) });
     }
     await alice.press(RESERVE, { document: 'AAAAA1' });
-    expect(alice.text).toContain('Your place on the waitlist 1');
-    expect(keyOf(alice, 'Check again')).not.toBe(key);
+    expect(alice.text).not.toContain('Your place');
+    await (await alice.follow('Join the waitlist')).press('Join the waitlist');
     await (await others[0]!.follow('Cancel the order')).press('Yes, cancel');
-    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+    expect((await alice.open(alice.url)).text).toMatch(/Your seats are reserved.*AAA1/);
+  });
+
+  it('keeps only the newest eight passes', async () => {
+    for (let room = 0; room < 9; room++) alice.cookies.set(`railkv-pass-${room}`, 'pass');
+    const kept = [...(await openForm()).cookies].filter(([name, value]) => name.includes('pass') && value);
+    expect(kept.map(([name]) => name.slice('railkv-pass-'.length))).toEqual([...'2345678', 'spring']);
   });
 
   it("leads a buyer who returns to a sold-out class to the prepaid waitlist, ahead of the room's own", async () => {
@@ -355,7 +361,7 @@ describe('a waiting room', () => {
     await sim.cluster.run(1_500);
     await (await alice.open(url)).press('Join the waitlist', { document: 'AAAAA1' });
     await (await others[0]!.follow('Cancel the order')).press('Yes, cancel');
-    expect((await late!.press('Check again')).text).toContain('Your place on the waitlist 1');
+    expect((await sim.sales.orders({ name: 'b0' })).orders).toEqual([]);
     expect((await alice.open(alice.url)).text).toContain('Your seats are reserved');
   });
 });

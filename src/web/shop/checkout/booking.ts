@@ -13,7 +13,6 @@ import { kindOf, ridesOf } from '../booking-form.js';
 import { mayUseAddress } from '../pages/contact.js';
 import { logFault } from '../pages/errors.js';
 import { draftLink } from '../parts/booking-link.js';
-import { shownState } from '../parts/order-status.js';
 import { isRefusal, isUncertain } from '../texts/error-texts.js';
 import { optional, type View } from '../view.js';
 import { changeQuotePage } from './change-quote.js';
@@ -78,7 +77,7 @@ async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held
   const placed = await optional(view.shop.sales.order(buyer, id));
   if (placed === undefined) return { draft: kept ?? newDraft(view, buyer) };
   const { state, tickets } = placed.order;
-  if (state === 'sold' || state === 'refunded' || shownState(placed.order) === 'served')
+  if (state === 'sold' || state === 'refunded' || placed.status === 'served')
     return { draft: newDraft(view, buyer) };
   // If the order was placed in another browser, its passengers are known only by their ids.
   const travellers = tickets.map((ticket) => ({
@@ -188,13 +187,12 @@ async function afterFailure(
 ): Promise<Response> {
   logFault(view, error);
   const { reason, metadata, retryAfterMs } = error;
-  const isOnWaitlist = reason === 'SOLD_OUT' && metadata['waitlist'] !== undefined;
-  const room = (isOnWaitlist || reason === 'NOT_YOUR_TURN' ? metadata['room'] : undefined) ?? draft.room;
+  const room = (reason === 'NOT_YOUR_TURN' ? metadata['room'] : undefined) ?? draft.room;
   const isFinal = isRefusal(error) && !LEAVE_KEY_OPEN.has(reason);
   const next = isFinal
     ? { ...draft, key: view.shop.gateway.newKey(), uncertain: false }
     : { ...draft, uncertain: draft.uncertain || isUncertain(error) };
-  if (isFinal && !isOnWaitlist && !(room !== undefined && NEED_NEW_KEY.has(reason)))
+  if (isFinal && !(room !== undefined && NEED_NEW_KEY.has(reason)))
     return await toForm(
       view,
       { ...next, room: undefined, pending: undefined, refusal: failureOf(error) },

@@ -68,11 +68,11 @@ function confirmation(
   const { texts, format } = view;
   const row = (name: string, amount: number, kind?: string): Html =>
     sumRow(name, format.money(amount, currency), kind);
-  const isRefund = toPay === 0 && back > 0;
+  const cost = toPay - back;
   return html`<form class="card stack" method="post" action="${draftLink(view, draft)}" data-checkout>${draftFields(draft)}
 <div><h2>${texts.passengers}</h2><ul>${draft.travellers.map(({ id = '' }) => html`<li><bdi>${view.passenger(id)}</bdi></li>`)}</ul></div>
 <dl class="sums">${row(texts.oldFares, paid)}${row(texts.newFares, price)}${row(texts.changeFee, fee)}
-${isRefund ? row(texts.back, back, 'total') : row(texts.toPay, toPay, 'total')}</dl>
+${cost < 0 ? row(texts.back, -cost, 'total') : row(texts.changeCost, cost, 'total')}</dl>
 ${toPay > 0 && notice('plain', texts.paysInFull(format.money(back, currency)))}
 ${waiver && notice('plain', texts[WAIVERS[waiver]])}
 <p class="hint">${texts.changeTerms}</p>

@@ -37,6 +37,10 @@ export interface Draft extends BookingForm {
   /** The idempotency key, which makes a double click or a repeated request harmless. */
   readonly key: string;
   readonly travellers: readonly Traveller[];
+  /** The leg of an itinerary that the seat map shows, by default the first. The travellers have their seats on this leg. */
+  readonly seatLeg?: number | undefined;
+  /** The travellers' seats on the other legs, by leg. An empty text is no seat. */
+  readonly legSeats?: readonly (readonly string[])[] | undefined;
   /** The coach that the seat map shows. */
   readonly coach?: number | undefined;
   /** True if the form had more seats ticked than it has passengers. */

@@ -90,6 +90,13 @@ export function readDraft(view: View, form: URLSearchParams): Draft {
     ...formOf(view),
     ...(form.has('ride') && { rides: form.getAll('ride').slice(0, LEGS_MAX).map(parseRide) }),
     ...(form.has('to-pay') && { quote: { toPay: integer('to-pay') ?? 0, back: integer('refund') ?? 0 } }),
+    ...(form.has('seat-leg') && {
+      seatLeg: Math.min(integer('seat-leg') ?? 0, ridesOf(formOf(view)).length - 1),
+      legSeats: form
+        .getAll('leg-seats')
+        .slice(0, LEGS_MAX)
+        .map((seats) => seats.slice(0, TYPED_LENGTH_MAX).split(',', PASSENGERS_MAX)),
+    }),
     choiceDate: form.get('choice-date')?.slice(0, TYPED_LENGTH_MAX),
     waitUntilMs: integer('wait-until'),
     owner: form.get('owner') ?? '',
@@ -126,9 +133,30 @@ function assignSeats(draft: Draft, coach: number, ticked: readonly string[]): Dr
   return { ...draft, travellers, coach, ...(hasExtraSeats && { hasExtraSeats }) };
 }
 
+/** Returns the seat of each traveller on each leg, with an empty text for none. */
+export const seatsByLeg = (draft: Draft): string[][] =>
+  ridesOf(draft).map((_, leg) =>
+    draft.travellers.map(
+      ({ seat }, at) => (leg === (draft.seatLeg ?? 0) ? seat : draft.legSeats?.[leg]?.[at]) ?? '',
+    ),
+  );
+
+/** Returns the first leg on which only some travellers have a seat, or -1. */
+export const partlySeatedLeg = (draft: Draft): number =>
+  seatsByLeg(draft).findIndex((seats) => seats.includes('') && seats.some(Boolean));
+
+/** Turns the seat map to a leg. The draft stays as it is if it has no such leg. */
+export function showSeatsOf(draft: Draft, seatLeg: number): Draft {
+  const legSeats = seatsByLeg(draft);
+  const seats = legSeats[seatLeg];
+  if (seats === undefined || seatLeg === (draft.seatLeg ?? 0)) return draft;
+  const travellers = draft.travellers.map((each, at) => ({ ...each, seat: seats[at] || undefined }));
+  return { ...draft, travellers, seatLeg, legSeats, coach: undefined };
+}
+
 /**
  * Applies a button of the form that orders nothing: `add`, `remove:INDEX`, `retype:INDEX`, `pick:KIND:ID`, `coach:NUMBER`, `unseat`,
- * `ride:OFFER.CLASS`, `drop:OFFER` or `clear`. Any other button leaves the draft as it is.
+ * `seats:LEG`, `ride:OFFER.CLASS`, `drop:OFFER` or `clear`. Any other button leaves the draft as it is.
  */
 export function editDraft(draft: Draft, edit: string): Draft {
   const [action, argument = '', ...rest] = edit.split(':');
@@ -140,8 +168,15 @@ export function editDraft(draft: Draft, edit: string): Draft {
   switch (action) {
     case 'add':
       return withTravellers([...travellers, NEW_TRAVELLER]);
-    case 'remove':
-      return withTravellers(travellers.filter((_, at) => at !== Number(argument)));
+    case 'remove': {
+      const stays = (_: unknown, at: number): boolean => at !== Number(argument);
+      return {
+        ...withTravellers(travellers.filter(stays)),
+        legSeats: draft.legSeats?.map((seats) => seats.filter(stays)),
+      };
+    }
+    case 'seats':
+      return showSeatsOf(draft, Number(argument));
     case 'retype':
       return withTravellers(
         travellers.map((each, at) => (at === Number(argument) ? { ...each, id: undefined } : each)),
@@ -160,7 +195,14 @@ export function editDraft(draft: Draft, edit: string): Draft {
       const ride = parseRide([argument, ...rest].join(':'));
       if (kindOf(draft) === 'waitlist' && !rides.some(({ offer }) => offer === ride.offer))
         return { ...draft, rides: [...rides, ride].slice(0, CHOICES_MAX) };
-      return { ...draft, rides: rides.map((each) => (each.offer === ride.offer ? ride : each)) };
+      const unseated = editDraft(
+        showSeatsOf(
+          draft,
+          rides.findIndex(({ offer }) => offer === ride.offer),
+        ),
+        'unseat',
+      );
+      return { ...unseated, rides: rides.map((each) => (each.offer === ride.offer ? ride : each)) };
     }
     case 'drop':
       return { ...draft, rides: rides.filter(({ offer }, at) => at === 0 || offer !== argument) };
@@ -169,7 +211,7 @@ export function editDraft(draft: Draft, edit: string): Draft {
     case 'unseat':
       return withTravellers(travellers.map((each) => ({ ...each, seat: undefined })));
     case 'clear':
-      return { ...withTravellers([]), replaces: undefined };
+      return { ...withTravellers([]), legSeats: undefined, replaces: undefined };
     default:
       return draft;
   }
@@ -191,8 +233,7 @@ export function checkDraft({ texts }: View, draft: Draft): DraftErrors | undefin
   const fares = lacksPayingPassenger(travellers.map(({ amount }) => amount))
     ? texts.freeNeedsPaying
     : undefined;
-  const seated = travellers.filter(({ seat }) => seat !== undefined).length;
-  const seatsFit = !hasExtraSeats && (seated === 0 || seated === travellers.length);
+  const seatsFit = !hasExtraSeats && partlySeatedLeg(draft) < 0;
   const seats = seatsFit ? undefined : texts.wrongSeatCount(travellers.length);
   return [...documents, ...labels, fares, seats].some(Boolean)
     ? { documents, labels, fares, seats }
@@ -219,7 +260,7 @@ export async function placeDraft(
   const passengers = travellers.map(({ document, id, kind, preference, seat }) => ({
     ...(id === undefined ? { document } : { id }),
     kind,
-    ...(seat === undefined ? { preference } : { seat }),
+    ...(seat === undefined || kindOf(draft) === 'itinerary' ? { preference } : { seat }),
   }));
   const price = travellers.reduce((sum, { amount }) => sum + amount, 0);
   const order = { key, passengers, price };
@@ -228,11 +269,15 @@ export async function placeDraft(
       return await sales.place(buyer, { ...order, ...ride, replaces, pass: passes.at(-1) });
     case 'itinerary': {
       const { length } = outwardOf(draft);
+      const seats = seatsByLeg(draft);
+      const legs = rides.map((each, at) =>
+        seats[at]?.every(Boolean) ? { ...each, seats: seats[at] } : each,
+      );
       return await sales.placeItinerary(buyer, {
         ...order,
         passes,
-        legs: rides.slice(0, length),
-        returnLegs: rides.slice(length),
+        legs: legs.slice(0, length),
+        returnLegs: legs.slice(length),
       });
     }
     case 'waitlist':
@@ -257,9 +302,9 @@ export const editButton = (
   html`<button class="${kind}" name="edit" value="${edit}" formaction="${draftLink(view, draft)}#${target}" formnovalidate>${text}</button>`;
 
 /** The hidden fields that every form of the checkout has. */
-export const stateFields = ({ owner, key, replaces, uncertain, rides }: Draft): Html =>
+export const stateFields = ({ owner, key, replaces, uncertain, rides, seatLeg, legSeats }: Draft): Html =>
   html`${hidden('owner', owner)}${hidden('key', key)}${replaces && hidden('replaces', replaces)}${uncertain && hidden('uncertain', 1)}
-${rides?.map((ride) => hidden('ride', formatRide(ride)))}`;
+${rides?.map((ride) => hidden('ride', formatRide(ride)))}${seatLeg !== undefined && hidden('seat-leg', seatLeg)}${legSeats?.map((seats) => hidden('leg-seats', seats.join()))}`;
 
 /** The whole draft as hidden fields, for the pages that submit it again unchanged. */
 export function draftFields(draft: Draft): Html {

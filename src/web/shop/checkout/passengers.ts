@@ -1,4 +1,5 @@
 /** The form in which a buyer enters the passengers, chooses their fares and seats, reads the terms and sees the total. */
+
 import { html } from 'hono/html';
 import { currencyDigits } from '../../../client/currency.js';
 import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../../../client/index.js';
@@ -34,7 +35,10 @@ import {
   errorOf,
   fareValue,
   isBlank,
+  partlySeatedLeg,
   seatOf,
+  seatsByLeg,
+  showSeatsOf,
   stateFields,
   TYPED_LENGTH_MAX,
 } from './draft.js';
@@ -74,17 +78,21 @@ const FORM_ID = 'booking';
 export async function passengersPage(
   view: View,
   buyer: Buyer,
-  typed: Draft,
+  kept: Draft,
   { held, showsErrors }: FormOptions,
 ): Promise<Response> {
   const { texts } = view;
   const { sales } = view.shop;
+  const faultyLeg =
+    kept.refusal?.reason === 'SEAT_TAKEN' ? Number(kept.refusal.metadata['leg']) : partlySeatedLeg(kept);
+  const typed = showsErrors ? showSeatsOf(kept, faultyLeg) : kept;
   const kind = kindOf(typed);
   const trains = await chosenTrains(view, typed);
   const offer = trains[0]!;
   const priced = faresOf(typed, trains);
+  const mapped = trains[typed.seatLeg ?? 0] ?? offer;
   const [map, terms, contact, saved] = await Promise.all([
-    kind === 'single' ? optional(sales.seats(typed.offer)) : undefined,
+    kind === 'waitlist' ? undefined : optional(sales.seats(mapped.id)),
     optional(sales.terms()),
     optional(sales.contact(buyer)),
     view.loadPassengers(buyer),
@@ -103,10 +111,15 @@ export async function passengersPage(
       return await unavailablePage(view, typed, trains, train, obstacles[0]!, failure);
   }
   const coaches = (map?.coaches ?? [])
-    .filter((coach) => coach.class === typed.class)
+    .filter((coach) => coach.class === mapped.priced.class)
     .map((coach) => ({
       ...coach,
-      free: [...new Set([...coach.free, ...own.filter((seat) => coachOf(seat) === coach.number)])],
+      free: [
+        ...new Set([
+          ...coach.free,
+          ...own.filter((seat) => kind === 'single' && coachOf(seat) === coach.number),
+        ]),
+      ],
     }));
   const isLost = ({ seat }: Traveller): boolean =>
     seat !== undefined && map !== undefined && !coaches.some(({ free }) => free.includes(seat));
@@ -141,7 +154,7 @@ ${stateFields(draft)}
 <div class="stack">
 ${kind === 'itinerary' && legSection(view, draft, trains)}${kind === 'waitlist' && (await choiceSection(view, draft, trains))}
 ${passengerSection(view, booking)}
-${coaches.length > 0 && seatSection(view, booking, coaches)}
+${(coaches.length > 0 || kind === 'itinerary') && seatSection(view, booking, coaches)}
 ${emailSection(view, buyer, draft, contact, isBadEmail)}
 ${card}
 </div>
@@ -293,12 +306,25 @@ ${editButton(view, draft, 'link', `retype:${at}`, `document-${at}`, texts.otherN
   return html`<div class="wide identity">${number}${saved === undefined && label === '' ? hidden('label', '') : name}</div>`;
 }
 
-function seatSection(view: View, { draft, errors }: Booking, coaches: readonly CoachSeats[]): Html {
+function seatSection(view: View, { draft, errors, trains }: Booking, coaches: readonly CoachSeats[]): Html {
   const { texts } = view;
   const seats = draft.travellers.map(({ seat }) => seat);
+  const legs = trains.map(({ run }, at) =>
+    at === (draft.seatLeg ?? 0)
+      ? html`<span class="chip" aria-current="true">${texts.seatsOnTrain(run.train)}</span>`
+      : editButton(
+          view,
+          draft,
+          'chip',
+          `seats:${at}`,
+          'seats',
+          html`${seatsByLeg(draft)[at]?.every(Boolean) && icon('check')}${texts.seatsOnTrain(run.train)}`,
+        ),
+  );
   return html`<section class="card stack" id="seats" tabindex="-1">
 <div><div class="row spread"><h2>${texts.chooseSeats}</h2>${seats.some(Boolean) ? editButton(view, draft, 'link', 'unseat', 'seats', texts.clearSeats) : html`<a class="link" href="#after-seats">${texts.skipSeats}</a>`}</div>
 <p class="hint">${texts.chooseSeatsHint}</p></div>
+${legs.length > 1 && html`<div class="row">${legs}</div>`}
 ${errors?.seats && html`<p class="field-error">${errors.seats}</p>`}
 ${seatMap(view, coaches, { coach: draft.coach, seats }, `${draftLink(view, draft)}#seats`)}
 <span class="anchor" id="after-seats" tabindex="-1"></span>
@@ -370,7 +396,7 @@ ${stops.length > 2 && html`<details class="disclosure"><summary>${texts.stopsBet
         : texts.reserve;
   const hint = kind === 'waitlist' ? texts.prepayHint : texts.reserveHint;
   return html`<section class="card stack summary" id="summary" tabindex="-1">
-${journey}
+${journey}${kind === 'itinerary' && html`<p class="label">${texts.seatsOnTrain((trains[draft.seatLeg ?? 0] ?? offer).run.train)}</p>`}
 <ol class="places" aria-live="polite" data-places="${placeText}" data-none="${texts.noSeatChosen}">${places}</ol>
 <dl class="sums"><div class="total"><dt>${kind === 'waitlist' ? texts.prepayment : texts.total}</dt><dd><output data-total data-currency="${currency}" data-digits="${currencyDigits(currency)}">${format.money(total, currency)}</output></dd></div></dl>
 ${editButton(view, draft, 'link without-script', 'total', 'summary', texts.updateSummary)}

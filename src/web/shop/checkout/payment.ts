@@ -11,7 +11,7 @@ import { draftLink } from '../parts/booking-link.js';
 import { icon } from '../parts/icons.js';
 import { departureDate, remarks, timeline, timezoneOf } from '../parts/journey.js';
 import { errorNotice, message, notice, render, steps } from '../parts/layout.js';
-import { choiceList, isPrepaid } from '../parts/order-status.js';
+import { choiceList } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import { type Html, optional, type View } from '../view.js';
 import { termsCard } from './terms.js';
@@ -138,14 +138,15 @@ export async function confirmCancellation(view: View): Promise<Response> {
   const link = view.link(`/orders/${placed.id}`);
   if (!placed.can.cancel) return context.redirect(link, 303);
   const correct = correction(view, placed);
-  const [title, detail, stay, leave] = isPrepaid(placed.order)
-    ? [texts.leaveQuestion, texts.leaveDetail, texts.backToOrder, texts.leaveWaitlist]
-    : [
-        texts.cancelQuestion,
-        correct ? texts.cancelDetail : texts.cancelBookingDetail,
-        texts.backToPayment,
-        texts.cancelNow,
-      ];
+  const [title, detail, stay, leave] =
+    placed.status === 'waiting'
+      ? [texts.leaveQuestion, texts.leaveDetail, texts.backToOrder, texts.leaveWaitlist]
+      : [
+          texts.cancelQuestion,
+          correct ? texts.cancelDetail : texts.cancelBookingDetail,
+          texts.backToPayment,
+          texts.cancelNow,
+        ];
   const actions = html`<form class="stack answers" method="post" action="${link}"><a class="button primary" href="${link}">${stay}</a>
 ${correct}<button class="button danger">${leave}</button></form>`;
   return await render(view, {

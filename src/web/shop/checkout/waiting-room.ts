@@ -3,7 +3,7 @@
  * a cookie. The waiting page's script submits the prepared order at the buyer's turn, and retries until it has an outcome. A person
  * therefore orders as fast as a program does.
  */
-import { getCookie, setCookie } from 'hono/cookie';
+import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
 import { html } from 'hono/html';
 import { passStanding, RailkvError, type Room } from '../../../client/index.js';
 import { isPassOf } from '../../../proto/room-pass.js';
@@ -24,6 +24,8 @@ import type { Draft } from './draft-types.js';
  * it early.
  */
 const COOKIE_GRACE_MS = 3_600_000;
+/** The most passes that a browser keeps, because proxies limit the size of the Cookie header. An itinerary needs up to six. */
+const PASSES_MAX = 8;
 const COOKIE_MS_MAX = 365 * 86_400_000;
 /**
  * The pause before an order is submitted again after NOT_YOUR_TURN. It applies if the gateway's cached state of the room says
@@ -55,7 +57,18 @@ async function join(view: View, buyer: Buyer, id: string): Promise<string> {
     maxAge,
   });
   newPasses.set(view, new Map(newPasses.get(view)).set(id, pass));
+  dropOldestPasses(view);
   return pass;
+}
+
+/** A browser sends the cookies of one path oldest first (RFC 6265, section 5.4). */
+function dropOldestPasses(view: View): void {
+  const joined = [...(newPasses.get(view)?.keys() ?? [])].map((room) => cookieName(view, room));
+  const older = Object.keys(getCookie(view.context)).filter(
+    (name) => name.startsWith(cookieName(view, '')) && !joined.includes(name),
+  );
+  for (const name of [...older, ...joined].slice(0, -PASSES_MAX))
+    deleteCookie(view.context, name, { path: '/', secure: name.startsWith('__Host-') });
 }
 
 /**
@@ -151,7 +164,7 @@ ${
   return await render(view, { title: texts.waitingRoom, content, needs: ['checkout'] });
 }
 
-/** Renders the buyer's place in the queue or on the waitlist, or the notice that the order is sent again after a failure. */
+/** Renders the buyer's place in the queue, or the notice that the order is sent again after a failure. */
 async function progress(
   view: View,
   { pending }: Draft,
@@ -159,8 +172,6 @@ async function progress(
   offer: OfferDetail | undefined,
 ): Promise<Html> {
   const retryMs = Math.max((pending?.retryAtMs ?? 0) - view.nowMs, RESUBMIT_MS);
-  const position = pending?.metadata['waitlist'];
-  if (position !== undefined) return onWaitlist(view, position, retryMs);
   const state =
     pending?.reason === 'NOT_YOUR_TURN' &&
     (await optional(view.shop.sales.standing(room, keptPass(view, room) ?? '')));
@@ -215,8 +226,3 @@ function standing(
 <progress class="progress" max="${place}" value="${room.serving}" aria-hidden="true"></progress>
 <p class="lead">${room.paused ? texts.roomPaused : texts.roomInOrder}</p></div>`;
 }
-
-/** The buyer stays on the waitlist by ordering again, each time with a new key. */
-const onWaitlist = ({ texts }: View, position: string, renewMs: number): Html =>
-  html`<div class="stack" data-poll-ms="${renewMs}" data-submit><dl class="figures">${figure(texts.waitlistPlace, position)}</dl>
-<p class="lead">${texts.waitlistDetail}</p></div>`;

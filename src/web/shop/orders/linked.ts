@@ -1,16 +1,30 @@
 /** The parts of an order's page that lead to its linked orders: the other legs, and the old or new tickets of a change. */
+
 import { html } from 'hono/html';
 import type { Order } from '../../../client/index.js';
+import { readJourney } from '../../../sales/booking/journey.js';
+import { successorsOf } from '../../../sales/booking/links.js';
+import { orderIdOf } from '../../../sales/ids.js';
+import { viewOrder } from '../../../sales/order-view.js';
 import { timeIn } from '../../../text/time-zones.js';
+import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { departureDate, timezoneOf } from '../parts/journey.js';
 import { CURRENT, notice } from '../parts/layout.js';
-import { orderBadge, orderLink, successorsOf } from '../parts/order-status.js';
+import { orderBadge, orderLink } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import type { Html, View } from '../view.js';
 
 export const legsOf = ({ booking }: BuyerOrder): readonly Order[] =>
   booking?.kind === 'itinerary' ? booking.orders : [];
+
+/** Returns the orders of the journey without barcodes. It reads only those that did not come with the order. */
+export const journeyOf = ({ shop, nowMs }: View, buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[]> =>
+  readJourney(placed, async (reference) => {
+    const id = orderIdOf(reference);
+    const order = legsOf(placed).find((leg) => leg.reference === reference);
+    return order === undefined ? await shop.sales.order(buyer, id) : { ...viewOrder({ order }, nowMs), id };
+  });
 
 /** The script reloads the page as soon as it no longer has this link. */
 export const pollingLink = (view: View, { id }: BuyerOrder): Html =>
@@ -54,7 +68,7 @@ export function itineraryCard(view: View, placed: BuyerOrder): Html | false {
     if (leg.state !== 'sold')
       return html`<p class="row">${orderBadge(view, leg)} ${leg.reference !== placed.order.reference && link('', texts.viewOrder)}</p>`;
     const isFree = booking?.broken?.free.includes(leg.reference);
-    return html`<p class="row">${format.seatClass(leg.class)} ${isFree ? [link('/change', texts.changeFree), link('/refund', texts.refundFree)] : placed.order.state !== 'sold' && link('', texts.viewOrder)}</p>`;
+    return html`<p class="row">${format.seatClass(leg.class)} ${isFree ? [link('/change', texts.changeFree), link(`/refund?train=${orderIdOf(leg.reference)}`, texts.refundFree)] : placed.order.state !== 'sold' && link('', texts.viewOrder)}</p>`;
   };
   return (
     legs.length > 1 &&

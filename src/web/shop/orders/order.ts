@@ -6,7 +6,7 @@ import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
 import { paymentPage } from '../checkout/payment.js';
 import { notice } from '../parts/layout.js';
-import { isPrepaid, orderLink } from '../parts/order-status.js';
+import { orderLink } from '../parts/order-status.js';
 import type { Html, View } from '../view.js';
 import { refundNotices, ticketsPage } from './tickets.js';
 import { confirmingPage, waiterPage } from './waiting.js';
@@ -67,8 +67,9 @@ async function orderPage(view: View, buyer: Buyer, failure?: RailkvError): Promi
   const placed = await view.shop.sales.order(buyer, orderIdOf(view));
   const { order, booking, confirming } = placed;
   if (order.state !== 'held') return await ticketsPage(view, buyer, placed, failure);
-  if (isPrepaid(order)) return await waiterPage(view, buyer, placed, failure);
   const payer = payerLink(order)?.reference;
+  if (placed.status === 'waiting' && payer === undefined)
+    return await waiterPage(view, buyer, placed, failure);
   if (payer === undefined) return await paymentPage(view, buyer, placed, holdNotices(view, placed), failure);
   const isOpen = booking?.orders.some(({ reference, state }) => reference === payer && state === 'held');
   if (isOpen && !confirming && !failure) return view.context.redirect(orderLink(view, payer), 303);

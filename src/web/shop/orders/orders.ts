@@ -1,6 +1,9 @@
 /** The list of a buyer's orders: upcoming trips by departure, and then the others, latest first. */
+
 import { html } from 'hono/html';
 import type { Order } from '../../../client/index.js';
+import { type Trip, tripsOf } from '../../../sales/booking/journey.js';
+import { movedAmount } from '../../../sales/booking/links.js';
 import { isChanged } from '../../../sales/order-view.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
@@ -12,22 +15,12 @@ import {
   brokenAlert,
   byDeparture,
   isUpcoming,
-  movedAmount,
   ORDERS_EXAMINED,
   orderBadge,
-  shownState,
   stateBadge,
-  successorsOf,
 } from '../parts/order-status.js';
 import { directions } from '../parts/timeline.js';
 import { type Html, optional, type View } from '../view.js';
-
-/** A single order, or the legs of an itinerary in order of travel. */
-type Trip = readonly ListedLeg[];
-
-interface ListedLeg extends BuyerOrder {
-  readonly isReturn: boolean;
-}
 
 export async function showOrders(view: View): Promise<Response> {
   const { texts, nowMs } = view;
@@ -38,9 +31,9 @@ export async function showOrders(view: View): Promise<Response> {
   const upcoming = trips.filter((legs) => legs.some((placed) => isUpcoming(placed, nowMs)));
   const past = trips.filter((legs) => !upcoming.includes(legs)).sort((a, b) => byDeparture(b[0]!, a[0]!));
   await view.translate([...upcoming, ...past].flat().flatMap(({ order }) => [order.from, order.to]));
-  const row = (legs: Trip): Promise<Html> =>
+  const row = (legs: Trip<BuyerOrder>): Promise<Html> =>
     legs.length > 1 ? itineraryRow(view, buyer, legs) : orderRow(view, legs[0]!);
-  const section = async (title: string, listed: readonly Trip[]): Promise<Html | false> =>
+  const section = async (title: string, listed: readonly Trip<BuyerOrder>[]): Promise<Html | false> =>
     listed.length > 0 &&
     html`<section class="stack"><h2>${title}</h2><ol class="stack">${await Promise.all(listed.map(row))}</ol></section>`;
   const isEmpty = orders.length === 0 && unanswered.length === 0 && next === undefined;
@@ -60,24 +53,7 @@ ${next && html`<div class="row actions"><a class="button" href="${view.link('/or
   });
 }
 
-/** Groups the legs of each itinerary, by departure. If all passengers of a leg have changed together, the new order takes its place. */
-function tripsOf(orders: readonly BuyerOrder[]): Trip[] {
-  const replacementOf = (order: Order): string | undefined =>
-    successorsOf(order).find(({ passengers }) => passengers?.length === order.tickets.length)?.reference;
-  const replaced = new Map(orders.map(({ order }) => [replacementOf(order), order]));
-  const trips = new Map<string, ListedLeg[]>();
-  for (const placed of orders.toSorted(byDeparture)) {
-    let first = placed.order;
-    while (replaced.has(first.reference)) first = replaced.get(first.reference)!;
-    const link = replacementOf(placed.order) ? undefined : first.links?.find(({ kind }) => kind === 'leg');
-    const toPrimary = link?.role === 'secondary' ? link : undefined;
-    const key = link ? (toPrimary ?? first).reference : placed.id;
-    trips.set(key, [...(trips.get(key) ?? []), { ...placed, isReturn: toPrimary?.returning === true }]);
-  }
-  return [...trips.values()];
-}
-
-async function itineraryRow(view: View, buyer: Buyer, legs: Trip): Promise<Html> {
+async function itineraryRow(view: View, buyer: Buyer, legs: Trip<BuyerOrder>): Promise<Html> {
   const { texts, format, nowMs } = view;
   const next = legs.find((leg) => leg.order.state === 'sold' && isUpcoming(leg, nowMs)) ?? legs[0]!;
   const orders = legs.map(({ order }) => order);
@@ -133,7 +109,7 @@ async function orderRow(view: View, placed: BuyerOrder): Promise<Html> {
   const isLive = order.state === 'held' || order.state === 'sold';
   return html`<li class="card stack order ${alert && `marked-${alert.tone}`}">
 ${alert && html`<p class="row">${badge(alert.tone, alert.title)}</p>`}
-<div class="row spread"><h3>${format.date(departureDate(order))}</h3>${stateBadge(view, shownState(order))}</div>
+<div class="row spread"><h3>${format.date(departureDate(order))}</h3>${stateBadge(view, placed.status)}</div>
 ${timeline(view, order)}${isLive && !alert && remarks(view, order)}
 <div class="row spread"><p class="hint">${facts.filter(Boolean).join(' · ')}</p>
 ${viewLink(view, id, routeOf(view, order))}</div>

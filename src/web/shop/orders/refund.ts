@@ -1,66 +1,193 @@
-/** A refund in two steps: the buyer chooses tickets, then confirms the quoted amount. An order with one ticket skips the first step. */
+/** The refund of a journey: the buyer chooses passengers and trains, and then confirms one amount. A sole passenger starts at the confirmation. */
+
 import { html } from 'hono/html';
 import { RailkvError, type RefundQuote, type Ticket } from '../../../client/index.js';
+import { refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
+import { sum } from '../../../sales/rules/refund-quote.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
-import { departureDate, timeline, timezoneOf } from '../parts/journey.js';
-import { errorNotice, hidden, notice, render } from '../parts/layout.js';
+import { pageStatusOf } from '../pages/errors.js';
+import { departureDate, routeOf, timeline } from '../parts/journey.js';
+import { errorNotice, hidden, notice, render, sumRow } from '../parts/layout.js';
 import { WAIVERS } from '../parts/order-status.js';
+import { errorText } from '../texts/error-texts.js';
 import type { Html, View } from '../view.js';
+import { journeyOf } from './linked.js';
 import { actOnOrder, orderIdOf, redirectToOrder } from './order.js';
+
+/** The tickets to refund on one train. */
+interface Part {
+  readonly leg: BuyerOrder;
+  readonly passengers: readonly string[];
+}
+
+interface QuotedPart extends Part {
+  readonly quote: RefundQuote;
+}
 
 export const showRefund = (view: View): Promise<Response> =>
   actOnOrder(view, (buyer) => refundPage(view, buyer));
 
+/**
+ * Each train is its own order, so the refunds cannot be atomic. All amounts are therefore checked before the first refund, and a
+ * repeated request continues with the tickets that are still sold.
+ */
 export const confirmRefund = (view: View): Promise<Response> =>
   actOnOrder(view, async (buyer) => {
+    const { sales } = view.shop;
     const form = await view.form();
-    const [back, passengers] = [form.get('back') ?? '', form.getAll('passenger')];
-    if (!/^\d{1,15}$/.test(back) || passengers.length === 0)
+    const [amounts, party] = [form.getAll('back'), form.getAll('passenger')];
+    const ids = form.has('train') ? form.getAll('train') : [orderIdOf(view)];
+    if (
+      amounts.length !== ids.length ||
+      !amounts.every((back) => /^\d{1,15}$/.test(back)) ||
+      party.length === 0
+    )
       throw new RailkvError('INVALID_REQUEST', 'the form lacks the quoted amount or the passengers');
-    checkPayingPassengerStays((await view.shop.sales.order(buyer, orderIdOf(view))).order, passengers);
+    const placed = await sales.order(buyer, orderIdOf(view));
+    const parts = partsOf(
+      (await journeyOf(view, buyer, placed)).filter(({ id }) => ids.includes(id)),
+      party,
+    );
+    const confirmed = ({ leg }: Part): number => Number(amounts[ids.indexOf(leg.id)]);
+    const done: string[] = [];
     try {
-      return redirectToOrder(
-        view,
-        await view.shop.sales.refund(buyer, orderIdOf(view), Number(back), passengers),
-      );
+      const quoted = parts.length > 1 ? (await quoteParts(view, buyer, parts)).quoted : undefined;
+      if (
+        quoted &&
+        (quoted.length < parts.length || quoted.some((part) => part.quote.back !== confirmed(part)))
+      )
+        throw new RailkvError('PRICE_CHANGED', 'the refund differs from its quote', {
+          metadata: {
+            back: String(sum(quoted.map(({ quote }) => quote.back))),
+            currency: placed.currency ?? '',
+          },
+        });
+      for (const part of quoted ?? parts) {
+        await sales.refund(buyer, part.leg.id, confirmed(part), part.passengers);
+        done.push(part.leg.order.run.train);
+      }
+      return redirectToOrder(view, placed);
     } catch (error) {
-      if (error instanceof RailkvError && error.reason === 'PRICE_CHANGED')
-        return await refundPage(view, buyer, error);
-      throw error;
+      if (!(error instanceof RailkvError) || (error.reason !== 'PRICE_CHANGED' && done.length === 0))
+        throw error;
+      return await refundPage(view, buyer, error, done).catch(() => Promise.reject(error));
     }
   });
 
-/** Renders the refund page. Its URL identifies tickets by their position in the order, which keeps passenger ids out of logs. */
-async function refundPage(view: View, buyer: Buyer, failure?: RailkvError): Promise<Response> {
+const soldOf = ({ order }: BuyerOrder): Ticket[] => order.tickets.filter(({ state }) => state === 'sold');
+
+/** @throws RailkvError INVALID_REQUEST if only passengers who travel free would stay on a train. */
+const partsOf = (legs: readonly BuyerOrder[], party: readonly string[]): Part[] =>
+  legs.flatMap((leg) => {
+    const passengers = soldOf(leg)
+      .map(({ passengerId }) => passengerId)
+      .filter((id) => party.includes(id));
+    checkPayingPassengerStays(leg.order, passengers);
+    return passengers.length > 0 ? { leg, passengers } : [];
+  });
+
+/**
+ * Quotes each part, with a notice for each train whose tickets are used.
+ * @throws RailkvError if no part can be refunded, or a quote is unavailable.
+ */
+async function quoteParts(
+  view: View,
+  buyer: Buyer,
+  parts: readonly Part[],
+): Promise<{ quoted: QuotedPart[]; used: Html[] }> {
+  const quoted: QuotedPart[] = [];
+  const used: Html[] = [];
+  for (const part of parts) {
+    try {
+      quoted.push({ ...part, quote: await view.shop.sales.quoteRefund(buyer, part.leg.id, part.passengers) });
+    } catch (error) {
+      const isUsed = error instanceof RailkvError && ['DEPARTED', 'ALREADY_CHECKED'].includes(error.reason);
+      if (!isUsed || used.length + 1 === parts.length) throw error;
+      used.push(notice('warn', html`<b>${part.leg.order.run.train}</b> ${errorText(error, view.language)}`));
+    }
+  }
+  return { quoted: refundedTogether(quoted), used };
+}
+
+/**
+ * Renders the refund page. Its URL identifies passengers by their position, which keeps their ids out of logs.
+ * @param done The trains that were refunded before the failure.
+ */
+async function refundPage(
+  view: View,
+  buyer: Buyer,
+  failure?: RailkvError,
+  done: readonly string[] = [],
+): Promise<Response> {
   const { texts, format } = view;
-  const { sales } = view.shop;
   const { req } = view.context;
-  const placed = await sales.order(buyer, orderIdOf(view));
-  const { id, order } = placed;
-  const sold = order.tickets.filter(({ state }) => state === 'sold');
-  if (sold.length === 0) return redirectToOrder(view, placed);
-  const positions = req.queries('ticket');
-  const chosen =
-    positions === undefined && sold.length === 1
-      ? sold
-      : order.tickets.filter((_, at) => positions?.includes(String(at)));
-  const passengers = chosen.map(({ passengerId }) => passengerId);
-  checkPayingPassengerStays(order, passengers);
-  const quote = chosen.length > 0 ? await sales.quoteRefund(buyer, id, passengers) : undefined;
-  const choseNone = quote === undefined && req.query('chosen') !== undefined;
-  await Promise.all([view.translate([order.from, order.to]), view.loadPassengers(buyer)]);
-  const title = quote ? texts.confirmRefund : texts.refundTickets;
+  const placed = await view.shop.sales.order(buyer, orderIdOf(view));
+  const journey = await journeyOf(view, buyer, placed);
+  const legs = journey.filter((leg) => soldOf(leg).length > 0);
+  if (legs.length === 0) return redirectToOrder(view, placed);
+  const everyone = [
+    ...new Set([placed, ...journey].flatMap(({ tickets }) => tickets.map(({ passengerId }) => passengerId))),
+  ];
+  const travelling = everyone.flatMap(
+    (id) => legs.flatMap(soldOf).find(({ passengerId }) => passengerId === id) ?? [],
+  );
+  const positionOf = ({ passengerId }: Ticket): string => String(everyone.indexOf(passengerId));
+  const isSubmitted = req.query('chosen') !== undefined;
+  const party = travelling.filter(
+    (ticket) =>
+      req.queries('ticket')?.includes(positionOf(ticket)) ?? (!isSubmitted && travelling.length === 1),
+  );
+  const trains = legs.filter(
+    ({ id }) => req.queries('train')?.includes(id) ?? (!isSubmitted || legs.length === 1),
+  );
+  const parts = req.query('choose')
+    ? []
+    : partsOf(
+        trains,
+        party.map(({ passengerId }) => passengerId),
+      );
+  const { quoted, used } = await quoteParts(view, buyer, parts);
+  await Promise.all([
+    view.translate(legs.flatMap(({ order }) => [order.from, order.to])),
+    view.loadPassengers(buyer),
+  ]);
+
+  const link = view.link(`/orders/${placed.id}/refund`);
+  const describe = (ticket: Ticket): Html =>
+    legs.length > 1 ? html`<b>${view.passenger(ticket.passengerId)}</b>` : describeTicket(view, ticket);
+  const box = (name: string, value: string, isChecked: boolean, label: Html): Html =>
+    html`<label class="choice"><input type="checkbox" name="${name}" value="${value}" ${isChecked && 'checked'}>${label}</label>`;
+  const isQuoted = quoted.length > 0;
+  const form = isQuoted
+    ? html`<form class="card stack" method="post">
+<ul>${party.map((ticket) => html`<li>${hidden('passenger', ticket.passengerId)}${describe(ticket)}</li>`)}</ul>
+${amountList(view, quoted, legs.length > 1)}${journey.some((leg) => leg.order.state === 'held' || (legs.includes(leg) && !trains.includes(leg))) && notice('plain', texts.keepsOtherTrains)}
+${legs.length > 1 && html`<p><a class="link" href="${link}?choose=1">${texts.refundPart}</a></p>`}
+<p class="hint">${texts.refundIsFinal}</p>${buttons(view, placed.id, texts.refundNow)}</form>`
+    : html`<form class="card stack" action="${link}">${hidden('chosen', 1)}
+<fieldset><legend><h2>${texts.chooseRefund}</h2></legend>${travelling.map((ticket) => box('ticket', positionOf(ticket), party.includes(ticket), describe(ticket)))}</fieldset>
+${legs.length > 1 && html`<fieldset><legend><h2>${texts.chooseRefundTrains}</h2></legend>${legs.map((leg) => box('train', leg.id, trains.includes(leg), describeLeg(view, leg)))}</fieldset>`}
+${buttons(view, placed.id, texts.showRefund)}</form>`;
+  const { order } = legs[0]!;
+  const choseNone = !isQuoted && isSubmitted;
+  const title = isQuoted ? texts.confirmRefund : texts.refundTickets;
   const content = html`<div class="wrap narrow page stack">
 <h1>${title}</h1>
-${failure && errorNotice(view, failure)}${choseNone && notice('bad', texts.chooseOneTicket)}
-${placed.booking?.kind === 'itinerary' && notice('plain', texts.refundsOneLeg)}
-<section class="card stack"><h2>${format.date(departureDate(order))}</h2>${timeline(view, order)}</section>
-${quote ? confirmation(view, placed, chosen, quote) : choice(view, placed, sold)}
+${done.length > 0 && notice('warn', texts.refundedSoFar(done.join(', ')))}${failure && errorNotice(view, failure)}${choseNone && notice('bad', texts.chooseOneTicket)}${used}
+${legs.length === 1 && html`<section class="card stack"><h2>${format.date(departureDate(order))}</h2>${timeline(view, order)}</section>`}
+${form}
 </div>`;
-  return await render(view, { title, content, status: failure ? 409 : choseNone ? 400 : 200 });
+  return await render(view, {
+    title,
+    content,
+    status: failure ? pageStatusOf(failure) : choseNone ? 400 : 200,
+  });
 }
+
+const describeLeg = (view: View, { order, fromZone }: BuyerOrder): Html =>
+  html`<span><b>${order.run.train}</b> · ${view.format.moment(fromZone, order.departureMs)}<br><span class="hint">${routeOf(view, order)}</span></span>`;
 
 export const describeTicket = (view: View, { passengerId, kind, coach, seat }: Ticket): Html =>
   html`<span><b>${view.passenger(passengerId)}</b> <span class="hint">${view.format.fareKind(kind)} · ${view.texts.seatInCoach(coach, seat)}</span></span>`;
@@ -68,40 +195,27 @@ export const describeTicket = (view: View, { passengerId, kind, coach, seat }: T
 const buttons = (view: View, id: string, text: string): Html =>
   html`<div class="row actions"><button class="button primary">${text}</button><a class="button" href="${view.link(`/orders/${id}`)}">${view.texts.keepTickets}</a></div>`;
 
-const choice = (view: View, { id, order }: BuyerOrder, sold: readonly Ticket[]): Html =>
-  html`<form class="card stack" action="${view.link(`/orders/${id}/refund`)}">${hidden('chosen', 1)}
-<fieldset><legend><h2>${view.texts.chooseRefund}</h2></legend>${sold.map(
-    (ticket) =>
-      html`<label class="choice"><input type="checkbox" name="ticket" value="${order.tickets.indexOf(ticket)}">${describeTicket(view, ticket)}</label>`,
-  )}</fieldset>
-${buttons(view, id, view.texts.showRefund)}
-</form>`;
-
-function confirmation(
-  view: View,
-  { id, order }: BuyerOrder,
-  chosen: readonly Ticket[],
-  quote: RefundQuote,
-): Html {
+function amountList(view: View, parts: readonly QuotedPart[], namesTrains: boolean): Html {
   const { texts, format } = view;
-  const { paid, fee, back, currency, feePercent, nextFeePercent, goodUntilMs, waiver } = quote;
+  const quotes = parts.map(({ quote }) => quote);
+  const { currency, feePercent, nextFeePercent } = quotes[0]!;
+  const total = (of: 'paid' | 'fee' | 'back'): string =>
+    format.money(sum(quotes.map((quote) => quote[of])), currency);
+  const common = (of: 'feePercent' | 'waiver'): boolean =>
+    quotes.every((quote) => quote[of] === quotes[0]![of]);
+  const waiverOf = ({ waiver }: RefundQuote): string | undefined => waiver && texts[WAIVERS[waiver]];
+  const untilMs = Math.min(...quotes.map(({ goodUntilMs }) => goodUntilMs || Infinity));
   const terms = [
-    waiver && texts[WAIVERS[waiver]],
-    goodUntilMs && texts.quoteValid(format.moment(timezoneOf(order), goodUntilMs)),
-    nextFeePercent && texts.laterFee(nextFeePercent),
+    common('waiver') && waiverOf(quotes[0]!),
+    untilMs < Infinity && texts.quoteValid(format.moment(parts[0]!.leg.fromZone, untilMs)),
+    parts.length === 1 && nextFeePercent && texts.laterFee(nextFeePercent),
   ].filter(Boolean);
-  return html`<form class="card stack" method="post">${hidden('back', back)}
-<ul>${chosen.map((ticket) => html`<li>${hidden('passenger', ticket.passengerId)}${describeTicket(view, ticket)}</li>`)}</ul>
-${
-  currency !== '' &&
-  html`<dl class="sums">
-<div><dt>${texts.paid}</dt><dd>${format.money(paid, currency)}</dd></div>
-<div><dt>${texts.fee}${feePercent ? ` (${feePercent}%)` : ''}</dt><dd>${format.money(fee, currency)}</dd></div>
-<div class="total"><dt>${texts.back}</dt><dd>${format.money(back, currency)}</dd></div>
-</dl>`
-}
-${terms.length > 0 && notice('plain', terms.join(view.language === 'zh' ? '' : ' '))}
-<p class="hint">${texts.refundIsFinal}</p>
-${buttons(view, id, texts.refundNow)}
-</form>`;
+  const trains = parts.map(
+    ({ leg, quote }) =>
+      html`<div><dt>${describeLeg(view, leg)}${!common('waiver') && html`<br><span class="hint">${waiverOf(quote)}</span>`}</dt><dd>${format.money(quote.paid, currency)}</dd></div>`,
+  );
+  const fee = `${texts.fee}${feePercent && common('feePercent') ? ` (${feePercent}%)` : ''}`;
+  return html`${parts.map(({ leg, quote }) => [hidden('train', leg.id), hidden('back', quote.back)])}
+${currency !== '' && html`<dl class="sums">${namesTrains && trains}${sumRow(texts.paid, total('paid'), namesTrains ? 'subtotal' : undefined)}${sumRow(fee, total('fee'))}${sumRow(texts.back, total('back'), 'total')}</dl>`}
+${terms.length > 0 && notice('plain', terms.join(view.language === 'zh' ? '' : ' '))}`;
 }

@@ -1,10 +1,13 @@
 /** The page of an order that is sold or has ended, and the files with which a buyer keeps its tickets. */
+
 import { html } from 'hono/html';
 import type { RailkvError } from '../../../client/index.js';
 import { addDays } from '../../../proto/dates.js';
 import { hasArrived } from '../../../proto/expected-times.js';
+import { movedAmount } from '../../../sales/booking/links.js';
 import { bookingCode } from '../../../sales/booking-code.js';
 import { isChanged } from '../../../sales/order-view.js';
+import { sum } from '../../../sales/rules/refund-quote.js';
 import { calendarEntry } from '../../../sales/ticket/calendar-entry.js';
 import { type TicketFile, type TicketStyle, ticketFile } from '../../../sales/ticket/ticket-document.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -13,13 +16,13 @@ import { downloadResponse } from '../../http/download.js';
 import type { BuyerOrder, PricedOffer } from '../../sales/sales.js';
 import { pageStatusOf } from '../pages/errors.js';
 import { icon } from '../parts/icons.js';
-import { departureDate, remarks, timeline, trainsLink } from '../parts/journey.js';
+import { departureDate, remarks, routeOf, timeline, trainsLink } from '../parts/journey.js';
 import { errorNotice, notice, render, steps, sumRow } from '../parts/layout.js';
-import { alertOf, brokenAlert, movedAmount, STATES, shownState, stateBadge } from '../parts/order-status.js';
+import { alertOf, brokenAlert, STATES, stateBadge } from '../parts/order-status.js';
 import { ticketCard } from '../parts/ticket.js';
 import { CHANGE_NAMES } from '../texts/texts.js';
 import { type Html, optional, type View } from '../view.js';
-import { itineraryCard, legsOf, legTabs, linkNotices } from './linked.js';
+import { itineraryCard, journeyOf, legsOf, legTabs, linkNotices } from './linked.js';
 
 const NEXT_TRAINS_MAX = 3;
 
@@ -32,13 +35,18 @@ export async function ticketsPage(
   const { texts } = view;
   const { order } = placed;
   const isSold = order.state === 'sold';
-  const state = shownState(order);
+  const state = placed.status;
   const legs = legsOf(placed);
   const broken = brokenAlert(view, placed);
   const own = await alertOf(view, placed);
   const alert = broken ?? own;
   const others = own?.tone === 'bad' ? await nextTrains(view, placed) : [];
-  const stops = [order, ...legs, ...others].flatMap(({ from, to }) => [from, to]);
+  const journey = placed.booking?.unanswered.length
+    ? undefined
+    : await optional(journeyOf(view, buyer, placed));
+  const stops = [order, ...legs, ...(journey ?? []).map((each) => each.order), ...others].flatMap(
+    ({ from, to }) => [from, to],
+  );
   await Promise.all([view.translate(stops), view.loadPassengers(buyer)]);
   const isOver = isSold && hasArrived(order, view.nowMs);
   const title =
@@ -52,10 +60,10 @@ ${failure && errorNotice(view, failure)}
 ${broken && [notice(broken.tone, broken.detail), itineraryCard(view, placed)]}
 ${own && notice(own.tone, own.detail)}${linkNotices(view, placed)}
 ${isReseated && notice('warn', texts.reseated)}
-${refundNotices(view, placed)}
+${refundNotices(view, ...(journey ?? [placed]))}
 ${isSold && [legTabs(view, placed), tickets(view, placed, own !== undefined)]}${!broken && itineraryCard(view, placed)}
 ${others.length > 0 && nextTrainList(view, placed, others)}
-${details(view, placed)}
+${details(view, placed, journey)}
 ${history(view, placed)}
 </div>`;
   return await render(view, {
@@ -67,30 +75,37 @@ ${history(view, placed)}
 }
 
 export const downloadTicket = (view: View): Promise<Response> =>
-  download(view, (placed, style) => ticketFile(placed, style, view.nowMs));
+  download(view, (journey, style) => ticketFile(journey, style, view.nowMs));
 
 export const downloadCalendarEntry = (view: View): Promise<Response> => download(view, calendarEntry);
 
 async function download(
   view: View,
-  fileOf: (placed: BuyerOrder, style: TicketStyle) => TicketFile,
+  fileOf: (journey: readonly BuyerOrder[], style: TicketStyle) => TicketFile,
 ): Promise<Response> {
   const { sales } = view.shop;
   const buyer = await view.buyer();
   const placed = await sales.order(buyer, view.context.req.param('id') ?? '');
   if (placed.order.state !== 'sold') return view.context.redirect(view.link(`/orders/${placed.id}`), 303);
-  const [style] = await Promise.all([sales.ticketStyle(placed, view.language), view.loadPassengers(buyer)]);
-  return downloadResponse(fileOf(placed, { ...style, passengerOf: (id) => view.passenger(id) }));
+  const journey = await sales.journey(buyer, placed);
+  const [style] = await Promise.all([sales.ticketStyle(journey, view.language), view.loadPassengers(buyer)]);
+  return downloadResponse(fileOf(journey, { ...style, passengerOf: (id) => view.passenger(id) }));
 }
 
-export function refundNotices({ texts, format }: View, { refunds }: BuyerOrder): Html[] {
-  return refunds.map(({ state, note, amount, currency }) => {
-    const sum = format.money(amount, currency);
-    if (state === 'failed' && note !== undefined) return notice('plain', texts.refundSettled(sum));
-    if (state === 'failed') return notice('warn', texts.refundFailed(sum));
+/** Refunds in the same state are added up, because the buyer has returned one journey and not several orders. */
+export function refundNotices({ texts, format }: View, ...orders: readonly BuyerOrder[]): Html[] {
+  const totals = new Map<string, BuyerOrder['refunds'][number]>();
+  for (const refund of orders.flatMap(({ refunds }) => refunds)) {
+    const key = `${refund.state} ${refund.currency} ${refund.note === undefined}`;
+    totals.set(key, { ...refund, amount: refund.amount + (totals.get(key)?.amount ?? 0) });
+  }
+  return [...totals.values()].map(({ state, note, amount, currency }) => {
+    const total = format.money(amount, currency);
+    if (state === 'failed' && note !== undefined) return notice('plain', texts.refundSettled(total));
+    if (state === 'failed') return notice('warn', texts.refundFailed(total));
     return state === 'back'
-      ? notice('good', texts.refundPaid(sum))
-      : notice('plain', texts.refundPending(sum));
+      ? notice('good', texts.refundPaid(total))
+      : notice('plain', texts.refundPending(total));
   });
 }
 
@@ -148,18 +163,29 @@ function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly Price
 <ol class="stack">${rows}</ol></section>`;
 }
 
-/** The passengers with their seats and fares. A sold order shows its journey on the tickets instead. */
-function details(view: View, { order, tickets: all, price, paid, refunded, currency }: BuyerOrder): Html {
+/**
+ * The passengers with their seats and fares on every train, and one total. A sold order shows its journey on the tickets instead.
+ * @param journey Undefined if a leg cannot be read. The total is then omitted, because it would be too low.
+ */
+function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] | undefined): Html {
   const { texts, format } = view;
+  const { order, currency } = placed;
   const { state } = order;
+  const legs = journey ?? [placed];
   const money = (amount: number): string | undefined => currency && format.money(amount, currency);
-  const rows = all.map(
-    (ticket) =>
-      html`<div><dt><b>${view.passenger(ticket.passengerId)}</b> ${isChanged(order, ticket) ? stateBadge(view, 'changed') : ticket.state !== state && stateBadge(view, ticket.state)}<br>
-<span class="hint">${format.fareKind(ticket.kind)} · ${format.seatClass(order.class)}${ticket.seat && html` · <span class="nowrap">${texts.seatInCoach(ticket.coach, ticket.seat)}</span>`}</span></dt>
+  const rows = legs.flatMap(({ order: leg, tickets: all }) =>
+    all.map(
+      (ticket) =>
+        html`<div><dt><b>${view.passenger(ticket.passengerId)}</b> ${isChanged(leg, ticket) ? stateBadge(view, 'changed') : ticket.state !== state && stateBadge(view, ticket.state === 'held' ? 'confirming' : ticket.state)}<br>
+<span class="hint">${legs.length > 1 && html`${leg.run.train} · ${routeOf(view, leg)}<br>`}${format.fareKind(ticket.kind)} · ${format.seatClass(leg.class)}${ticket.seat && html` · <span class="nowrap">${texts.seatInCoach(ticket.coach, ticket.seat)}</span>`}</span></dt>
 <dd>${money(ticket.fare)}</dd></div>`,
+    ),
   );
-  const moved = movedAmount(order);
+  const total = (of: 'price' | 'paid' | 'refunded'): number => sum(legs.map((leg) => leg[of]));
+  const [paid, refunded] = [total('paid'), total('refunded')];
+  // Within a journey, the money of a changed ticket counts for the new order, which is listed too.
+  const moved = legs.length > 1 ? 0 : movedAmount(order);
+  const price = legs.some((leg) => movedAmount(leg.order) > 0) ? paid : total('price');
   const less = (name: string, amount: number): Html | false =>
     amount > 0 && sumRow(name, `−${money(amount)}`);
   const totals =
@@ -168,8 +194,8 @@ function details(view: View, { order, tickets: all, price, paid, refunded, curre
       : html`${sumRow(texts.amountPaid, money(paid + moved), 'subtotal')}${less(texts.amountMoved, moved)}${less(texts.amountRefunded, refunded)}${sumRow(texts.amountKept, money(paid - refunded), 'total')}`;
   return html`<section class="card stack screen-only">
 <div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
-${state !== 'sold' && timeline(view, order)}
-<dl class="sums">${rows}${currency && totals}</dl>
+${state !== 'sold' && legs.length === 1 && timeline(view, order)}
+<dl class="sums">${rows}${currency && journey && totals}</dl>
 <p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${order.reference}</span></p>
 ${state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
 </section>`;
@@ -182,9 +208,9 @@ function history(
   const entries = changes.flatMap(({ kind, amount, currency, atMs, reason }) => {
     const name = CHANGE_NAMES.get(kind)?.[language];
     if (name === undefined || (kind === 'held' && order.waitUntilMs !== undefined)) return [];
-    const sum = amount ? ` · ${format.money(amount, currency)}` : '';
+    const money = amount ? ` · ${format.money(amount, currency)}` : '';
     return [
-      html`<li>${name}${sum}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
+      html`<li>${name}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
     ];
   });
   if (entries.length < 2) return undefined;

@@ -1,19 +1,24 @@
-/** The trains of one day between two stations, with the price and the seats left in each class. */
+/** The journeys of one day between two stations, direct or with changes, with the price and the seats left in each class. */
 
 import { html } from 'hono/html';
 import { stationName } from '../../../client/index.js';
 import { addDays } from '../../../proto/dates.js';
 import type { CancelledTrain } from '../../../sales/search/cancelled-trains.js';
 import { cityName, ENDS, type Place } from '../../../sales/search/places.js';
-import { departureTime, selectOffers } from '../../../sales/search/selection.js';
+import {
+  durationOf,
+  type OfferedJourney,
+  selectCancelled,
+  selectJourneys,
+} from '../../../sales/search/selection.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
-import type { ItineraryList, OfferList, OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js';
+import type { OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js';
 import { bookingLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
-import { connectionList, FEW_SEATS, shownConnections } from '../parts/connections.js';
+import { connectionRow, FEW_SEATS } from '../parts/connections.js';
 import { icon } from '../parts/icons.js';
 import { remarks, timeline, timezoneOf } from '../parts/journey.js';
 import { badge, CURRENT, notice, render, steps } from '../parts/layout.js';
-import { noTrainsCard } from '../parts/no-trains.js';
+import { type DaySearch, noTrainsCard } from '../parts/no-trains.js';
 import { type ReturnStep, returnStep, type TripQuery } from '../parts/return-trip.js';
 import {
   type SearchErrors,
@@ -42,29 +47,19 @@ export async function showTrains(view: View, starters: Starters): Promise<Respon
   const errors = checkQuery(view, query);
   const named = await resolveNames(view, query, errors);
   if (Object.keys(errors).length > 0) return await searchPage(view, named, await starters.journeys(), errors);
-  const { time = '', passengers = 1 } = selectionOf(view);
-  const [found, all, step] = await Promise.all([
+  const { passengers = 1 } = selectionOf(view);
+  const asked = { ...journey, direct: false, passengers };
+  const [direct, connections, step] = await Promise.all([
     view.shop.sales.search(journey),
-    optional(view.shop.sales.itineraries({ ...journey, direct: false, passengers })),
+    optional(view.shop.sales.itineraries(asked)),
     returnStep(view, query),
   ]);
-  const isReachable = ({ departureMs }: PricedOffer): boolean => departureMs >= (step?.afterMs ?? 0);
-  const connections = all && {
-    ...all,
-    itineraries: all.itineraries.filter(
-      ({ legs }) => departureTime(legs[0]!) >= time && isReachable(legs[0]!),
-    ),
-  };
-  const legs = shownConnections(view, connections?.itineraries ?? []).flatMap((each) => each.legs);
-  await view.translate([...found.offers, ...legs].flatMap(({ from, to }) => [from, to]));
-  return await trainsPage(
-    view,
-    query,
-    named,
-    { ...found, offers: found.offers.filter(isReachable) },
-    connections,
-    step,
-  );
+  const journeys = [
+    ...direct.offers.filter(({ sale }) => sale !== 'departed').map((offer) => [offer]),
+    ...(connections?.itineraries ?? []).map(({ legs }) => legs),
+  ];
+  const reachable = journeys.filter((legs) => legs[0]!.departureMs >= (step?.afterMs ?? 0));
+  return await trainsPage(view, query, named, { asked, direct, connections, journeys, reachable }, step);
 }
 
 function checkQuery({ texts }: View, { from, to, date, return: back }: TripQuery): SearchErrors {
@@ -106,56 +101,69 @@ async function trainsPage(
   view: View,
   query: OfferQuery,
   named: OfferQuery,
-  all: OfferList,
-  connections: ItineraryList | undefined,
+  day: DaySearch,
   step: ReturnStep | undefined,
 ): Promise<Response> {
-  const found = selectOffers(all, selectionOf(view));
   const { texts } = view;
+  const { direct, connections } = day;
   const title = texts.journey(named.from, named.to);
-  const offers = found.offers.filter(({ sale }) => sale !== 'departed');
-  const departed = found.offers.length - offers.length;
-  const itineraries = connections?.itineraries ?? [];
-  const first = all.offers[0] ?? itineraries[0]?.legs[0];
+  const journeys = selectJourneys(day.reachable, selectionOf(view));
+  const trains = journeys.filter((legs) => legs.length === 1).length;
+  const withChanges = journeys.length - trains;
+  const departed = direct.offers.filter(({ sale }) => sale === 'departed').length;
+  const first = direct.offers[0] ?? day.journeys[0]?.[0];
   const today = dateIn(first ? timezoneOf(first) : 'UTC', view.nowMs);
   const back = trainsLink(view, { ...query, from: query.to, to: query.from }, { time: undefined });
   const empty =
-    offers.length === 0 &&
-    found.unanswered.length === 0 &&
-    (await noTrainsCard(view, query, found, itineraries.length > 0));
+    trains === 0 && direct.unanswered.length === 0 && (await noTrainsCard(view, query, day, withChanges > 0));
+  const counts = [
+    trains === 0 && withChanges > 0 ? texts.noDirectTrains : texts.trainCount(trains),
+    withChanges > 0 && texts.connectionCount(withChanges),
+    departed > 0 && texts.departedCount(departed),
+  ];
   const content = html`<div class="wrap page stack">
 ${steps(view, 'stepTrain')}
 <div><h1>${title}</h1>
-<p class="lead">${view.format.date(query.date)} · ${offers.length === 0 && itineraries.length > 0 ? texts.noDirectTrains : texts.trainCount(offers.length)}${departed > 0 && ` · ${texts.departedCount(departed)}`}</p></div>
-<div class="refine"><details class="disclosure"><summary>${texts.changeSearch}</summary>${searchForm(view, named)}</details>
+<p class="lead">${view.format.date(query.date)} · ${counts.filter(Boolean).join(' · ')}</p></div>
+<div class="refine"><details class="disclosure"><summary>${texts.changeSearch}</summary>${searchForm(view, named, {}, true)}</details>
 ${!step && html`<a class="link" href="${back}">${icon('swap')}${texts.returnJourney}</a>`}</div>${step?.notice}
 ${days(view, query, today)}
 ${(first !== undefined || Object.keys(parametersOf(selectionOf(view))).length > 0) && filterForm(view, query)}
-${found.unanswered.length + (connections?.unanswered.length ?? 0) > 0 && notice('warn', texts.someUnanswered)}
-${found.pricesMissing && notice('warn', texts.pricesMissing)}
-${trainList(view, query, all, found)}${empty}
-${connections ? connectionList(view, itineraries) : notice('warn', texts.connectionsMissing)}
+${direct.unanswered.length + (connections?.unanswered.length ?? 0) > 0 && notice('warn', texts.someUnanswered)}
+${direct.pricesMissing && notice('warn', texts.pricesMissing)}
+${await journeyList(view, query, day, journeys)}${empty}
+${!connections && notice('warn', texts.connectionsMissing)}
 </div>`;
-  return await render(view, { title, content, needs: ['search', itineraries.length > 0 && 'legs'] });
+  return await render(view, { title, content, needs: ['search', withChanges > 0 && 'legs'] });
 }
 
-/** Returns the trains to list. Cancelled trains have their place in the order of departure, and come last in any other order. */
-function rowsOf({ offers, cancelled }: OfferList, isByDeparture: boolean): (PricedOffer | CancelledTrain)[] {
-  const rows = [...offers.filter(({ sale }) => sale !== 'departed'), ...cancelled];
-  return isByDeparture ? rows.sort((a, b) => a.departureMs - b.departureMs) : rows;
-}
+type Row = OfferedJourney | CancelledTrain;
 
-/** Renders one screenful of the selected trains, from the position in the query parameter `start`. */
-function trainList(view: View, query: OfferQuery, all: OfferList, selected: OfferList): Html | false {
+const departureOf = (row: Row): number => ('run' in row ? row : row[0]!).departureMs;
+
+/**
+ * Renders one screenful of the selected journeys, from the position in the query parameter `start`. Cancelled trains have their place
+ * in the order of departure, and come last in any other order.
+ */
+async function journeyList(
+  view: View,
+  query: OfferQuery,
+  { direct, reachable }: DaySearch,
+  selected: readonly OfferedJourney[],
+): Promise<Html | false> {
   const { texts } = view;
   const selection = selectionOf(view);
   const isByDeparture = (selection.sort ?? 'departure') === 'departure';
-  const rows = rowsOf(selected, isByDeparture);
+  const rows: Row[] = [...selected, ...selectCancelled(direct, selection)];
+  if (isByDeparture) rows.sort((a, b) => departureOf(a) - departureOf(b));
   if (rows.length === 0) return false;
   const asked = Number(view.context.req.query('start'));
   const start = Number.isInteger(asked) && asked > 0 && asked < rows.length ? asked : 0;
   const wholeDay = { ...selection, time: undefined };
-  const beforeTime = isByDeparture ? rowsOf(selectOffers(all, wholeDay), true).length - rows.length : 0;
+  const beforeTime =
+    isByDeparture && selection.time
+      ? selectJourneys(reachable, wholeDay).length + direct.cancelled.length - rows.length
+      : 0;
   const earlier =
     start > 0
       ? trainsLink(view, query, {}, start - PAGE_SIZE)
@@ -163,9 +171,18 @@ function trainList(view: View, query: OfferQuery, all: OfferList, selected: Offe
   const later = start + PAGE_SIZE < rows.length && trainsLink(view, query, {}, start + PAGE_SIZE);
   const link = (href: string | false, text: string): Html | false =>
     href !== false && html`<a class="button" href="${href}">${text}</a>`;
-  const shown = rows
-    .slice(start, start + PAGE_SIZE)
-    .map((row) => ('sale' in row ? trainRow(view, row) : cancelledRow(view, row)));
+  const page = rows.slice(start, start + PAGE_SIZE);
+  await view.translate(
+    page.flatMap((row) => ('run' in row ? [] : row.flatMap(({ from, to }) => [from, to]))),
+  );
+  const durations = selected.map(durationOf);
+  const fastestMs = new Set(durations).size > 1 && Math.min(...durations);
+  const shown = page.map((row) => {
+    if ('run' in row) return cancelledRow(view, row);
+    return row.length === 1
+      ? trainRow(view, row[0]!)
+      : connectionRow(view, row, durationOf(row) === fastestMs);
+  });
   return html`${link(earlier, isByDeparture ? texts.earlierTrains : texts.previousTrains)}
 <ol class="stack trains">${shown}</ol>
 ${link(later, isByDeparture ? texts.laterTrains : texts.moreTrains)}`;

@@ -1,58 +1,34 @@
-/** The journeys with changes, which the list of trains shows below the direct ones. */
+/** The row of a journey with changes in the list of journeys. */
+
 import { html } from 'hono/html';
+import { durationOf, lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
 import { timeIn } from '../../../text/time-zones.js';
-import type { PricedItinerary, PricedOffer } from '../../sales/sales.js';
+import type { PricedOffer } from '../../sales/sales.js';
 import type { Html, View } from '../view.js';
 import { bookingLink } from './booking-link.js';
 import { timezoneOf } from './journey.js';
 import { badge } from './layout.js';
 import { daysLater, legsTimeline } from './timeline.js';
+import { selectionOf } from './train-filters.js';
 
-const PAGE_SIZE = 6;
 /** Above this number of seats, a class is simply shown as available. */
 export const FEW_SEATS = 20;
 
-const durationOf = ({ departureMs, arrivalMs }: PricedItinerary): number => arrivalMs - departureMs;
-
-/** Returns the position of the first connection that the page shows, which the query parameter `skip` chooses. */
-function firstShown({ context }: View, all: readonly PricedItinerary[]): number {
-  const skip = Number(context.req.query('skip'));
-  return Number.isInteger(skip) && skip > 0 && skip < all.length ? skip : 0;
-}
-
-export function shownConnections(view: View, all: readonly PricedItinerary[]): readonly PricedItinerary[] {
-  return all.slice(firstShown(view, all)).slice(0, PAGE_SIZE);
-}
-
-export function connectionList(view: View, all: readonly PricedItinerary[]): Html | false {
-  if (all.length === 0) return false;
-  const { texts } = view;
-  const first = firstShown(view, all);
-  const pageLink = (skip: number, text: string): Html =>
-    html`<a class="link" href="${view.link('/trains', { ...view.context.req.query(), skip: String(skip) })}#connections">${text}</a>`;
-  const fastestMs = all.length > 1 ? Math.min(...all.map(durationOf)) : undefined;
-  const cards = shownConnections(view, all).map((each) => card(view, each, durationOf(each) === fastestMs));
-  return html`<section class="stack" id="connections"><div><h2>${texts.connections}</h2><p class="hint">${texts.connectionsHint}</p></div>
-${first > 0 && pageLink(Math.max(0, first - PAGE_SIZE), texts.earlierConnections)}
-<ol class="stack trains">${cards}</ol>
-${first + PAGE_SIZE < all.length && pageLink(first + PAGE_SIZE, texts.laterConnections)}</section>`;
-}
-
-function card(view: View, itinerary: PricedItinerary, isFastest: boolean): Html {
+export function connectionRow(view: View, legs: OfferedJourney, isFastest: boolean): Html {
   const { texts, format } = view;
-  const { legs, departureMs, arrivalMs, changes, price } = itinerary;
   const [first, last] = [legs[0]!, legs.at(-1)!];
+  const [{ departureMs, currency }, { arrivalMs }] = [first, last];
+  const price = lowestPrice(legs, selectionOf(view).passengers);
   const arrivalZone = timezoneOf(last, last.to);
-  return html`<li class="card connection"><div><h3>${timeIn(timezoneOf(first), departureMs)} – ${timeIn(arrivalZone, arrivalMs)}${daysLater(view, first, arrivalZone, arrivalMs)}</h3>
-<p class="row hint">${format.duration(durationOf(itinerary))} · ${texts.changeCount(changes)} ${isFastest && badge('good', texts.fastestConnection)}</p></div>
+  return html`<li class="card connection"><div><h2>${timeIn(timezoneOf(first), departureMs)} – ${timeIn(arrivalZone, arrivalMs)}${daysLater(view, first, arrivalZone, arrivalMs)}</h2>
+<p class="row hint">${format.duration(durationOf(legs))} · ${texts.changeCount(legs.length - 1)} ${isFastest && badge('good', texts.fastestConnection)}</p></div>
 ${legsTimeline(view, legs, (leg) => fares(view, leg))}
-<p class="row">${price && html`<b>${texts.connectionPrice(format.money(price.amount, price.currency))}</b>`} ${action(view, itinerary)}</p></li>`;
+<p class="row">${price === undefined ? badge('plain', texts.noFare) : html`<b>${texts.connectionPrice(format.money(price, currency))}</b> ${action(view, legs)}`}</p></li>`;
 }
 
 /** Returns the link to the checkout, or the reason why there is none. A waiting room takes orders before the sale opens. */
-function action(view: View, { legs, price }: PricedItinerary): Html {
+function action(view: View, legs: OfferedJourney): Html {
   const { texts, format } = view;
-  if (price === undefined) return badge('plain', texts.noFare);
   const opensMs = Math.max(
     ...legs.map((leg) => (leg.sale === 'not-yet-open' && leg.room === undefined ? (leg.opensMs ?? 0) : 0)),
   );

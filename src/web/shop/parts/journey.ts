@@ -8,7 +8,7 @@ import { badge } from './layout.js';
 
 export type Journey = Pick<
   Offer,
-  'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension'
+  'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension' | 'lineName' | 'headsign'
 > & {
   readonly timezone?: string;
 };
@@ -39,14 +39,18 @@ export function timeline(view: View, journey: Journey): Html {
   const stop = (label: string, at: OfferStop, ms: number, delayS = 0): Html => {
     const timezone = timezoneOf(journey, at);
     const days = (Date.parse(dateIn(timezone, ms)) - Date.parse(departureDate(journey))) / DAY_MS;
-    return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span> <span>${view.nameOf(at)}</span>
+    return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span> <span>${view.nameOf(at)}</span>${platformOf(view, at)}
 ${days > 0 && html`<small>${texts.daysLater(days)}</small>`}
 ${delayS >= 60 && html`<small>${texts.expected(timeIn(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
   };
-  return html`<div class="journey">${stop(texts.departs, from, departureMs, delay?.departureS)}
+  const sign = format.sign(journey);
+  return html`<div class="journey">${sign && html`<p class="hint sign">${sign}</p>`}${stop(texts.departs, from, departureMs, delay?.departureS)}
 <p class="track"><b>${run.train}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
 ${stop(texts.arrives, to, arrivalMs, delay?.arrivalS)}</div>`;
 }
+
+export const platformOf = ({ texts }: View, { platform }: OfferStop): Html | undefined =>
+  platform ? html` <span class="hint">${texts.platform(platform)}</span>` : undefined;
 
 /** The suspension or the delay with its reason, and what a passenger must do at a request stop. */
 export function remarks(view: View, { delay, suspension, from, to }: Journey): Html[] {

@@ -1,7 +1,10 @@
 /** Says why the list of trains is empty, and links to searches that have trains. */
+
 import { html } from 'hono/html';
+import type { NoTrains } from '../../../sales/search/no-trains.js';
 import { cityName, cityQuery } from '../../../sales/search/places.js';
-import type { OfferList, OfferQuery } from '../../sales/sales.js';
+import type { OfferedJourney } from '../../../sales/search/selection.js';
+import type { ItineraryList, ItineraryQuery, OfferList, OfferQuery } from '../../sales/sales.js';
 import { type Html, optional, type View } from '../view.js';
 import { icon } from './icons.js';
 import { trainsLink } from './train-filters.js';
@@ -15,15 +18,44 @@ const HEADINGS = {
   filtered: 'noTrainFits',
 } as const;
 
-/** @param hasConnections Shows only the links, because the connections below answer the search. */
+/** The results of one search, before the buyer's filters. */
+export interface DaySearch {
+  readonly asked: ItineraryQuery;
+  readonly direct: OfferList;
+  /** Undefined if connections cannot be searched at the moment. */
+  readonly connections: ItineraryList | undefined;
+  /** The direct trains and the connections that have not departed. */
+  readonly journeys: readonly OfferedJourney[];
+  /** For a return, the journeys that leave after the outward journey arrives. Otherwise, all of them. */
+  readonly reachable: readonly OfferedJourney[];
+}
+
+async function explain(
+  { texts, shop }: View,
+  day: DaySearch,
+): Promise<NoTrains & { readonly heading: string }> {
+  const { direct, connections } = day;
+  if (day.reachable.length > 0) return { reason: 'filtered', heading: texts.noTrainFits };
+  if (day.journeys.length > 0) return { reason: 'departed', heading: texts.noReturnAfterArrival };
+  const needsChange = direct.noTrains?.reason === 'no-direct-train' && connections?.unanswered.length === 0;
+  const other = needsChange ? await optional(shop.sales.noConnections(day.asked, direct)) : undefined;
+  const found = other ?? direct.noTrains ?? { reason: 'not-that-day' };
+  // The search for connections omits those that are sold out or have departed, so it cannot claim that none runs.
+  const isOnSale = found.reason !== 'past' && found.reason !== 'not-on-sale';
+  return { ...found, heading: other && isOnSale ? texts.noJourneyLeft : texts[HEADINGS[found.reason]] };
+}
+
+/** @param hasConnections Shows only the links to direct trains, because the connections answer the search. */
 export async function noTrainsCard(
   view: View,
   query: OfferQuery,
-  found: OfferList,
+  day: DaySearch,
   hasConnections: boolean,
 ): Promise<Awaited<Html> | false> {
   const { texts, format } = view;
-  const { reason = 'not-that-day', nextDate, lastDate } = found.noTrains ?? {};
+  const { reason, nextDate, lastDate, heading } = hasConnections
+    ? { ...day.direct.noTrains, heading: '' }
+    : await explain(view, day);
   const links: [href: string, text: string][] = [];
   if (nextDate)
     links.push([
@@ -37,13 +69,13 @@ export async function noTrainsCard(
     ]);
   if (reason === 'filtered')
     links.push([trainsLink(view, query, { time: undefined, withSeats: false }), texts.showAllTrains]);
-  else links.push(...(await cityLinks(view, query, found)));
+  else links.push(...(await cityLinks(view, query, day.direct)));
   const row =
     links.length > 0 &&
     html`<p class="row">${links.map(([href, text]) => html`<a class="button" href="${href}">${text}</a>`)}</p>`;
   return await (hasConnections
     ? row
-    : html`<div class="card stack message">${icon('search')}<h2>${texts[HEADINGS[reason]]}</h2>${row}</div>`);
+    : html`<div class="card stack message">${icon('search')}<h2>${heading}</h2>${row}</div>`);
 }
 
 /** Offers the search between the stations' whole cities, if it has trains. */

@@ -1,10 +1,10 @@
 /** The state of an order as a buyer needs it. A cancelled or late train comes before the state of the order itself. */
+
 import { html } from 'hono/html';
-import { type Order, type OrderLink, type OrderState, RailkvError } from '../../../client/index.js';
+import { type Order, RailkvError } from '../../../client/index.js';
 import { hasArrived } from '../../../proto/expected-times.js';
-import { payerLink } from '../../../proto/order-links.js';
+import { type OrderStatus, statusOf } from '../../../sales/booking/status.js';
 import { offerIdOf, orderIdOf } from '../../../sales/ids.js';
-import { isChanged } from '../../../sales/order-view.js';
 import { type Disruption, disruptionOf } from '../../../sales/ticket/disruption.js';
 import type { Buyer } from '../../gateway.js';
 import type { BuyerOrder } from '../../sales/sales.js';
@@ -21,12 +21,9 @@ export const STATES = {
   confirming: { tone: 'warn', name: 'stateConfirming', title: 'titleConfirming' },
   waiting: { tone: 'warn', name: 'stateWaiting', title: 'titleWaiting' },
   unserved: { tone: 'plain', name: 'stateWaitEnded', title: 'titleWaitEnded' },
-  served: { tone: 'plain', name: 'stateWaitEnded', title: 'titleServed' },
+  served: { tone: 'plain', name: 'stateServed', title: 'titleServed' },
   changed: { tone: 'plain', name: 'stateChanged', title: 'titleChanged' },
-} as const satisfies Record<ShownState, { tone: Tone; name: string; title: string }>;
-
-/** `served` is a waiter whose money has bought another of its choices. */
-type ShownState = OrderState | 'confirming' | 'waiting' | 'unserved' | 'served' | 'changed';
+} as const satisfies Record<OrderStatus, { tone: Tone; name: string; title: string }>;
 
 export const WAIVERS = {
   suspended: 'waivedForSuspension',
@@ -39,35 +36,12 @@ export const WAIVERS = {
 export const orderLink = (view: View, reference: string): string =>
   view.link(`/orders/${orderIdOf(reference)}`);
 
-export const isPrepaid = ({ state, waiting, money }: Order): boolean =>
-  state === 'held' && waiting !== undefined && money?.state === 'paid';
-
-/** The links to the orders that have taken over tickets of this one, after a change or from the waitlist. */
-export const successorsOf = ({ links = [] }: Order): OrderLink[] =>
-  links.filter(
-    ({ kind, role, amount }) =>
-      role === 'primary' && (kind === 'change' || (kind === 'choice' && amount > 0)),
-  );
-
-/** The part of an order's payment that has paid for its successors. */
-export const movedAmount = (order: Order): number =>
-  successorsOf(order).reduce((total, { amount }) => total + amount, 0);
-
-export function shownState(order: Order): ShownState {
-  const { state, tickets, money, waitUntilMs } = order;
-  if (state === 'held') return isPrepaid(order) ? 'waiting' : payerLink(order) ? 'confirming' : state;
-  if (state === 'refunded') return tickets.some((ticket) => isChanged(order, ticket)) ? 'changed' : state;
-  if (state === 'sold' || waitUntilMs === undefined) return state;
-  if (successorsOf(order).length > 0) return 'served';
-  return money?.state === 'paid' || payerLink(order) ? 'unserved' : state;
-}
-
-export const stateBadge = ({ texts }: View, state: ShownState): Html =>
+export const stateBadge = ({ texts }: View, state: OrderStatus): Html =>
   badge(STATES[state].tone, texts[STATES[state].name]);
 
 export const orderBadge = (view: View, order: Order): Html =>
   order.withdrawn === undefined
-    ? stateBadge(view, shownState(order))
+    ? stateBadge(view, statusOf(order))
     : badge('bad', view.texts.journeyWithdrawn);
 
 /** The choices of a waitlist request, each with the buyer's place. */

@@ -33,7 +33,9 @@ export async function returnStep(
       ? { notice: notice('plain', texts.chooseOutward(format.date(returnDate))), afterMs: 0 }
       : undefined;
   const text = texts.chooseReturn(
-    legs.map(({ run }) => run.train).join(', '),
+    legs
+      .map((leg) => (format.sign(leg) ? `${leg.run.train} (${format.sign(leg)})` : leg.run.train))
+      .join(', '),
     format.moment(timezoneOf(last, last.to), last.arrivalMs),
   );
   const back = view.link('/trains', {

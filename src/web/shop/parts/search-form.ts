@@ -9,7 +9,7 @@ import type { Html, View } from '../view.js';
 import { icon } from './icons.js';
 import { field, hidden } from './layout.js';
 import type { TripQuery } from './return-trip.js';
-import { hiddenFields, parametersOf, selectionOf, trainsLink } from './train-filters.js';
+import { hiddenFields, parametersOf, selectionOf, timeAndParty, trainsLink } from './train-filters.js';
 
 export const STATION_LENGTH_MAX = 64;
 
@@ -18,7 +18,14 @@ const LAST_ZONE = 'Etc/GMT+12';
 
 export type SearchErrors = Partial<Record<keyof TripQuery, Html | string>>;
 
-export function searchForm(view: View, query: TripQuery, errors: SearchErrors = {}): Html {
+/** @param hasFilters True if the page's filters already ask for the time and the passengers. */
+export function searchForm(
+  view: View,
+  query: TripQuery,
+  errors: SearchErrors = {},
+  hasFilters = false,
+): Html {
+  const kept = { ...selectionOf(view), ...(!hasFilters && { time: undefined, passengers: undefined }) };
   const { texts } = view;
   const input = (name: keyof OfferQuery, attributes: Html): Html =>
     field({ id: name, name, label: texts[name], value: query[name], attributes, error: errors[name] });
@@ -27,9 +34,9 @@ export function searchForm(view: View, query: TripQuery, errors: SearchErrors = 
 ${input('from', station)}
 <button class="swap with-script" type="button" aria-label="${texts.swap}" data-swap>${icon('swap')}</button>
 ${input('to', station)}
-${input('date', html`type="date" required min="${dateIn(LAST_ZONE, view.nowMs)}"`)}${hiddenFields(parametersOf(selectionOf(view)))}
+${input('date', html`type="date" required min="${dateIn(LAST_ZONE, view.nowMs)}"`)}${hiddenFields(parametersOf(kept))}
 ${query.out ? hidden('out', query.out) : field({ id: 'return', name: 'return', label: texts.returnDate, value: query.return ?? '', attributes: html`type="date"`, error: errors.return })}
-<button class="button primary">${icon('search')}${texts.findTrains}</button>
+<div class="search-end">${!hasFilters && timeAndParty(view)}<button class="button primary">${icon('search')}${texts.findTrains}</button></div>
 </form>`;
 }
 

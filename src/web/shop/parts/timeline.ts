@@ -1,4 +1,5 @@
 /** Draws the legs of an itinerary from top to bottom, with the time for each change. The legs can be offers or orders. */
+
 import { html } from 'hono/html';
 import type { OfferStop } from '../../../client/index.js';
 import { daysBetween } from '../../../proto/dates.js';
@@ -6,7 +7,7 @@ import { expectedArrivalMs, expectedDepartureMs, expectedMs } from '../../../pro
 import { LONG_WAIT_MS } from '../../../proto/itinerary-limits.js';
 import { dateIn, timeIn } from '../../../text/time-zones.js';
 import type { Html, View } from '../view.js';
-import { departureDate, type Journey, remarks, timezoneOf } from './journey.js';
+import { departureDate, type Journey, platformOf, remarks, timezoneOf } from './journey.js';
 import { badge } from './layout.js';
 
 /** @param extra Returns what else a leg shows below its train, such as its fares or seats. */
@@ -21,11 +22,12 @@ export function legsTimeline<Leg extends Journey>(
       const timezone = timezoneOf(leg, stop);
       const expected =
         delayS >= 60 && html` <small>${texts.expected(timeIn(timezone, expectedMs(ms, delayS)))}</small>`;
-      return html`<p class="call"><span class="unseen">${label}</span> <b>${timeIn(timezone, ms)}</b> ${view.nameOf(stop)}${daysLater(view, legs[0]!, timezone, ms)}${expected}</p>`;
+      return html`<p class="call"><span class="unseen">${label}</span> <b>${timeIn(timezone, ms)}</b> ${view.nameOf(stop)}${platformOf(view, stop)}${daysLater(view, legs[0]!, timezone, ms)}${expected}</p>`;
     };
+    const sign = format.sign(leg);
     const next = legs[at + 1];
     return html`<li>${call(texts.departs, leg.from, leg.departureMs, leg.delay?.departureS)}
-<div class="ride"><p><b>${leg.run.train}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
+<div class="ride"><p><b>${leg.run.train}</b> · ${sign && `${sign} · `}${format.duration(leg.arrivalMs - leg.departureMs)}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
 ${call(texts.arrives, leg.to, leg.arrivalMs, leg.delay?.arrivalS)}</li>${next && transfer(view, leg, next)}`;
   });
   return html`<ol class="leg-line">${items}</ol>`;

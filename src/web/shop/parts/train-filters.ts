@@ -49,31 +49,34 @@ export const trainsLink = (view: View, query: OfferQuery, changed: Selection = {
 export const hiddenFields = (values: Record<string, string>): Html[] =>
   Object.entries(values).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
 
+/** The fields for the earliest departure and the number of passengers. */
+export function timeAndParty(view: View): Html[] {
+  const { texts } = view;
+  const { time = '', passengers = 1 } = selectionOf(view);
+  const times = [...new Set(['', time, ...HOURS])]
+    .sort()
+    .map((each) => [each, each || texts.anyTime] as const);
+  const counts = COUNTS.map((each) => [String(each), String(each)] as const);
+  return [
+    select({ id: 'time', name: 'time', label: texts.leavingFrom, value: time, options: times }),
+    select({
+      id: 'passengers',
+      name: 'passengers',
+      label: texts.passengers,
+      value: String(passengers),
+      options: counts,
+    }),
+  ];
+}
+
 export function filterForm(view: View, query: OfferQuery): Html {
   const { texts } = view;
   const selection = selectionOf(view);
-  const { time = '', sort = 'departure', withSeats, passengers = 1 } = selection;
-  const choice = (name: string, label: string, value: string, options: [string, string][]): Html =>
-    select({ id: name, name, label, value, options });
+  const { sort = 'departure', withSeats } = selection;
+  const options = SORT_ORDERS.map((each) => [each, texts[SORT_TEXTS[each]]] as const);
   const fields = [
-    choice(
-      'time',
-      texts.leavingFrom,
-      time,
-      [...new Set(['', time, ...HOURS])].sort().map((each) => [each, each || texts.anyTime]),
-    ),
-    choice(
-      'passengers',
-      texts.passengers,
-      String(passengers),
-      COUNTS.map((each) => [String(each), String(each)]),
-    ),
-    choice(
-      'sort',
-      texts.sortBy,
-      sort,
-      SORT_ORDERS.map((each) => [each, texts[SORT_TEXTS[each]]]),
-    ),
+    ...timeAndParty(view),
+    select({ id: 'sort', name: 'sort', label: texts.sortBy, value: sort, options }),
   ];
   return html`<details class="disclosure" ${Object.keys(parametersOf(selection)).length > 0 && 'open'}><summary>${texts.filters}</summary>
 <form class="card filters" action="${view.link('/trains')}">${hiddenFields({ ...query })}${fields}

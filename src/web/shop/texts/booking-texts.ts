@@ -55,9 +55,16 @@ export const BOOKING_TEXTS = {
   ),
   changeFree: both('Change without a fee', '免费改签'),
   refundFree: both('Refund without a fee', '免费退票'),
-  refundsOneLeg: both(
-    'This refund is for this train only. You keep your tickets for the other trains.',
-    '本次仅退该车次的车票，其他各程车票不受影响。',
+  keepsOtherTrains: both('You keep your tickets for the other trains.', '其他各程车票不受影响。'),
+  refundPart: both('Choose other trains or passengers', '重新选择车次或乘车人'),
+  chooseRefundTrains: both('On which trains?', '请选择要退票的车次'),
+  refundedSoFar: both(
+    (trains: string) => `Your tickets for ${trains} are refunded. Please confirm the rest again.`,
+    (trains) => `${trains} 的车票已退，其余车票请重新确认。`,
+  ),
+  seatsOnTrain: both(
+    (train: string) => `Seats on ${train}`,
+    (train) => `${train} 的座位`,
   ),
 
   // Ticket changes
@@ -75,7 +82,7 @@ export const BOOKING_TEXTS = {
   oldFares: both('Current tickets', '原票票款'),
   newFares: both('New tickets', '新票票款'),
   changeFee: both('Fee', '手续费'),
-  toPay: both('You pay', '应付金额'),
+  changeCost: both('Cost of the change', '改签实际费用'),
   paysInFull: both(
     (back: string) =>
       `You pay for the new tickets in full, and then get ${back} back for the current ones. Those stay valid until you have paid.`,
@@ -147,6 +154,7 @@ export const BOOKING_TEXTS = {
   ),
   stateWaitEnded: both('Waitlist ended', '候补已结束'),
   titleWaitEnded: both('You are no longer on this waitlist', '本车次的候补已结束'),
+  stateServed: both('Served on another train', '已候补到其他车次'),
   titleServed: both('You have seats on another train', '已为您候补到其他车次'),
   servedElsewhere: both('Another of your choices had seats first.', '您候补的另一车次已先行兑现。'),
 };

@@ -2,18 +2,23 @@
 import { both } from '../../../sales/texts/language.js';
 
 export const CONNECTION_TEXTS = {
-  connections: both('Connections', '中转方案'),
-  noDirectTrains: both('No direct train', '没有直达车次'),
-  connectionsHint: both(
-    'You book all trains of a connection together, and pay once.',
-    '各程车票一并预订，一次支付。',
+  connectionCount: both(
+    (count: number) => (count === 1 ? '1 connection' : `${count} connections`),
+    (count) => `${count} 个中转方案`,
   ),
+  noJourneyLeft: both(
+    'No direct train, and no connection with free seats is left on this day',
+    '没有直达车次，当日也没有尚有余票的中转方案',
+  ),
+  noReturnAfterArrival: both(
+    'No train of this day leaves after your outward journey arrives',
+    '去程到达后，当日已没有返程车次',
+  ),
+  noDirectTrains: both('No direct train', '没有直达车次'),
   connectionsMissing: both(
     'Connections cannot be searched at the moment. Please try again shortly.',
     '暂时无法查询中转方案，请稍后再试。',
   ),
-  earlierConnections: both('Earlier connections', '更早的中转方案'),
-  laterConnections: both('Later connections', '更晚的中转方案'),
   changeCount: both(
     (count: number) => (count === 1 ? '1 change' : `${count} changes`),
     (count) => `换乘 ${count} 次`,

@@ -218,11 +218,6 @@ const TEXTS = {
   roomPaused: both('The queue is paused. Your place is kept.', '排队已暂停，您的位置将保留。'),
   roomYourTurn: both('It is your turn.', '轮到您了。'),
   yourPlace: both('Your place', '当前排位'),
-  waitlistPlace: both('Your place on the waitlist', '候补排位'),
-  waitlistDetail: both(
-    'All seats are taken, but unpaid and refunded ones come back. They go to the waitlist, on which you stay by checking at least every 30 seconds.',
-    '车票暂时售完，未支付或退回的车票将按顺序分配给候补旅客。至少每 30 秒查询一次即可保留候补位置。',
-  ),
   estimatedWait: both('Estimated wait', '预计等待'),
   underAMinute: both('Under 1 min', '不到1分钟'),
   seatsRemaining: both('Seats left', '剩余车票'),
@@ -404,5 +399,7 @@ export const CHANGE_NAMES: ReadonlyMap<string, Translated<string>> = new Map([
   ['reseated', both('Seats changed', '座位已调整')],
   ['delayed', both('Train delayed', '列车晚点')],
   ['suspended', both('Train reported as cancelled', '列车被报告停运')],
+  ['connection broken', both('Connection broken', '无法按计划换乘')],
+  ['check undone', both('Ticket check undone', '验票记录已撤销')],
   ['resumed', both('Train runs after all', '列车恢复开行')],
 ]);
