@@ -211,8 +211,13 @@ describe('a journey of several trains', () => {
   });
 
   it('is refunded without a fee if its buyer gives up a late train', async () => {
-    sim.services.rules = { ...sim.services.rules, ...readRules('freeRefund: 0s', 'rules.yaml') };
-    const url = await buy(RETURN.replace(idOf('G5', 1, 3), idOf('G7', 1, 3)));
+    sim.services.rules = { ...sim.services.rules, ...readRules('freeRefund: { aDay: 0 }', 'rules.yaml') };
+    const url = await buy(
+      RETURN.replace(
+        idOf('G5', 1, 3),
+        offerIdOf({ ...ride('G5', 1, 3).offer, run: { ...runOf('G5'), train: 'G7' } }),
+      ),
+    );
     expect((await alice.follow('Refund tickets')).text).not.toContain('You get back ¥1,106.00');
     const stops = Array.from({ length: 4 }, () => ({ arrivalS: 9_000, departureS: 9_000 }));
     await sim.railway.tickets.setDelays(runOf('G1'), { stops });
