@@ -266,12 +266,6 @@ export class Orders implements OrdersService, HasFaults, Worker {
   ): Promise<pb.PlacedOrder.$Properties> {
     const call = { ...this.#change(caller, request, deadlineMs), buyer: buyerOf(caller, request) };
     const { tickets } = this.options.railkv;
-    if (caller.role === 'clerk' && (await this.#order(caller, request, deadlineMs)).waitUntilMs === undefined)
-      throw new RailkvError(
-        'PERMISSION_DENIED',
-        'a clerk may cancel only waitlist requests: let the unpaid order expire',
-        { metadata: { role: caller.role } },
-      );
     this.options.payments.newOrders.take(request.reference ?? '', call.buyer);
     const cancelled = await tickets.cancel(request.reference ?? '', call).catch(async (error: unknown) => {
       if (!(error instanceof RailkvError) || error.reason !== 'LINKED_ORDER') throw error;

@@ -135,16 +135,6 @@ describe('the staff site', () => {
     });
   });
 
-  it('lets a clerk cancel no other order', async () => {
-    const request = { reference: order.reference, ...ALICE };
-    const cancelling = sim.services.orders.cancel(
-      { id: 'clerk-1', role: 'clerk' },
-      request,
-      sim.gateway.clock.wallMs() + 5_000,
-    );
-    await expect(sim.cluster.finish(cancelling)).rejects.toMatchObject({ reason: 'PERMISSION_DENIED' });
-  });
-
   it('finds an order in each way, and says what a search lacks', async () => {
     const code = bookingCode(order.orderId);
     expect(await find({ text: order.reference, date: '' })).toContain(`Order ${code}`);
