@@ -217,10 +217,11 @@ export interface TicketsApi {
   /**
    * Looks up stations by code or name, and returns the lines that serve each.
    * @param options.wider Also accepts a city, pinyin, or a part of a name, as in `search`.
+   * @param options.transfers Also returns `Station.transfers`.
    */
   stations(
     asked: readonly string[],
-    options?: ReadCallOptions & { readonly wider?: boolean },
+    options?: ReadCallOptions & { readonly wider?: boolean; readonly transfers?: boolean },
   ): Promise<readonly StationLines[]>;
 
   /**

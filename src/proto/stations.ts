@@ -1,5 +1,8 @@
 /** A station of the catalogue, its wire form, and the distance between stations. */
+
 import type { pb } from './index.js';
+import { foldName } from './station-names.js';
+import { type StationTransfer, transfersFromWire, transfersToWire } from './station-transfers.js';
 
 /** A point on the earth, in degrees (WGS 84). */
 export interface Coordinates {
@@ -25,10 +28,14 @@ export interface Station {
   readonly spellings?: readonly string[];
   /** The position of the station. */
   readonly coordinates?: Coordinates;
+  /** True if the railway has listed the city. A change within a guessed city needs more time the further its stations are apart. */
+  readonly cityListed?: boolean;
+  /** The timetable's changes after an arrival here. A registration that has them replaces them. A lookup returns them only on request. */
+  readonly transfers?: readonly StationTransfer[];
 }
 
 /** The fields that only searches use. A registration that has any of them replaces them all. */
-export type SearchFields = Omit<Station, 'code' | 'name' | 'also'>;
+export type SearchFields = Omit<Station, 'code' | 'name' | 'also' | 'transfers'>;
 
 export const CITY_PREFIX = 'city:';
 /** Stations with different names count as nearby up to this distance. */
@@ -40,6 +47,7 @@ export function searchFieldsOf(station: Station | pb.Station.$Properties): Searc
   const { city, cityNames, spellings, coordinates } = station;
   const fields = {
     ...(city ? { city } : {}),
+    ...(city && station.cityListed ? { cityListed: true } : {}),
     ...(cityNames?.length ? { cityNames: [...cityNames] } : {}),
     ...(spellings?.length ? { spellings: [...spellings] } : {}),
     ...(coordinates && {
@@ -54,6 +62,7 @@ export const stationFromWire = (station: pb.Station.$Properties): Station => ({
   name: station.name ?? '',
   ...(station.also?.length ? { also: [...station.also] } : {}),
   ...searchFieldsOf(station),
+  ...(station.transfers && { transfers: transfersFromWire(station.transfers) }),
 });
 
 export const stationToWire = ({
@@ -64,6 +73,7 @@ export const stationToWire = ({
   cityNames,
   spellings,
   coordinates,
+  cityListed,
 }: Station): pb.Station.$Properties => ({
   code,
   name,
@@ -72,6 +82,13 @@ export const stationToWire = ({
   ...(cityNames && { cityNames: [...cityNames] }),
   ...(spellings && { spellings: [...spellings] }),
   ...(coordinates && { coordinates }),
+  ...(cityListed && { cityListed }),
+});
+
+/** Includes the transfers, which `stationToWire` omits because they can be a hundred times the size of the rest. */
+export const wholeStationToWire = (station: Station): pb.Station.$Properties => ({
+  ...stationToWire(station),
+  ...(station.transfers && { transfers: transfersToWire(station.transfers) }),
 });
 
 export const isOnEarth = ({ latitude, longitude }: Coordinates): boolean =>
@@ -83,3 +100,9 @@ export function distanceKm({ coordinates: a }: Station, { coordinates: b }: Stat
   const east = (a.longitude - b.longitude) * Math.cos((a.latitude * Math.PI) / 180);
   return KM_PER_DEGREE * Math.hypot(a.latitude - b.latitude, east);
 }
+
+const ONE_STATION_KM = 0.4;
+
+/** Whether two stops are one station, because they have the same name and lie within a short walk. */
+export const isOneStation = (a: Station, b: Station): boolean =>
+  distanceKm(a, b) <= ONE_STATION_KM && foldName(a.name) === foldName(b.name);

@@ -80,7 +80,7 @@ export const ENTRY_FORMAT_MAX = 18;
  * - 10: the wanted state of groups, requests of administrators, and changes of the default replication.
  * - 11: several new lines can share a group.
  * - 12: whether a continuous backup is expected, and the end of the stop of sales after a restore.
- * - 13: the transfers of stations.
+ * - 13: the transfers of stations, and whether a city is listed.
  */
 export const PLACEMENT_FORMAT = 13;
 

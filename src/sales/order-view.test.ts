@@ -199,7 +199,7 @@ describe('every field of an order is shown, or omitted on purpose', () => {
     const events = ({ order }: OrderView) =>
       messagesOf(order, 'alice').map((each) => eventOf(each, 'cluster'));
     const omitted = `${DETAILS} from.onRequest to.onRequest tickets.kind tickets.checked createdMs holdUntilMs money.fares
-      money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting`;
+      money.state money.paid money.debts withdrawn boughtTimes delay.asOfMs links waiting lineName headsign from.platform to.platform`;
     expect(await droppedBy(events, omitted)).toEqual([]);
   });
 

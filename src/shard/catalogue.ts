@@ -22,6 +22,7 @@ import {
   type Station,
   searchFieldsOf,
   stationToWire,
+  wholeStationToWire,
 } from '../proto/stations.js';
 import { nearNames } from './near-names.js';
 
@@ -144,14 +145,14 @@ export class Catalogue {
   }
 
   /** Looks up each code or name. For an unknown one, the result contains suggestions instead. */
-  findAll(asked: readonly string[], wider: boolean): pb.StationLines.$Properties[] {
+  findAll(asked: readonly string[], wider: boolean, withTransfers = false): pb.StationLines.$Properties[] {
     return asked.flatMap((text): pb.StationLines.$Properties[] => {
       const [found = [], ...others] = wider ? this.#places(text) : [this.find(text)];
       const elsewhere = others.slice(0, OTHER_PLACES_MAX).map((place) => stationToWire(place[0]!.station));
       if (found.length === 0) return [{ asked: text, near: [...this.near(text)] }];
       return found.map(({ station, lines, wider }, at) => ({
         asked: text,
-        station: stationToWire(station),
+        station: withTransfers ? wholeStationToWire(station) : stationToWire(station),
         lines: [...lines],
         wider,
         ...(at === 0 && elsewhere.length > 0 && { elsewhere }),
@@ -250,14 +251,22 @@ export class Catalogue {
     const also = [...new Set([...heldAlso, ...(station.also ?? [])])].slice(0, ALTERNATIVE_NAMES_MAX);
     const heldFields = held && searchFieldsOf(held);
     const fields = searchFieldsOf(station) ?? heldFields;
+    const { transfers = held?.transfers ?? [] } = station;
     if (
       held?.name === name &&
       also.length === heldAlso.length &&
-      JSON.stringify(fields) === JSON.stringify(heldFields)
+      JSON.stringify(fields) === JSON.stringify(heldFields) &&
+      (station.transfers === undefined || JSON.stringify(transfers) === JSON.stringify(held.transfers ?? []))
     )
       return false;
     if (held !== undefined) this.#index(held, (codes) => codes.delete(code));
-    const named = { code, name, ...(also.length > 0 && { also }), ...fields };
+    const named = {
+      code,
+      name,
+      ...(also.length > 0 && { also }),
+      ...fields,
+      ...(transfers.length > 0 && { transfers }),
+    };
     this.#stations.set(code, named);
     this.#index(named, (codes) => codes.add(code));
     return true;

@@ -9,6 +9,7 @@ import type { pb } from '../proto/index.js';
 import { COMPONENT_BYTES_MAX } from '../proto/keys.js';
 import { LINES_PER_GROUP_MAX, NAME_BYTES_MAX, STATIONS_PER_LINE_MAX } from '../proto/placement-limits.js';
 import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
+import { TRANSFER_BYTES_MAX, TRANSFER_S_MAX, transferBytes } from '../proto/station-transfers.js';
 import { isOnEarth, stationFromWire } from '../proto/stations.js';
 
 export interface PlacementRefusal {
@@ -115,10 +116,25 @@ export function checkRegisterLines(asked: pb.RegisterLinesRequest.$Properties): 
         return invalid(
           `line ${line.line} has a station whose code or name is invalid: "${station.code ?? ''}"`,
         );
-      const { also = [], city, cityNames = [], spellings = [], coordinates } = stationFromWire(station);
+      const {
+        also = [],
+        city,
+        cityNames = [],
+        spellings = [],
+        coordinates,
+        transfers,
+      } = stationFromWire(station);
       if ((city !== undefined && !isIdentifier(city)) || (coordinates && !isOnEarth(coordinates)))
         return invalid(
           `station ${station.code} of line ${line.line} has an invalid city id or invalid coordinates`,
+        );
+      if (
+        transfers &&
+        (transferBytes(transfers) > TRANSFER_BYTES_MAX ||
+          transfers.some(({ to, neededS = 0 }) => !isIdentifier(to) || neededS > TRANSFER_S_MAX))
+      )
+        return invalid(
+          `station ${station.code} of line ${line.line} has over ${TRANSFER_BYTES_MAX} bytes of transfers, or one with an invalid station or a time of over a day`,
         );
       if (![also, cityNames, spellings].every(isNameList))
         return invalid(

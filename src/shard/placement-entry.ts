@@ -15,6 +15,12 @@ export function placementFormatOf(
   recoveryEpoch = 0,
 ): number {
   if (command === undefined) return 1;
+  if (
+    command.registerLines?.lines?.some(({ stations }) =>
+      stations?.some((each) => each.transfers || each.cityListed),
+    )
+  )
+    return 13;
   if (command.setSettings?.settings?.backup != null) return 12;
   if ((command.registerLines?.linesPerGroup ?? 0) > 1) return 11;
   if (command.changeGroup != null || command.setReplication != null) return 10;
@@ -45,10 +51,11 @@ export function registrationAt(
   level: number,
   request: pb.RegisterLinesRequest.$Properties,
 ): pb.RegisterLinesRequest.$Properties {
-  if (level >= LEVEL_OF.cities) return request;
+  if (level >= LEVEL_OF.facts) return request;
   const lines = (request.lines ?? []).map((line) => ({
     ...line,
-    stations: (line.stations ?? []).map(({ code, name, also }) => ({
+    stations: (line.stations ?? []).map(({ code, name, also, transfers, cityListed, ...searchFields }) => ({
+      ...(level >= LEVEL_OF.cities && searchFields),
       code: code ?? '',
       name: name ?? '',
       also: level >= LEVEL_OF.furtherNames ? (also ?? []) : [],

@@ -233,7 +233,7 @@ export class PlacementMachine implements StateMachine<PlacementAnswer> {
         revision: head.revision,
         stations: asked.suggestions
           ? catalogue.suggestAll(stations, asked.suggestions)
-          : catalogue.findAll(stations, asked.wider ?? false),
+          : catalogue.findAll(stations, asked.wider ?? false, asked.transfers ?? false),
       };
     throw new RailkvError(
       'INVALID_REQUEST',

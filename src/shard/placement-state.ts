@@ -6,7 +6,7 @@ import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { leaderZonesFromWire, leaderZonesToWire } from '../proto/leader-zones.js';
 import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
-import { stationFromWire, stationToWire } from '../proto/stations.js';
+import { stationFromWire, wholeStationToWire } from '../proto/stations.js';
 import { FIRST_LEVEL } from '../proto/versions.js';
 import type { BucketStore, RowKey, Rows } from '../store/state/bucket.js';
 import { Catalogue, type CatalogueStation } from './catalogue.js';
@@ -297,7 +297,7 @@ export class PlacementState {
       case 'station': {
         const station = this.catalogue.station(row.code);
         if (station === undefined) fail(`station ${row.code} is marked as changed but does not exist`);
-        return pb.Station.encode(stationToWire(station)).finish();
+        return pb.Station.encode(wholeStationToWire(station)).finish();
       }
       case 'settings':
         return pb.PlacementSettings.encode(settingsToRow(this.#settings)).finish();

@@ -14,12 +14,14 @@ import { groupBy } from './group-by.js';
 import type { FeedStation } from './stations.js';
 
 const FILE = 'cities.txt';
-/** A station that bears a city's name may lie far outside it, as new high-speed stations and airports do. */
+/** In China, a station that bears a city's name may lie far outside it, as new high-speed stations and airports do. */
 const NAMESAKE_KM = 60;
 const HAN = /^\p{Script=Han}+$/u;
 /** The first word of a name, with any words before it that many towns share, as in `Bad Ems` and `San Jose`. */
 const FIRST_WORD =
-  /^(?:(?:bad|sankt|sainte?|sant[ao]?|san|são|ste?|new|fort|port|mount|north|south|east|west|gare|l[aeo]s?|el|den?|du)[\s.-]+)*[^\s,(/-]+/iu;
+  /^(?:(?:bad|sankt|sainte?|sant[ao]?|san|são|ste?|new|fort|port|mount|great|little|upper|lower|north|south|east|west|gare|l[aeo]s?|el|den?|du)[\s.-]+)*[^\s,(/-]+/iu;
+
+const isChinese = ({ name }: FeedStation): boolean => /^\p{Script=Han}/u.test(name);
 
 interface City {
   readonly main: FeedStation;
@@ -51,7 +53,8 @@ export async function readCities(
   const cityOf = new Map<string, SearchFields>();
   for (const { main, names, stations: members } of cities) {
     const cityNames = [...new Set([...names, ...names.flatMap(spell)])].slice(0, ALTERNATIVE_NAMES_MAX);
-    for (const { code } of members) cityOf.set(code, { city: main.code, cityNames });
+    for (const { code } of members)
+      cityOf.set(code, { city: main.code, cityNames, ...(taken.has(code) && { cityListed: true }) });
   }
   return new Map(
     stations.map(({ code, name, coordinates }) => {
@@ -75,8 +78,16 @@ async function listedCities(
 ): Promise<City[]> {
   const cities = new Map<string, City>();
   const listed = new Map<string, string>();
+  const spellings = new Map<string, string>();
   for await (const row of readTable(feed, FILE, { required: ['city_name', 'stop_id'] }, findings)) {
-    const [name, id] = [row.get('city_name'), row.get('stop_id')];
+    const [written, id] = [row.get('city_name').replace(/\p{Zs}+/gu, ' '), row.get('stop_id')];
+    // Accents count, because they may be all that distinguishes two towns.
+    const key = written
+      .normalize('NFKC')
+      .replace(/\p{Cf}/gu, '')
+      .toLowerCase();
+    const name = spellings.get(key) ?? written;
+    spellings.set(key, name);
     const station = stops.get(id);
     if (station === undefined)
       findings.warn('UNKNOWN_STOP', FILE, row.line, `stop ${id} is not in stops.txt: the row is left out`);
@@ -129,7 +140,9 @@ function namesakes(stations: readonly FeedStation[]): City[] {
     const cities: (City & { readonly town: string })[] = [];
     for (const { station, town } of similar) {
       const city = cities.find(
-        (each) => beginsWith(town, each.town) && distanceKm(each.main, station) <= NAMESAKE_KM,
+        (each) =>
+          beginsWith(town, each.town) &&
+          distanceKm(each.main, station) <= (isChinese(station) ? NAMESAKE_KM : NEARBY_KM),
       );
       if (city === undefined)
         cities.push({ town, main: station, names: townNames(station), stations: [station] });
@@ -141,7 +154,8 @@ function namesakes(stations: readonly FeedStation[]): City[] {
 
 /**
  * Adds a single station at which trains begin or end to a busier city nearby, as 汉口 to 武汉. A station that trains only pass through
- * stays apart, because on a dense network it is usually the next village.
+ * stays apart, because on a dense network it is usually the next village. The rule applies only to Chinese names, because
+ * elsewhere the termini of neighbouring branches are usually separate towns.
  */
 function joinTermini(towns: readonly City[], termini: readonly FeedStation[]): City[] {
   const ends = groupBy(termini.entries(), ([, { code }]) => [code]);
@@ -153,8 +167,10 @@ function joinTermini(towns: readonly City[], termini: readonly FeedStation[]): C
     .sort((a, b) => b.trips - a.trips || compareText(a.main.code, b.main.code));
   const cities: typeof busiest = [];
   for (const town of busiest) {
-    const mayJoin = town.trips > 0 && town.stations.length === 1;
-    const city = mayJoin ? cities.find(({ main }) => distanceKm(main, town.main) <= NEARBY_KM) : undefined;
+    const mayJoin = town.trips > 0 && town.stations.length === 1 && isChinese(town.main);
+    const city = mayJoin
+      ? cities.find(({ main }) => isChinese(main) && distanceKm(main, town.main) <= NEARBY_KM)
+      : undefined;
     if (city === undefined) cities.push(town);
     else {
       city.stations.push(town.main);

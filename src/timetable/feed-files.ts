@@ -11,6 +11,13 @@ const REQUIRED_FILES = ['stops.txt', 'routes.txt', 'trips.txt', 'stop_times.txt'
  * misnamed file would put trains on sale that do not run.
  */
 const OPTIONAL_SCHEDULE_FILES = ['calendar.txt', 'calendar_dates.txt', 'frequencies.txt'];
+/** The files that an import or the fares can use. */
+const USED_FILES =
+  /^(agency|calendar(_dates)?|cities|feed_info|frequencies|routes|stop_times|stops|transfers|translations|trips|fare_(attributes|leg_join_rules|leg_rules|products|rules|transfer_rules)|rider_categories|route_networks|stop_areas|timeframes)\.txt$/;
+
+export const ignoredFiles = ({ paths }: FeedFiles): string[] =>
+  [...paths.keys()].filter((name) => name.endsWith('.txt') && !USED_FILES.test(name)).sort();
+
 const PATHS_SHOWN = 5;
 
 export interface FeedFiles {

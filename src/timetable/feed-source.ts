@@ -8,12 +8,14 @@ import { promisify } from 'node:util';
 import { crc32 } from '@node-rs/crc32';
 import { type Entry, fromBuffer, type Options, open as openZip, type ZipFile } from 'yauzl';
 import { describe } from '../env/describe.js';
-import { type FeedFiles, feedFiles } from './feed-files.js';
+import { type FeedFiles, feedFiles, ignoredFiles } from './feed-files.js';
 import { TimetableError } from './finding.js';
 
 export interface FeedSource {
   /** The encoding of non-Unicode files, if the user specified one. */
   readonly encoding: string | undefined;
+  /** The tables that railkv never reads. */
+  readonly ignored: readonly string[];
   has(file: string): boolean;
   /** Returns the error message for a missing file. It mentions files with similar names. */
   missing(file: string): string;
@@ -47,7 +49,8 @@ async function openFolder(path: string, encoding: string | undefined): Promise<F
   };
 }
 
-const lookup = (files: FeedFiles): Pick<FeedSource, 'has' | 'missing' | 'isMisnamed'> => ({
+const lookup = (files: FeedFiles): Pick<FeedSource, 'has' | 'missing' | 'isMisnamed' | 'ignored'> => ({
+  ignored: ignoredFiles(files),
   has: (file) => files.paths.has(file),
   missing: (file) => files.missing(file),
   isMisnamed: (file) => files.isMisnamed(file),

@@ -44,8 +44,8 @@ describe('a good feed', () => {
     expect(night).toEqual({
       run: { line: 'west', train: 'ICE3/ICE5', date: '2026-12-01' },
       stops: [
-        { station: 'K', name: 'Köln Hbf', arrivalS: 79_200, departureS: 79_200 },
-        { station: 'B', name: 'Berlin Hbf', arrivalS: 93_900, departureS: 93_900 },
+        { station: 'K', name: 'Köln Hbf', lineName: 'ICE 10', arrivalS: 79_200, departureS: 79_200 },
+        { station: 'B', name: 'Berlin Hbf', lineName: 'ICE 10', arrivalS: 93_900, departureS: 93_900 },
       ],
       coaches: [
         { number: 1, class: 'second', rows: 3, letters: 'ABCD', windows: 'AD', aisles: 'BC', missing: [] },

@@ -34,6 +34,7 @@ import type {
   TimetablePlan,
 } from './timetable-plan.js';
 import { TrainLines } from './train-lines.js';
+import { readTransfers } from './transfers.js';
 import type { Mode } from './transport-mode.js';
 import { type FeedTrip, readTrips } from './trips.js';
 
@@ -89,6 +90,8 @@ export async function readTimetable(path: string, options: TimetableOptions): Pr
       searchFields: await readCities(feed, findings, stations, termini),
       trips,
       throughTrains: new ThroughTrains(trips, await readInSeatTransfers(feed, findings)),
+      transfers: await readTransfers({ feed, findings, stations, routes }),
+      ignoredFiles: feed.ignored,
       lines,
       from,
       as,
@@ -128,7 +131,7 @@ function selectLines(
   );
 }
 
-interface PlannerInput {
+interface PlannerInput extends Pick<TimetablePlan, 'transfers' | 'ignoredFiles'> {
   readonly options: TimetableOptions;
   /** The ids by which the user names a line, if they may differ from its id in the feed. */
   readonly lineIds: ReadonlyMap<string, readonly string[]>;
@@ -193,6 +196,10 @@ class Planner {
     const wanted = options.lines === undefined ? undefined : new Set(options.lines);
     this.#placeTrains(wanted);
     for (const date of this.#dates) this.#nameRunsOf(date);
+    this.#input.throughTrains.report(
+      this.#dates.map(({ runs }) => runs.map(({ trip }) => trip)),
+      findings,
+    );
     const runCount = this.#dates.reduce((sum, date) => sum + date.runs.length, 0);
     this.#reportEmptyDates(runCount);
     const dates = this.#dates;
@@ -207,13 +214,29 @@ class Planner {
               start,
               timezone,
             );
-          const { id, number, repeated, sequences, parts } = each.trip;
-          const whole = { planned: plan(each), id, number, feedDate, repeated, sequences };
+          const { id, number, repeated, sequences, parts, route, stopIds } = each.trip;
+          const whole = {
+            planned: plan(each),
+            id,
+            number,
+            feedDate,
+            repeated,
+            sequences,
+            route: route.id,
+            stopIds,
+          };
           if (parts === undefined) yield whole;
           for (const { trip, first } of parts ?? []) {
             const layout = options.layouts.layoutOf(layoutKey(trip, lineIds)) ?? each.layout;
             const part = { first, alone: plan({ trip, layout, train: trip.train }), number: trip.number };
-            yield { ...whole, id: trip.id, sequences: trip.sequences, part };
+            yield {
+              ...whole,
+              id: trip.id,
+              sequences: trip.sequences,
+              route: trip.route.id,
+              stopIds: trip.stopIds,
+              part,
+            };
           }
         }
     }
@@ -237,6 +260,8 @@ class Planner {
       findings: findings.list(),
       findingCounts: findings.counts(),
       stations: [...new Set(this.#input.stations.values())],
+      transfers: this.#input.transfers,
+      ignoredFiles: this.#input.ignoredFiles,
       leavesOut: ({ run, departureMs, arrivalMs }) => {
         const seconds = (ms: number): number => (ms - dayStartMs(run.date, timezone)) / 1_000;
         const numbers = numbersOf(run.train).flatMap((each) => [

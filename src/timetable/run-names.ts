@@ -5,10 +5,12 @@
  *
  * Two trips count as one train listed twice if they have the same number, and have the same times at two or more stations. This
  * applies even if they are on different lines. Trips without a number must be alike in all their stations and times.
- * Only the first trip is kept, because publishing both would sell each seat twice.
+ * Only the first trip is kept, because publishing both would sell each seat twice. Trips that take different branches are two trains.
  */
+
 import { NAME_LENGTH_MAX } from '../proto/run-limits.js';
 import { numbersOf } from '../proto/train-names.js';
+import { diverge, sharedCalls } from './shared-sections.js';
 import type { FeedTrip } from './trips.js';
 
 interface OfTrip {
@@ -26,11 +28,15 @@ export function nameRuns<T extends OfTrip>(planned: readonly T[]): RunNames<T> {
   const byNumber = new Map<string, FeedTrip[]>();
   const onLine = new Map<string, number>();
   const twice: { trip: FeedTrip; as: FeedTrip }[] = [];
+  const branches = new Set<FeedTrip>();
   const kept = planned.filter(({ trip }) => {
     const numbers = [...numbersOf(trip.train), ...(trip.number === '' ? [callsOf(trip)] : [])];
-    const as = numbers
+    const together = numbers
       .flatMap((number) => byNumber.get(number) ?? [])
-      .find((other) => isSameTrain(trip, other));
+      .filter((other) => sharedCalls(trip, other).length > 0);
+    // Older versions dropped the branches. A trip that overlaps only those is kept, because it may already be on sale.
+    if (together.some((other) => !branches.has(other))) branches.add(trip);
+    const as = branches.has(trip) ? together.find((other) => !diverge(trip, other)) : undefined;
     if (as !== undefined) {
       twice.push({ trip, as });
       return false;
@@ -59,24 +65,6 @@ const callsOf = ({ stations, times }: FeedTrip): string =>
 
 const keysOf = ({ train, route }: FeedTrip): string[] =>
   numbersOf(train).map((number) => `${route.line}\n${number}`);
-
-/**
- * True if two trips call at two or more stations at the same times. One station is not enough, because trains with the same name
- * that run in opposite directions can meet there.
- */
-function isSameTrain(a: FeedTrip, b: FeedTrip): boolean {
-  const [aEnd, bEnd] = [a.times.at(-1) ?? 0, b.times.at(-1) ?? 0];
-  if ((a.times[0] ?? 0) > bEnd || (b.times[0] ?? 0) > aEnd) return false;
-  let together = 0;
-  for (const [at, station] of a.stations.entries())
-    for (const [other, same] of b.stations.entries())
-      if (
-        station.code === same.code &&
-        (a.times[2 * at] === b.times[2 * other] || a.times[2 * at + 1] === b.times[2 * other + 1])
-      )
-        together += 1;
-  return together > 1;
-}
 
 /**
  * Appends a suffix that makes the train's name unique. It prefers the trip_id, and falls back to the departure time if the id

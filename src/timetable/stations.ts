@@ -1,18 +1,21 @@
 /**
- * Reads the stations of a feed from stops.txt. A platform is treated as its parent station.
+ * Reads the stations of a feed from stops.txt. A platform is treated as its parent station, and nearby stops with one name are one station.
  *
  * A station's code is its stop_code if that is unambiguous, and otherwise its stop_id. The choice is made for each station
  * separately, so that its code does not change when a stop without a stop_code is added.
  */
 
+import { compareText } from '../env/sorted.js';
+
 import { NAME_LENGTH_MAX } from '../proto/run-limits.js';
-import { ALTERNATIVE_NAMES_MAX, isAlike } from '../proto/station-names.js';
-import { type Coordinates, isOnEarth } from '../proto/stations.js';
+import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../proto/station-names.js';
+import { type Coordinates, isOnEarth, isOneStation } from '../proto/stations.js';
 import { checkTimezone } from '../text/dates.js';
 import type { CsvRow } from '../text/table.js';
 import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
+import { groupBy } from './group-by.js';
 import { readTranslations, type Translations } from './translations.js';
 
 export interface FeedStation {
@@ -87,6 +90,7 @@ export async function readStations(
     platformsOf.set(station, platforms);
     if (stop !== station) platforms.push(stop);
   }
+  joinNamesakes(platformsOf);
   const codes = countCodes([...platformsOf.keys()].map((station) => [station]));
   const codesOfAll = countCodes([...platformsOf].map(([station, platforms]) => [station, ...platforms]));
   const published = publishedId(railway);
@@ -95,7 +99,7 @@ export async function readStations(
     const hasOwnCode = codes.get(stop.code) === 1 && !isOther(stops.get(stop.code), stop);
     const code = published(hasOwnCode ? stop.code : stop.id);
     const name = stationName(stop, findings);
-    const served = platforms.filter(({ isPlatform }) => isPlatform);
+    const served = platforms.filter(({ isPlatform, parent }) => isPlatform || parent === '');
     const platformCodes = served
       .map((platform) => platform.code)
       .filter((each) => codesOfAll.get(each) === 1);
@@ -110,7 +114,9 @@ export async function readStations(
       timezone: timezone ?? '',
       also: also.filter((text) => text !== code && text !== name).slice(0, ALTERNATIVE_NAMES_MAX),
       ids: [...ids, ...served.map(({ id }) => id)].map(published),
-      platforms: new Map([stop, ...platforms].map(({ id, platform }) => [id, platform])),
+      platforms: new Map(
+        [stop, ...platforms].filter(({ isPlatform }) => isPlatform).map(({ id, platform }) => [id, platform]),
+      ),
       unclear:
         timezone === undefined ? `stop_timezone "${stop.timezone}" of ${name} is not a valid time zone` : '',
     };
@@ -121,6 +127,29 @@ export async function readStations(
     if (station !== undefined) stationOf.set(id, { ...station, unclear: why });
   }
   return stationOf;
+}
+
+/** Makes nearby stops with one name the platforms of the one with the lowest id, which does not depend on the order of the rows. */
+function joinNamesakes(platformsOf: Map<Stop, Stop[]>): void {
+  const located = [...platformsOf].flatMap(([stop, platforms]) => {
+    const coordinates = [stop, ...platforms].find((each) => each.coordinates)?.coordinates;
+    return coordinates && foldName(stop.name) !== ''
+      ? [{ stop, platforms, code: stop.id, name: stop.name, coordinates }]
+      : [];
+  });
+  for (const namesakes of groupBy(located, ({ stop }) => [
+    `${foldName(stop.name)}\n${stop.timezone}`,
+  ]).values()) {
+    const stations: typeof located = [];
+    for (const each of namesakes.sort((a, b) => compareText(a.code, b.code))) {
+      const station = stations.find((other) => isOneStation(other, each));
+      if (station === undefined) stations.push(each);
+      else {
+        station.platforms.push(each.stop, ...each.platforms);
+        platformsOf.delete(each.stop);
+      }
+    }
+  }
 }
 
 /** Counts how many stations use each stop_code. @param stations For each station, the stops whose codes are counted. */

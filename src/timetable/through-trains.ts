@@ -5,12 +5,14 @@
  * A trip continues another if it starts with the stations at which the other ends, does not return to an earlier station, and the
  * feed says that they are one train. The same block_id alone does not say so, because a vehicle often continues as another service.
  */
+
 import { numbersOf } from '../proto/train-names.js';
 import { wholeNumber } from '../text/whole-number.js';
 import { readTable } from './csv-table.js';
 import type { FeedSource } from './feed-source.js';
 import type { Findings } from './finding.js';
 import { groupBy } from './group-by.js';
+import { overlappingTrains } from './shared-sections.js';
 import type { FeedTrip } from './trips.js';
 
 /** Without an in-seat transfer, a train that waits longer than this at the end of a trip does not continue. */
@@ -116,7 +118,10 @@ export class ThroughTrains {
   /** The joined trips by the ids of their parts, so that a train is the same object on every date. */
   readonly #joined = new Map<string, FeedTrip>();
 
-  constructor(trips: readonly FeedTrip[], transfers: InSeatTransfers) {
+  constructor(
+    private readonly trips: readonly FeedTrip[],
+    private readonly transfers: InSeatTransfers,
+  ) {
     this.#links = linksOf(
       trips.filter(({ problem, repeated }) => problem === undefined && !repeated),
       transfers,
@@ -142,6 +147,65 @@ export class ThroughTrains {
       });
   }
 
+  /**
+   * Warns once of each in-seat transfer that joins no trips, and of each pair of separate trains that run together.
+   * @param dates The trains that are published on each date.
+   */
+  report(dates: readonly (readonly FeedTrip[])[], findings: Findings): void {
+    const overlaps = new Map<string, readonly [FeedTrip, FeedTrip]>();
+    const divided = new Set<string>();
+    const running = new Set<string>();
+    for (const trains of dates) {
+      const trainOf = new Map(
+        trains.flatMap((train) =>
+          (train.parts ?? [{ trip: train }]).map(({ trip }) => [trip, train] as const),
+        ),
+      );
+      for (const { id } of trainOf.keys()) running.add(id);
+      const pairs = [...overlappingTrains(trains)];
+      for (const { from, to, overlap } of this.#links) {
+        const [one, other] = [trainOf.get(from), trainOf.get(to)];
+        if (one === undefined || other === undefined || one === other) continue;
+        divided.add(`${from.id}\n${to.id}`);
+        if (overlap > 1) pairs.push([one, other]);
+      }
+      for (const pair of pairs)
+        overlaps.set(
+          pair
+            .map(({ id }) => id)
+            .sort()
+            .join('\n'),
+          pair,
+        );
+    }
+    for (const [one, other] of overlaps.values())
+      findings.warn(
+        'SHARED_SECTION',
+        'trips.txt',
+        other.fileLine,
+        `trips ${one.id} and ${other.id} run together for a part of their way, and each sells its own seats: if they are one train that divides or merges, give each only its own coaches in the layout file`,
+      );
+    this.#reportLinks(running, divided, findings);
+  }
+
+  #reportLinks(running: ReadonlySet<string>, divided: ReadonlySet<string>, findings: Findings): void {
+    const linked = new Set(this.#links.map(({ from, to }) => `${from.id}\n${to.id}`));
+    const byId = new Map(this.trips.map((trip) => [trip.id, trip]));
+    for (const [key, isInSeat] of this.transfers) {
+      const [from = '', to = ''] = key.split('\n');
+      if (!isInSeat || !running.has(from) || (linked.has(key) && !divided.has(key))) continue;
+      const why = divided.has(key)
+        ? 'the train divides or merges'
+        : whyNotLinked(byId.get(from)!, byId.get(to));
+      findings.warn(
+        'DROPPED_LINK',
+        'transfers.txt',
+        0,
+        `the in-seat transfer from trip ${from} to trip ${to} is left out, because ${why}`,
+      );
+    }
+  }
+
   #certainLinks(trips: readonly FeedTrip[]): readonly Link<FeedTrip>[] {
     const running = new Set(trips);
     const possible = this.#links.filter(({ from, to }) => running.has(from) && running.has(to));
@@ -162,6 +226,16 @@ export class ThroughTrains {
         !(isByNumber && (starts.get(from.number)?.length ?? 0) > 1),
     );
   }
+}
+
+function whyNotLinked(from: FeedTrip, to: FeedTrip | undefined): string {
+  if (to === undefined || to.problem !== undefined) return 'the second trip is not imported on these dates';
+  if (from.repeated || to.repeated) return 'frequencies.txt repeats one of the trips';
+  if (!from.stations.some(({ code }) => code === to.stations[0]?.code))
+    return 'the second trip starts at another station';
+  return to.span.toS < from.span.toS
+    ? 'the second trip belongs to the next service date'
+    : 'the second trip returns to an earlier station, or does not continue from the end of the first';
 }
 
 /** The joined train has the line and the seats of its first part, and the numbers of all parts. */

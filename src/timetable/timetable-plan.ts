@@ -2,10 +2,12 @@
  * The options and the result of reading a timetable. The result lists the lines to register, and generates the runs lazily so
  * that they are never all in memory.
  */
+
 import type { LineRegistration, RunPlan, RunSummary, Station } from '../client/index.js';
 import type { Finding, FindingCode } from './finding.js';
 import type { SeatLayouts } from './layout/seat-layouts.js';
 import type { FeedStation } from './stations.js';
+import type { FeedTransfer } from './transfers.js';
 import type { Mode } from './transport-mode.js';
 
 export interface TimetableOptions {
@@ -113,6 +115,10 @@ export interface PlannedTrip {
   readonly planned: PlannedRun;
   /** The trip_id. */
   readonly id: string;
+  /** The route_id. */
+  readonly route: string;
+  /** The stop_id of each of the trip's stops. */
+  readonly stopIds: readonly string[];
   /** The train number of `planned`. It is empty if the feed has none, and the run is named after a trip_id. */
   readonly number: string;
   /** The service date in the feed, YYYY-MM-DD. */
@@ -151,6 +157,10 @@ export interface TimetablePlan {
   readonly findingCounts: ReadonlyMap<FindingCode, number>;
   /** Every station of the feed, including those at which no planned run calls. */
   readonly stations: readonly FeedStation[];
+  /** The transfers in the feed's own ids. Undefined if it has no transfers.txt. */
+  readonly transfers: readonly FeedTransfer[] | undefined;
+  /** The tables of the feed that railkv never reads. */
+  readonly ignoredFiles: readonly string[];
   /**
    * True if a rejected trip may be the published run, because it has the run's number, departure or arrival. That train may still
    * run, so it must not be reported as cancelled.

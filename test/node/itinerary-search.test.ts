@@ -105,6 +105,95 @@ it('avoids a cancelled or closed train immediately, and finds a new one after a 
   expect(await trains()).toEqual(['G1 D9']);
 });
 
+it('changes at a later station if a train is full only before it', async () => {
+  await publish(coast('K1'), ['VNP', 0], ['AOH', 90], ['SHH', 100]);
+  await publish(coast('K3'), ['AOH', 120], ['SHH', 130], ['HGH', 140]);
+  await sim.railway.tickets.buy({
+    from: 'AOH',
+    to: 'SHH',
+    date: DATE,
+    train: 'K3',
+    class: 'second',
+    passengers: ['p', 'q'],
+  });
+  expect((await search()).itineraries.at(-1)?.legs.map(({ to }) => to.station)).toEqual(['SHH', 'HGH']);
+});
+
+it("searches and sells by the timetable's transfers, which a later registration keeps", async () => {
+  const [usual] = (await search()).itineraries;
+  const forbidden = { to: 'AOH', arriving: [], departing: [], days: [], rank: 0 };
+  const transfers = [{ ...forbidden, neededS: 0, departing: [{ line: 'coast', train: 'D1' }] }, forbidden];
+  for (const more of [{ transfers }, { also: ['Hongqiao'] }])
+    await sim.railway.tickets.registerLines([
+      { line: 'coast', name: '', stations: [{ code: 'AOH', name: '', ...more }] },
+    ]);
+  await sim.cluster.run(REFRESH_MS);
+  expect(await trains()).toEqual(['G1 D1']);
+  const place = (itinerary: typeof usual) =>
+    sim.gateway.railkv.orders.placeItinerary({
+      legs: itinerary!.legs.map((offer) => ({ offer, class: 'second' })),
+      passengers: ['p'],
+      buyer: 'alice',
+    });
+  await expect(place(usual)).rejects.toMatchObject({ reason: 'BAD_CONNECTION' });
+  expect((await place((await search()).itineraries[0])).order.state).toBe('held');
+});
+
+it('uses the station that was typed, and lists a train once for a city', async () => {
+  const city = { city: 'NGH', cityNames: ['Cedar', 'Cedartown'] };
+  const stations = [
+    { code: 'SHH', name: 'Cedar Heath', ...city },
+    { code: 'NGH', name: 'Cedar', ...city },
+  ];
+  await sim.railway.tickets.registerLines([{ line: 'coast', name: '', stations }]);
+  await publish(coast('K1'), ['AOH', 30], ['SHH', 50], ['NGH', 60]);
+  const ends = async (to: string): Promise<string[]> =>
+    (await search({ to, wider: true })).itineraries
+      .map(({ legs }) => `${legs[1]?.run.train} ${legs[1]?.to.station}`)
+      .sort();
+  expect([await ends('Cedar'), await ends('Cedartown')]).toEqual([['K1 NGH'], ['K1 NGH']]);
+  const { offers } = await sim.railway.tickets.search({
+    from: 'AOH',
+    to: 'Cedartown',
+    date: DATE,
+    wider: true,
+  });
+  expect(offers.map(({ to }) => to.station)).toEqual(['NGH']);
+  await publish(coast('K3'), ['AOH', 30], ['SHH', 40]);
+  await sim.cluster.run(REFRESH_MS);
+  expect(await ends('Cedar')).toEqual(['K1 NGH', 'K3 SHH']);
+});
+
+it('names the longest journey if it finds none', async () => {
+  expect(await search({ to: 'SHH' })).toMatchObject({
+    itineraries: [],
+    longestJourneyMs: 36 * 60 * MINUTE_MS,
+  });
+});
+
+it('shows the labels of a train in offers and orders, and ignores them when a run is published again', async () => {
+  const { tickets } = sim.railway;
+  const { stops, coaches, dayStartMs, timezone } = await tickets.run(coast('D3'));
+  const labels = { lineName: 'RE1', headsign: 'Coast' };
+  const plan = {
+    coaches,
+    dayStartMs,
+    timezone,
+    stops: stops.map((stop, at) => ({ ...stop, ...labels, platform: `${at}a` })),
+  };
+  for (const train of ['D3', 'K1']) await tickets.publish({ ...plan, run: coast(train) });
+  const journey = { from: 'AOH', to: 'HGH', date: DATE, train: 'K1' };
+  const shown = { ...labels, from: { platform: '0a' }, to: { platform: '1a' } };
+  expect(await tickets.buy({ ...journey, class: 'second', passengers: ['p'] })).toMatchObject(shown);
+  const app = apiApp(sim.gateway, sim.sales, headerIdentity);
+  // The first search reads from the nodes, and the later ones from the gateway's memory.
+  for (let round = 0; round < 4; round += 1) {
+    const response = await app.request(`/v1/offers?from=AOH&to=HGH&date=${DATE}`);
+    expect(await response.json()).toMatchObject({ data: [{}, {}, shown, {}] });
+    await sim.cluster.run(REFRESH_MS);
+  }
+});
+
 it('connects a late train with a later one', async () => {
   await sim.railway.tickets.setDelays(runOf('G1'), {
     stops: Array(4).fill({ arrivalS: 600, departureS: 600 }),

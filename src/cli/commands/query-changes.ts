@@ -43,7 +43,7 @@ export async function queryChanges(
       }),
     ({ itineraries: [first] }) => first && zoneAt(first.legs[0]!, 'from'),
   );
-  const { unanswered, ageMs } = answer;
+  const { unanswered, ageMs, longestJourneyMs } = answer;
   const itineraries = answer.itineraries.filter((each) => departureTime(each.legs[0]!) >= time);
   const legs = itineraries.flatMap((each) => each.legs);
   const translate = await translator(
@@ -61,6 +61,11 @@ export async function queryChanges(
     itineraries.length === 0
       ? `no journey with free seats and at most ${plural(asked.changes, 'change')} from ${asked.from} to ${asked.to} on ${date}`
       : dim(`${plural(itineraries.length, 'journey')} on ${date}, as of ${formatElapsed(ageMs)} ago`),
+    ...(longestJourneyMs
+      ? [
+          `journeys of over ${plural(Number((longestJourneyMs / 3_600_000).toFixed(1)), 'hour')} are not searched (the rule longestJourney): search and buy their legs separately`,
+        ]
+      : []),
     ...unanswered.map(
       ({ line, message, reason }) =>
         `${yellow('missing:')} line ${line} did not answer: ${message} (${reason})`,
@@ -73,6 +78,7 @@ export async function queryChanges(
       ...asked,
       date,
       ageMs,
+      ...(longestJourneyMs && { longestJourneyMs }),
       itineraries: itineraries.map((each) => itineraryJson(each, invocation.terminal.now())),
       unanswered: unanswered.map((line) => ({ ...line })),
     },

@@ -65,6 +65,8 @@ export interface ItinerarySearchResult {
   readonly unanswered: readonly UnansweredLine[];
   /** How out of date the stalest seat count may be, in milliseconds. */
   readonly ageMs: number;
+  /** If nothing was found, the longest journey that the railway sells, in milliseconds. A longer one may exist. */
+  readonly longestJourneyMs?: number;
 }
 
 /** A journey on one to three trains. */

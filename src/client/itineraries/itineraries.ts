@@ -2,6 +2,7 @@
  * Implements `ItinerariesApi`. A service plans itineraries from its index of the timetable, and the nodes are then asked for every leg. An
  * outdated index can therefore omit an itinerary, but cannot cause a wrong one.
  */
+
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { CHANGES_MAX } from '../../proto/itinerary-limits.js';
@@ -28,7 +29,7 @@ import type {
   TimetablePage,
   TrainSchedule,
 } from './itineraries-api.js';
-import { type CheckedItinerary, LegCheck, type PlannedLeg, priceOf } from './leg-check.js';
+import { type CheckedItinerary, LegCheck, type PlannedLeg, planEnds, priceOf } from './leg-check.js';
 import { LegReads } from './leg-reads.js';
 
 export class Itineraries implements ItinerariesApi {
@@ -56,18 +57,14 @@ export class Itineraries implements ItinerariesApi {
       request.read,
       request.wider,
     );
-    const codesOf = (name: string): string[] =>
-      matchStations(stations, name).known.map(({ station }) => station.code);
-    const asked = {
-      fromStations: codesOf(request.from),
-      toStations: codesOf(request.to),
-      date: request.date,
-      changes,
-      afterMs,
-    };
+    const ends = planEnds(
+      matchStations(stations, request.from).known,
+      matchStations(stations, request.to).known,
+    );
+    const asked = { ...ends, date: request.date, changes, afterMs };
 
     const legs = new LegReads(this.reads, deadline, request.read ?? 'stale');
-    const wanted = { passengers, direct: request.direct !== false, nowMs: deadline.clock.wallMs() };
+    const wanted = { ends, passengers, direct: request.direct !== false, nowMs: deadline.clock.wallMs() };
     const found = await new LegCheck(legs, wanted).search(async (obstacles) => {
       const plan = await this.services.ask(ITINERARIES.plan, { ...asked, obstacles }, callOf(deadline));
       for (const { line, reason, message } of plan.unread)
@@ -75,6 +72,7 @@ export class Itineraries implements ItinerariesApi {
       return {
         itineraries: plan.itineraries.map((each) => ({ legs: each.legs.map(legFrom) })),
         nextMs: plan.nextMs,
+        longestJourneyMs: plan.longestJourneyMs,
       };
     });
     return {

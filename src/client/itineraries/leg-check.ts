@@ -2,9 +2,11 @@
  * Checks the planned itineraries of one search against the present seats, times and delays of their legs, and collects the obstacles that
  * the next plan must avoid.
  */
+
 import { expectedArrivalMs, expectedDepartureMs } from '../../proto/expected-times.js';
 import { LONG_WAIT_MS, OBSTACLES_MAX } from '../../proto/itinerary-limits.js';
 import type { TripFares } from '../orders/orders-api.js';
+import { type KnownStation, ranksOf } from '../tickets/search.js';
 import type { Offer, RunKey } from '../types/ticket-types.js';
 import type { Itinerary, ItineraryTransfer } from './itineraries-api.js';
 
@@ -25,6 +27,8 @@ export interface Plan {
   readonly itineraries: { readonly legs: PlannedLeg[] }[];
   /** The first departure of the next page, or 0. */
   readonly nextMs: number;
+  /** 0 if the service is too old to report it. */
+  readonly longestJourneyMs: number;
 }
 
 /** Supplies the present state of planned legs. The SDK reads it from the nodes, and the gateway from its memory. */
@@ -40,17 +44,35 @@ export type CheckedItinerary<Leg> = Omit<Itinerary, 'legs' | 'price'> & { readon
 interface Obstacle {
   readonly run: RunKey;
   readonly lateS: number;
+  readonly fromStop?: number;
+  readonly toStop?: number;
+}
+
+/** See `PlanItinerariesRequest` in itineraries.proto for the fields. */
+export type PlanEnds = Record<'fromStations' | 'toStations', string[]> &
+  Record<'fromRanks' | 'toRanks', number[]>;
+
+export function planEnds(from: readonly KnownStation[], to: readonly KnownStation[]): PlanEnds {
+  const codeOf = ({ station }: KnownStation): string => station.code;
+  return {
+    fromStations: from.map(codeOf),
+    toStations: to.map(codeOf),
+    fromRanks: ranksOf(from),
+    toRanks: ranksOf(to),
+  };
 }
 
 /** The `lateS` of a run that must not be used. */
 const EXCLUDED = 0;
-/** How often one search plans. Each further plan avoids the obstacles that the earlier ones met. */
+/** How often each of the two passes of a search plans. Each further plan avoids the obstacles that the earlier ones met. */
 const PLANS_MAX = 4;
 
 const nameOf = ({ line, train, date }: RunKey): string => JSON.stringify([line, train, date]);
 
 export class LegCheck<Leg extends Offer> {
   readonly #obstacles = new Map<string, Obstacle>();
+  /** The stretches that have too few seats. */
+  readonly #full = new Map<string, Obstacle>();
 
   constructor(
     private readonly source: LegSource<Leg>,
@@ -58,46 +80,80 @@ export class LegCheck<Leg extends Offer> {
       readonly passengers: number;
       readonly direct: boolean;
       readonly nowMs: number;
+      readonly ends: PlanEnds;
     },
   ) {}
 
-  /** Plans until all itineraries are usable or PLANS_MAX is reached, and returns the best usable ones. */
-  async search(
-    planAround: (obstacles: Obstacle[]) => Promise<Plan>,
-  ): Promise<{ itineraries: CheckedItinerary<Leg>[]; nextMs?: number; ageMs: number }> {
+  /**
+   * Plans until all itineraries are usable or PLANS_MAX is reached, and returns the best usable ones. The first pass avoids every run that
+   * has a full stretch, because that finds other trains in few plans. The second pass tries the other stretches of those runs.
+   */
+  async search(planAround: (obstacles: Obstacle[]) => Promise<Plan>): Promise<{
+    itineraries: CheckedItinerary<Leg>[];
+    nextMs?: number;
+    longestJourneyMs?: number;
+    ageMs: number;
+  }> {
     const found: CheckedItinerary<Leg>[] = [];
     let nextMs = Infinity;
-    for (let plans = 0; plans < PLANS_MAX; plans += 1) {
-      const plan = await planAround([...this.#obstacles.values()].slice(0, OBSTACLES_MAX));
-      const usable = await this.#usable(plan);
-      found.push(...usable);
-      nextMs = Math.min(nextMs, plan.nextMs || Infinity);
-      if (usable.length === plan.itineraries.length) break;
+    let longestJourneyMs = 0;
+    for (const byStretch of [false, true]) {
+      if (byStretch && this.#full.size === 0) break;
+      for (let plans = 0; plans < PLANS_MAX; plans += 1) {
+        const full = [...this.#full.values()].map((each) =>
+          byStretch ? each : { run: each.run, lateS: EXCLUDED },
+        );
+        const plan = await planAround([...this.#obstacles.values(), ...full].slice(0, OBSTACLES_MAX));
+        const usable = await this.#usable(plan);
+        found.push(...usable);
+        nextMs = Math.min(nextMs, plan.nextMs || Infinity);
+        longestJourneyMs = plan.longestJourneyMs;
+        if (usable.length === plan.itineraries.length) break;
+      }
     }
-    const itineraries = paretoSet(found).filter(
+    const itineraries = paretoSet(found, this.wanted.ends).filter(
       (each) => each.departureMs < nextMs && (this.wanted.direct || each.changes > 0),
     );
     let ageMs = 0;
     for (const { legs } of itineraries) for (const { asOf } of legs) ageMs = Math.max(ageMs, asOf.ageMs);
-    return { itineraries, ageMs, ...(nextMs < Infinity && { nextMs }) };
+    return {
+      itineraries,
+      ageMs,
+      ...(nextMs < Infinity && { nextMs }),
+      ...(found.length === 0 && longestJourneyMs > 0 && { longestJourneyMs }),
+    };
   }
 
   async #usable({ itineraries }: Plan): Promise<CheckedItinerary<Leg>[]> {
     const planned = itineraries.flatMap(({ legs }) => legs);
-    const offers = (await this.source.offers(planned)).map((offer) =>
+    const present = await this.source.offers(planned);
+    const offers = present.map((offer) =>
       offer !== undefined && this.#isAvailable(offer) ? offer : undefined,
     );
-    await Promise.all(planned.filter((_, at) => offers[at] === undefined).map((leg) => this.#exclude(leg)));
+    await Promise.all(
+      planned.flatMap((leg, at) => (offers[at] === undefined ? [this.#exclude(leg, present[at])] : [])),
+    );
     return itineraries
       .map(({ legs }) => this.#itinerary(legs, offers.splice(0, legs.length)))
       .filter((each) => each !== undefined);
   }
 
-  async #exclude(leg: PlannedLeg): Promise<void> {
-    this.#note(leg.run, EXCLUDED);
+  async #exclude(leg: PlannedLeg, offer: Offer | undefined): Promise<void> {
+    if (offer === undefined) this.#note(leg.run, EXCLUDED);
+    else this.#avoid(offer);
     // The trains between two stations tend to sell out together, and finding them one by one would use up the plans.
-    for (const other of await this.source.neighbours(leg))
-      if (!this.#isAvailable(other)) this.#note(other.run, EXCLUDED);
+    for (const other of await this.source.neighbours(leg)) if (!this.#isAvailable(other)) this.#avoid(other);
+  }
+
+  #avoid({ run, open, from, to }: Offer): void {
+    if (open)
+      this.#full.set(`${nameOf(run)} ${from.stop} ${to.stop}`, {
+        run,
+        lateS: EXCLUDED,
+        fromStop: from.stop,
+        toStop: to.stop,
+      });
+    else this.#note(run, EXCLUDED);
   }
 
   #itinerary(
@@ -105,6 +161,9 @@ export class LegCheck<Leg extends Offer> {
     legs: readonly (Leg | undefined)[],
   ): CheckedItinerary<Leg> | undefined {
     if (!legs.every((leg) => leg !== undefined)) return undefined;
+    // A plan may avoid a full stretch by leaving a run and boarding it again, but the legs of a booking need different runs.
+    if (this.#full.size > 0 && new Set(legs.map(({ run }) => nameOf(run))).size < legs.length)
+      return undefined;
     const transfers: ItineraryTransfer[] = [];
     for (const [at, next] of legs.slice(1).entries()) {
       const arrivalMs = expectedArrivalMs(legs[at]!);
@@ -141,13 +200,30 @@ export class LegCheck<Leg extends Offer> {
   }
 }
 
-/** Merges the results of several plans. Of equally good itineraries, the first is kept. */
-function paretoSet<Leg extends Offer>(found: readonly CheckedItinerary<Leg>[]): CheckedItinerary<Leg>[] {
+/** Merges the results of several plans. Of equally good itineraries, the first is kept. None beats one whose stations match more exactly. */
+function paretoSet<Leg extends Offer>(
+  found: readonly CheckedItinerary<Leg>[],
+  ends: PlanEnds,
+): CheckedItinerary<Leg>[] {
+  const inexact = ({ legs }: CheckedItinerary<Leg>): number =>
+    Math.sign(ends.fromRanks[ends.fromStations.indexOf(legs[0]!.from.station)] ?? 0) +
+    Math.sign(ends.toRanks[ends.toStations.indexOf(legs.at(-1)!.to.station)] ?? 0);
   const kept: CheckedItinerary<Leg>[] = [];
   for (const each of found.toSorted(
-    (a, b) => b.departureMs - a.departureMs || a.arrivalMs - b.arrivalMs || a.changes - b.changes,
+    (a, b) =>
+      b.departureMs - a.departureMs ||
+      a.arrivalMs - b.arrivalMs ||
+      a.changes - b.changes ||
+      inexact(a) - inexact(b),
   ))
-    if (!kept.some(({ arrivalMs, changes }) => arrivalMs <= each.arrivalMs && changes <= each.changes))
+    if (
+      !kept.some(
+        (rival) =>
+          rival.arrivalMs <= each.arrivalMs &&
+          rival.changes <= each.changes &&
+          inexact(rival) <= inexact(each),
+      )
+    )
       kept.push(each);
   return kept.reverse();
 }

@@ -5,7 +5,8 @@
 
 import type { pb } from '../../proto/index.js';
 import { compareLines } from '../../proto/line-ranges.js';
-import { stationToWire } from '../../proto/stations.js';
+import { transferBytes } from '../../proto/station-transfers.js';
+import { wholeStationToWire } from '../../proto/stations.js';
 import type { LineRegistration } from '../types/ticket-types.js';
 
 /** The placement driver's limit on lines per message. */
@@ -42,9 +43,12 @@ export function* registrationBatches(
       const { code } = station;
       const sent: pb.Station.$Properties = sentStations.has(code)
         ? { code, name: station.name }
-        : stationToWire(station);
+        : wholeStationToWire(station);
       const names = [sent.also, sent.city, sent.cityNames, sent.spellings].flatMap((each) => each ?? []);
-      const size = sizeOf(code, station.name, ...names) + (sent.coordinates ? COORDINATES_BYTES : 0);
+      const size =
+        sizeOf(code, station.name, ...names) +
+        (sent.coordinates ? COORDINATES_BYTES : 0) +
+        (sent.transfers ? transferBytes(station.transfers) : 0);
       if (bytes + size > BYTES_MAX && entry.stations.length > 0) {
         const neighbours = lines.slice(at + 1, at + leftInGroup);
         yield [...batch, ...neighbours.map((each) => ({ line: each.line, name: each.name, stations: [] }))];

@@ -82,7 +82,7 @@ export class Search {
     const notSearched = [...from.tooMany, ...to.tooMany];
     return {
       ...result,
-      offers: closestMatches(result.offers, from.known, to.known),
+      offers: closestMatches(result.offers, from.known, to.known, !!request.train),
       notSearched,
       matched: found,
     };
@@ -93,8 +93,10 @@ export class Search {
     deadline: Deadline,
     level: ReadLevel = 'stale',
     wider = false,
+    transfers = false,
   ): Promise<readonly StationLines[]> {
-    return (await this.#lookUp(asked, deadline, level, wider)).found;
+    const request = { stations: [...asked], level: LEVELS[level], wider, ...(transfers && { transfers }) };
+    return (await this.#findStations(request, deadline)).found;
   }
 
   #lookUp(asked: readonly string[], deadline: Deadline, level: ReadLevel, wider: boolean): Promise<Lookup> {
@@ -193,22 +195,53 @@ function queriesFor(
   );
 }
 
-/** For each train, keeps only the offers whose stations match the requested names most exactly. */
+/** Ranks the stations of a place: 0 for an exact match, and then by their number of lines, because the main station has the most. */
+export const ranksOf = (known: readonly KnownStation[]): number[] =>
+  known.map(({ wider, lines }) =>
+    wider ? 1 + known.filter((each) => each.lines.length > lines.length).length : 0,
+  );
+
+/**
+ * Lists each train once: between the stations that rank best, and among equals for the longest ride.
+ * @param isOneTrain Keeps all of a city's stations unless one matches exactly, because a buyer must choose between them.
+ */
 export function closestMatches<Found extends Offer>(
   offers: readonly Found[],
   from: readonly KnownStation[],
   to: readonly KnownStation[],
+  isOneTrain = false,
 ): readonly Found[] {
   if (from.length === 1 && to.length === 1) return offers;
-  const isWider = (known: readonly KnownStation[], code: string): boolean =>
-    known.some(({ station, wider }) => wider && station.code === code);
-  const distance = (offer: Offer): number =>
-    Number(isWider(from, offer.from.station)) + Number(isWider(to, offer.to.station));
-  const nameOf = ({ run }: Offer): string => `${run.line}/${run.train}/${run.date}`;
-  const least = new Map<string, number>();
-  for (const offer of offers)
-    least.set(nameOf(offer), Math.min(distance(offer), least.get(nameOf(offer)) ?? Infinity));
-  return offers.filter((offer) => distance(offer) === least.get(nameOf(offer)));
+  const byCode = (known: readonly KnownStation[]): Map<string, number> =>
+    new Map(ranksOf(known).map((rank, at) => [known[at]!.station.code, rank]));
+  const [origins, destinations] = [byCode(from), byCode(to)];
+  const ranked = offers.map((offer) => {
+    const [first, last] = [origins.get(offer.from.station) ?? 0, destinations.get(offer.to.station) ?? 0];
+    const { line, train, date } = offer.run;
+    return {
+      offer,
+      run: `${line}/${train}/${date}`,
+      inexact: Math.sign(first) + Math.sign(last),
+      rank: first + last,
+      stops: offer.to.stop - offer.from.stop,
+    };
+  });
+  const best = new Map<string, (typeof ranked)[number]>();
+  for (const each of ranked) {
+    const rival = best.get(each.run);
+    if (
+      rival === undefined ||
+      (each.inexact - rival.inexact || each.rank - rival.rank || rival.stops - each.stops) < 0
+    )
+      best.set(each.run, each);
+  }
+  return ranked
+    .filter((each) =>
+      isOneTrain || each.inexact === 0
+        ? each.inexact === best.get(each.run)?.inexact
+        : each === best.get(each.run),
+    )
+    .map(({ offer }) => offer);
 }
 
 /** Merges the results of all lines. Throws the first error if no line responded. */

@@ -228,9 +228,15 @@ export class Tickets implements TicketsApi {
 
   stations(
     asked: readonly string[],
-    options: ReadCallOptions & { readonly wider?: boolean } = {},
+    options: ReadCallOptions & { readonly wider?: boolean; readonly transfers?: boolean } = {},
   ): Promise<readonly StationLines[]> {
-    return this.searcher.stations(asked, this.context.readDeadline(options), options.read, options.wider);
+    return this.searcher.stations(
+      asked,
+      this.context.readDeadline(options),
+      options.read,
+      options.wider,
+      options.transfers,
+    );
   }
 
   async suggestStations(

@@ -1,6 +1,7 @@
 /** The request and result types of the tickets API. Times are milliseconds since the epoch, and dates are `YYYY-MM-DD`. */
 
 import type { ORDER_STATES } from '../../proto/order-limits.js';
+import type { StationTransfer, TransferTrains } from '../../proto/station-transfers.js';
 import type { Coordinates, Station } from '../../proto/stations.js';
 import type { AsOf, ReadCallOptions } from '../call-options.js';
 import type { AmendmentEffects, AmendmentSummary, SaleTimes, Suspension } from './amendment-types.js';
@@ -440,7 +441,7 @@ export interface RunSummary {
   readonly suspensionLifted?: true;
 }
 
-export type { Coordinates, Station };
+export type { Coordinates, Station, StationTransfer, TransferTrains };
 
 /** One result of `tickets.stations`. A name that several stations share yields one result for each station. */
 export interface StationLines {

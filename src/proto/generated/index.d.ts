@@ -8030,6 +8030,12 @@ export namespace railkv {
             /** Station coordinates. */
             coordinates?: (railkv.v1.Coordinates|null);
 
+            /** Station cityListed. */
+            cityListed: boolean;
+
+            /** Station transfers. */
+            transfers?: (railkv.v1.StationTransfers|null);
+
             /**
              * Creates a new Station instance using the specified properties.
              * @param [properties] Properties to set
@@ -8083,12 +8089,255 @@ export namespace railkv {
                 /** Station coordinates */
                 coordinates?: (railkv.v1.Coordinates.$Properties|null);
 
+                /** Station cityListed */
+                cityListed?: (boolean|null);
+
+                /** Station transfers */
+                transfers?: (railkv.v1.StationTransfers.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Station. */
             type $Shape = railkv.v1.Station.$Properties;
+        }
+
+        /**
+         * Properties of a StationTransfers.
+         * @deprecated Use railkv.v1.StationTransfers.$Properties instead.
+         */
+        interface IStationTransfers extends railkv.v1.StationTransfers.$Properties {
+        }
+
+        /** Represents a StationTransfers. */
+        class StationTransfers {
+
+            /**
+             * Constructs a new StationTransfers.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StationTransfers.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StationTransfers transfers. */
+            transfers: railkv.v1.StationTransfer[];
+
+            /**
+             * Creates a new StationTransfers instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StationTransfers instance
+             */
+            static create(properties: railkv.v1.StationTransfers.$Shape): railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape;
+            static create(properties?: railkv.v1.StationTransfers.$Properties): railkv.v1.StationTransfers;
+
+            /**
+             * Encodes the specified StationTransfers message. Does not implicitly {@link railkv.v1.StationTransfers.verify|verify} messages.
+             * @param message StationTransfers message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StationTransfers.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StationTransfers message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape} StationTransfers
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationTransfers & railkv.v1.StationTransfers.$Shape;
+        }
+
+        namespace StationTransfers {
+
+            /** Properties of a StationTransfers. */
+            interface $Properties {
+
+                /** StationTransfers transfers */
+                transfers?: (railkv.v1.StationTransfer.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StationTransfers. */
+            type $Shape = railkv.v1.StationTransfers.$Properties;
+        }
+
+        /**
+         * Properties of a StationTransfer.
+         * @deprecated Use railkv.v1.StationTransfer.$Properties instead.
+         */
+        interface IStationTransfer extends railkv.v1.StationTransfer.$Properties {
+        }
+
+        /** Represents a StationTransfer. */
+        class StationTransfer {
+
+            /**
+             * Constructs a new StationTransfer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.StationTransfer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StationTransfer to. */
+            to: string;
+
+            /** StationTransfer neededS. */
+            neededS: number;
+
+            /** StationTransfer forbidden. */
+            forbidden: boolean;
+
+            /** StationTransfer arriving. */
+            arriving: railkv.v1.TransferTrains[];
+
+            /** StationTransfer departing. */
+            departing: railkv.v1.TransferTrains[];
+
+            /** StationTransfer days. */
+            days: number[];
+
+            /** StationTransfer rank. */
+            rank: number;
+
+            /**
+             * Creates a new StationTransfer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StationTransfer instance
+             */
+            static create(properties: railkv.v1.StationTransfer.$Shape): railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape;
+            static create(properties?: railkv.v1.StationTransfer.$Properties): railkv.v1.StationTransfer;
+
+            /**
+             * Encodes the specified StationTransfer message. Does not implicitly {@link railkv.v1.StationTransfer.verify|verify} messages.
+             * @param message StationTransfer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.StationTransfer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StationTransfer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape} StationTransfer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.StationTransfer & railkv.v1.StationTransfer.$Shape;
+        }
+
+        namespace StationTransfer {
+
+            /** Properties of a StationTransfer. */
+            interface $Properties {
+
+                /** StationTransfer to */
+                to?: (string|null);
+
+                /** StationTransfer neededS */
+                neededS?: (number|null);
+
+                /** StationTransfer forbidden */
+                forbidden?: (boolean|null);
+
+                /** StationTransfer arriving */
+                arriving?: (railkv.v1.TransferTrains.$Properties[]|null);
+
+                /** StationTransfer departing */
+                departing?: (railkv.v1.TransferTrains.$Properties[]|null);
+
+                /** StationTransfer days */
+                days?: (number[]|null);
+
+                /** StationTransfer rank */
+                rank?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StationTransfer. */
+            type $Shape = railkv.v1.StationTransfer.$Properties;
+        }
+
+        /**
+         * Properties of a TransferTrains.
+         * @deprecated Use railkv.v1.TransferTrains.$Properties instead.
+         */
+        interface ITransferTrains extends railkv.v1.TransferTrains.$Properties {
+        }
+
+        /** Represents a TransferTrains. */
+        class TransferTrains {
+
+            /**
+             * Constructs a new TransferTrains.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.TransferTrains.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransferTrains line. */
+            line: string;
+
+            /** TransferTrains train. */
+            train: string;
+
+            /**
+             * Creates a new TransferTrains instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TransferTrains instance
+             */
+            static create(properties: railkv.v1.TransferTrains.$Shape): railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape;
+            static create(properties?: railkv.v1.TransferTrains.$Properties): railkv.v1.TransferTrains;
+
+            /**
+             * Encodes the specified TransferTrains message. Does not implicitly {@link railkv.v1.TransferTrains.verify|verify} messages.
+             * @param message TransferTrains message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.TransferTrains.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransferTrains message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape} TransferTrains
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.TransferTrains & railkv.v1.TransferTrains.$Shape;
+        }
+
+        namespace TransferTrains {
+
+            /** Properties of a TransferTrains. */
+            interface $Properties {
+
+                /** TransferTrains line */
+                line?: (string|null);
+
+                /** TransferTrains train */
+                train?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransferTrains. */
+            type $Shape = railkv.v1.TransferTrains.$Properties;
         }
 
         /**
@@ -9249,6 +9498,9 @@ export namespace railkv {
             /** FindStationsRequest suggestions. */
             suggestions: number;
 
+            /** FindStationsRequest transfers. */
+            transfers: boolean;
+
             /**
              * Creates a new FindStationsRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -9292,6 +9544,9 @@ export namespace railkv {
 
                 /** FindStationsRequest suggestions */
                 suggestions?: (number|null);
+
+                /** FindStationsRequest transfers */
+                transfers?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -27505,6 +27760,12 @@ export namespace railkv {
             /** PlanItinerariesRequest obstacles. */
             obstacles: railkv.v1.PlanItinerariesRequest.Obstacle[];
 
+            /** PlanItinerariesRequest fromRanks. */
+            fromRanks: number[];
+
+            /** PlanItinerariesRequest toRanks. */
+            toRanks: number[];
+
             /**
              * Creates a new PlanItinerariesRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -27555,6 +27816,12 @@ export namespace railkv {
                 /** PlanItinerariesRequest obstacles */
                 obstacles?: (railkv.v1.PlanItinerariesRequest.Obstacle.$Properties[]|null);
 
+                /** PlanItinerariesRequest fromRanks */
+                fromRanks?: (number[]|null);
+
+                /** PlanItinerariesRequest toRanks */
+                toRanks?: (number[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -27586,6 +27853,12 @@ export namespace railkv {
 
                 /** Obstacle lateS. */
                 lateS: number;
+
+                /** Obstacle fromStop. */
+                fromStop: number;
+
+                /** Obstacle toStop. */
+                toStop: number;
 
                 /**
                  * Creates a new Obstacle instance using the specified properties.
@@ -27625,6 +27898,12 @@ export namespace railkv {
                     /** Obstacle lateS */
                     lateS?: (number|null);
 
+                    /** Obstacle fromStop */
+                    fromStop?: (number|null);
+
+                    /** Obstacle toStop */
+                    toStop?: (number|null);
+
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
                 }
@@ -27661,6 +27940,9 @@ export namespace railkv {
 
             /** PlanItinerariesResponse unread. */
             unread: railkv.v1.PlanItinerariesResponse.UnreadLine[];
+
+            /** PlanItinerariesResponse longestJourneyMs. */
+            longestJourneyMs: number;
 
             /**
              * Creates a new PlanItinerariesResponse instance using the specified properties.
@@ -27702,6 +27984,9 @@ export namespace railkv {
 
                 /** PlanItinerariesResponse unread */
                 unread?: (railkv.v1.PlanItinerariesResponse.UnreadLine.$Properties[]|null);
+
+                /** PlanItinerariesResponse longestJourneyMs */
+                longestJourneyMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

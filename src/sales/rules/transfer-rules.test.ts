@@ -3,6 +3,7 @@ import { DEFAULT_RULES, readRules } from './rules.js';
 import { connectionFault, type TimedLeg, type TransferStation, transferMs } from './transfer-rules.js';
 
 const MINUTE_MS = 60_000;
+const run = { line: 'main', train: 'G1', date: '2026-12-01' };
 const SOUTH = { code: 'NKH', name: '南京南', also: ['Nanjing South'], city: '南京' };
 const CENTRAL = { code: 'NJH', name: '南京', city: '南京' };
 const FAR = { code: 'TMK', name: '泰安' };
@@ -19,7 +20,9 @@ it.each([
   ['transfers: [{ from: TMK, to: NKH, time: 1h }]', SOUTH, FAR, 60],
   ['transfers: [{ from: TMK, to: NKH, time: 1h }, { from: NKH, to: TMK, time: 2h }]', SOUTH, FAR, 120],
 ])('applies the rules %s to a change (%#)', (text, from, to, minutes) => {
-  expect(transferMs(readRules(text, 'rules.yaml'), from, to)).toBe(minutes && minutes * MINUTE_MS);
+  expect(transferMs(readRules(text, 'rules.yaml'), { run, to: from }, { run, from: to })).toBe(
+    minutes && minutes * MINUTE_MS,
+  );
 });
 
 it.each([
@@ -35,11 +38,11 @@ it.each([
 });
 
 it('names the reason why two legs do not connect', () => {
-  const first: TimedLeg = { from: FAR, to: SOUTH, departureMs: 0, arrivalMs: 60 * MINUTE_MS };
+  const first: TimedLeg = { run, from: FAR, to: SOUTH, departureMs: 0, arrivalMs: 60 * MINUTE_MS };
   const kindOf = (from: TransferStation, departs: number, arrives = 600, before = first) =>
     connectionFault(DEFAULT_RULES, [
       before,
-      { from, to: NAMESAKE, departureMs: departs * MINUTE_MS, arrivalMs: arrives * MINUTE_MS },
+      { run, from, to: NAMESAKE, departureMs: departs * MINUTE_MS, arrivalMs: arrives * MINUTE_MS },
     ])?.kind;
   expect(kindOf(SOUTH, 80, 36 * 60)).toBeUndefined();
   expect(kindOf(SOUTH, 80, 36 * 60 + 1)).toBe('too-long');

@@ -5,8 +5,12 @@
 
 import { z } from 'zod';
 import type { FareTables } from '../../client/index.js';
+import type { RunKey } from '../../client/types/ticket-types.js';
 import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../../proto/expected-times.js';
 import type { pb } from '../../proto/index.js';
+import { foldName } from '../../proto/station-names.js';
+import { dayNumber, type StationTransfer, type TransferTrains } from '../../proto/station-transfers.js';
+import { distanceKm, isOneStation, type Station } from '../../proto/stations.js';
 import { formatDuration } from '../../text/quantities.js';
 import { duration, isOff } from './rule-values.js';
 
@@ -93,43 +97,130 @@ export function transferRulesFrom(sent: NonNullable<FareTables['transfers']>): T
   };
 }
 
-/** The SDK's `Station` has this shape. */
-export interface TransferStation {
-  readonly code: string;
-  readonly name: string;
-  readonly also?: readonly string[];
-  readonly city?: string;
+export type TransferStation = Station;
+
+/** A change within a guessed city needs at least this base, and this time for each kilometre. */
+const GUESSED_CITY = { baseMinutes: 30, minutesPerKm: 3 };
+
+/** The texts by which a row of `transfers` can name a station, in order of precedence. See `nameKey` for the later ones. */
+export const namesOf = ({ code, name, also = [] }: TransferStation): string[] => [
+  ...new Set([code, name, ...also, ...[name, ...also].filter((each) => each !== code).map(nameKey)]),
+];
+
+/** A name also matches in another case, and with other accents or spaces. The prefix keeps such a key from matching a code. */
+export const nameKey = (name: string): string => `\n${foldName(name) || name}`;
+
+const keyedRows = new WeakMap<TransferRules['transfers'], TransferRules['transfers']>();
+
+/** Returns the rows of `transfers` under every key that `namesOf` can have for their stations. */
+export function rowsOf({ transfers }: TransferRules): TransferRules['transfers'] {
+  const known = keyedRows.get(transfers);
+  if (known !== undefined) return known;
+  const rows = new Map<string, Map<string, number | null>>();
+  for (const [from, onward] of transfers)
+    for (const first of [from, nameKey(from)]) {
+      const times = rows.get(first) ?? new Map<string, number | null>();
+      // The row of a single station keeps equal keys, by which `ruleMs` recognises it.
+      for (const [to, ms] of onward)
+        for (const second of to === from ? [first] : [to, nameKey(to)]) times.set(second, ms);
+      rows.set(first, times);
+    }
+  keyedRows.set(transfers, rows);
+  return rows;
 }
 
-/** The texts by which a row of `transfers` can name a station, in order of precedence. */
-export const namesOf = ({ code, name, also = [] }: TransferStation): string[] => [code, name, ...also];
+/** Older versions published the platforms of some stations under separate codes. */
+const isWithinStation = (from: TransferStation, to: TransferStation): boolean =>
+  from.code === to.code || isOneStation(from, to);
 
-/**
- * Returns the time that a passenger needs between arriving at `from` and departing from `to`, in milliseconds, or undefined if the
- * rules do not allow the change. A row of `transfers` also applies to the opposite direction, unless that has its own row.
- */
-export function transferMs(
-  rules: TransferRules,
+/** Finds the row of the rules file. A row also applies to the opposite direction, unless that has its own row. */
+function ruleMs(rules: TransferRules, from: TransferStation, to: TransferStation): number | null | undefined {
+  if (rules.transfers.size === 0) return undefined;
+  const [rows, arrival, departure] = [rowsOf(rules), namesOf(from), namesOf(to)];
+  for (const [one, other] of [
+    [arrival, departure],
+    [departure, arrival],
+  ] as const)
+    for (const first of one)
+      for (const second of other) {
+        const listed = rows.get(first)?.get(second);
+        // The row of a single station must not connect two distant stations that share its name.
+        if (listed !== undefined && (first !== second || isWithinStation(from, to))) return listed;
+      }
+  return undefined;
+}
+
+function defaultMs(
+  { minTransfer, cityTransfer }: TransferRules,
   from: TransferStation,
   to: TransferStation,
 ): number | undefined {
-  const isWithin = from.code === to.code;
-  for (const [one, other] of [
-    [from, to],
-    [to, from],
-  ] as const)
-    for (const first of namesOf(one))
-      for (const second of namesOf(other)) {
-        // The row of a single station must not connect two distant stations that share its name.
-        if (first === second && !isWithin) continue;
-        const listed = rules.transfers.get(first)?.get(second);
-        if (listed !== undefined) return listed ?? undefined;
-      }
-  if (isWithin) return rules.minTransfer;
-  return from.city !== undefined && from.city === to.city ? (rules.cityTransfer ?? undefined) : undefined;
+  if (isWithinStation(from, to)) return minTransfer;
+  if (from.city === undefined || from.city !== to.city || cityTransfer === null) return undefined;
+  const km = distanceKm(from, to);
+  if ((from.cityListed && to.cityListed) || km === Infinity) return cityTransfer;
+  return Math.max(
+    cityTransfer,
+    MINUTE_MS * Math.ceil(GUESSED_CITY.baseMinutes + GUESSED_CITY.minutesPerKm * km),
+  );
 }
 
+/** The times of the changes from one station to another. */
+export interface TransferTimes {
+  /** The time for trains without an exception, or undefined if passengers may not change between them. */
+  readonly usualMs: number | undefined;
+  readonly exceptions: readonly StationTransfer[];
+}
+
+const msOf = ({ neededS }: StationTransfer): number | undefined =>
+  neededS === undefined ? undefined : 1_000 * neededS;
+
+/** A row of the rules file overrides the timetable's transfers, and those override the defaults. */
+export function transferTimes(
+  rules: TransferRules,
+  from: TransferStation,
+  to: TransferStation,
+): TransferTimes {
+  const ruled = ruleMs(rules, from, to);
+  if (ruled !== undefined) return { usualMs: ruled ?? undefined, exceptions: [] };
+  const stated = from.transfers?.filter((each) => each.to === to.code) ?? [];
+  const general = stated.findIndex(
+    ({ arriving, departing, days }) => arriving.length + departing.length + days.length === 0,
+  );
+  return general < 0
+    ? { usualMs: defaultMs(rules, from, to), exceptions: stated }
+    : { usualMs: msOf(stated[general]!), exceptions: stated.slice(0, general) };
+}
+
+const includes = (trains: readonly TransferTrains[], run: TransferTrains): boolean =>
+  trains.length === 0 ||
+  trains.some(({ line, train }) => (train === '' || train === run.train) && line === run.line);
+
+/** Keeps the exceptions that apply to the passengers of one arriving run. */
+export const timesAfter = ({ usualMs, exceptions }: TransferTimes, run: RunKey): TransferTimes => ({
+  usualMs,
+  exceptions: exceptions.filter(
+    ({ arriving, days }) =>
+      includes(arriving, run) && (days.length === 0 || days.includes(dayNumber(run.date))),
+  ),
+});
+
+/** Returns the time needed to reach a train, given the result of `timesAfter`. */
+export function msToReach({ usualMs, exceptions }: TransferTimes, train: TransferTrains): number | undefined {
+  const exception = exceptions.find(({ departing }) => includes(departing, train));
+  return exception === undefined ? usualMs : msOf(exception);
+}
+
+/** Returns the time that a passenger needs between two legs, in milliseconds, or undefined if the change is not allowed. */
+export const transferMs = (
+  rules: TransferRules,
+  first: Pick<TimedLeg, 'run' | 'to'>,
+  second: Pick<TimedLeg, 'run' | 'from'>,
+): number | undefined =>
+  msToReach(timesAfter(transferTimes(rules, first.to, second.from), first.run), second.run);
+
 export interface TimedLeg extends TimedJourney {
+  readonly run: RunKey;
   readonly from: TransferStation;
   readonly to: TransferStation;
 }
@@ -159,7 +250,7 @@ export function connectionFault(
       message,
     });
     const waitMs = expectedDepartureMs(next) - expectedArrivalMs(previous);
-    const neededMs = transferMs(rules, previous.to, next.from);
+    const neededMs = transferMs(rules, previous, next);
     const where =
       previous.to.code === next.from.code
         ? `at ${next.from.name}`

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { TrainSchedule } from '../../client/index.js';
 import { addDays } from '../../proto/dates.js';
+import { dayNumber } from '../../proto/station-transfers.js';
 import { dateIn } from '../../text/time-zones.js';
 import { DEFAULT_RULES } from '../rules/rules.js';
 import {
@@ -24,7 +25,6 @@ const STATIONS: readonly TransferStation[] = [...'ABCDEFGH'].map((code) => ({
   ...('CD'.includes(code) && { city: 'Twin' }),
 }));
 const ZONES: Readonly<Record<string, string>> = { B: 'Asia/Shanghai', E: 'America/Chicago' };
-const stationOf = (code: string): TransferStation => STATIONS.find((each) => each.code === code)!;
 
 const scheduleOf = (train: string, stops: TrainSchedule['stops'], dates = [DATE]): TrainSchedule => ({
   line: 'main',
@@ -35,16 +35,24 @@ const scheduleOf = (train: string, stops: TrainSchedule['stops'], dates = [DATE]
   dayStartsMs: dates.map((date) => Date.parse(date) - HOUR_MS),
 });
 
-const search = (schedules: readonly TrainSchedule[], rules: TransferRules, query: ScanQuery): Leg[][] =>
-  findItineraries(buildDayIndex(new Network({ schedules, stations: STATIONS }, rules), DATE), query);
+const search = (
+  schedules: readonly TrainSchedule[],
+  rules: TransferRules,
+  query: ScanQuery,
+  stations = STATIONS,
+): Leg[][] => findItineraries(buildDayIndex(new Network({ schedules, stations }, rules), DATE), query);
 
 interface Ride extends TimedLeg {
-  readonly run: string;
   readonly name: string;
   readonly date: string;
 }
 
-function ridesOf(schedules: readonly TrainSchedule[], { obstacles }: ScanQuery): Ride[] {
+function ridesOf(
+  schedules: readonly TrainSchedule[],
+  { obstacles, full = [] }: ScanQuery,
+  stations = STATIONS,
+): Ride[] {
+  const stationOf = (code: string): TransferStation => stations.find((each) => each.code === code)!;
   return schedules.flatMap(({ train, stops, dates, dayStartsMs, timezone }) =>
     dates.flatMap((date, day) => {
       const lateS = obstacles.findLast(({ run }) => run.train === train && run.date === date)?.lateS ?? 0;
@@ -52,8 +60,15 @@ function ridesOf(schedules: readonly TrainSchedule[], { obstacles }: ScanQuery):
       return stops.flatMap((from, first) =>
         stops.flatMap((to, last) => {
           if (last <= first || from.boarding || to.alighting || lateS === Infinity) return [];
+          if (
+            full.some(
+              ({ run, fromStop, toStop }) =>
+                run.train === train && run.date === date && first <= fromStop && toStop <= last,
+            )
+          )
+            return [];
           return {
-            run: `${train} ${date}`,
+            run: { line: 'main', train, date },
             name: `${train} ${date} ${first} ${last}`,
             date: dateIn(from.timezone ?? timezone, msOf(from.departureS)),
             from: stationOf(from.station),
@@ -82,9 +97,9 @@ function bruteForce(
     if (legs.length > changes) return;
     for (const ride of rides)
       if (
-        ride.departureMs > last.arrivalMs &&
+        ride.departureMs >= last.arrivalMs &&
         (legs.length < changes || to.includes(ride.to.code)) &&
-        legs.every(({ run }) => run !== ride.run)
+        legs.every(({ run }) => run.train !== ride.run.train || run.date !== ride.run.date)
       )
         visit([...legs, ride]);
   };
@@ -170,6 +185,60 @@ it('finds exactly the itineraries that a brute force finds', () => {
     { numRuns: 1_000 },
   );
   expect([...lengths].sort()).toEqual([1, 2, 3]);
+});
+
+it('follows transfers between particular trains, and avoids full stretches, as a brute force does', () => {
+  const trains = fc.array(
+    fc.nat(8).map((at) => ({ line: 'main', train: `T${at}` })),
+    { maxLength: 4 },
+  );
+  const transfer = fc.record(
+    {
+      to: fc.option(code, { freq: 2 }),
+      neededS: fc.constantFrom(0, 3_600, 18_000),
+      arriving: trains,
+      departing: trains,
+      days: fc.subarray([dayNumber(DATE)]),
+    },
+    { requiredKeys: ['to', 'arriving', 'departing', 'days'] },
+  );
+  const anyStations = fc.tuple(
+    ...STATIONS.map((station) =>
+      fc.array(transfer, { maxLength: 3 }).map((rows) => ({
+        ...station,
+        transfers: rows.map((row) => ({ ...row, to: row.to ?? station.code, rank: 0 })),
+      })),
+    ),
+  );
+  const anyFull = fc.array(
+    fc.tuple(fc.nat(8), fc.nat(2)).map(([at, fromStop]) => ({
+      run: { line: 'main', train: `T${at}`, date: DATE },
+      fromStop,
+      toStop: fromStop + 1,
+    })),
+  );
+  const summary = (legs: readonly (Ride | Leg)[]): string =>
+    `${legs[0]!.departureMs} ${legs.length} ${legs.at(-1)!.arrivalMs}`;
+  fc.assert(
+    fc.property(
+      railway,
+      anyRules,
+      anyQuery,
+      anyStations,
+      anyFull,
+      (schedules, rules, asked, stations, full) => {
+        const query = { ...asked, full };
+        const found = search(schedules, rules, query, stations);
+        // The check of the legs removes an itinerary that boards one run twice.
+        fc.pre(
+          found.every((legs) => new Set(legs.map(({ run }) => run.train + run.date)).size === legs.length),
+        );
+        const expected = bruteForce(ridesOf(schedules, query, stations), rules, query);
+        expect(found.map(summary)).toEqual([...new Set(expected.map(summary))].sort());
+      },
+    ),
+    { numRuns: 500, seed: 1 },
+  );
 });
 
 /** Searches from A to H, on trains that are written as stations with their hours. */

@@ -10,17 +10,26 @@ import type { RunKey } from '../../client/index.js';
 import type { PlannedLeg } from '../../client/itineraries/leg-check.js';
 import { addDays, daysAround } from '../../proto/dates.js';
 import { dateIn } from '../../text/time-zones.js';
+import { msToReach, type TransferTimes, timesAfter } from '../rules/transfer-rules.js';
 import { CLOSED, type DayIndex } from './day-index.js';
+import { passedOver } from './end-stops.js';
 import { afterOneRide, hopsBetween } from './hop-selection.js';
 
 export interface ScanQuery {
   /** Station codes. */
   readonly from: readonly string[];
   readonly to: readonly string[];
+  /** See `PlanItinerariesRequest.from_ranks`. */
+  readonly fromRanks?: readonly number[];
+  readonly toRanks?: readonly number[];
+  /** The stretches that no ride may include entirely. */
+  readonly full?: readonly Stretch[];
   readonly changes: number;
   /** The seconds to add to every change from a run. Infinity excludes the run. */
   readonly obstacles: readonly { readonly run: RunKey; readonly lateS: number }[];
 }
+
+type Stretch = Pick<PlannedLeg, 'run' | 'fromStop' | 'toStop'>;
 
 export type Leg = PlannedLeg;
 
@@ -50,6 +59,31 @@ const NEVER_S = 2 ** 29;
 
 /** Returns the legs of each itinerary that departs on the index's date, sorted by departure and then by changes. */
 export function findItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
+  const [from, to] = [exactOf(query.from, query.fromRanks), exactOf(query.to, query.toRanks)];
+  let found = optimalItineraries(index, query);
+  // A faster journey to another station of the city must not hide the journeys to the station that was asked for.
+  if (from !== undefined || to !== undefined) {
+    const exact = optimalItineraries(index, {
+      ...query,
+      ...(from && { from, fromRanks: [] }),
+      ...(to && { to, toRanks: [] }),
+    });
+    found = [
+      ...new Map(
+        [...found, ...exact].map((legs) => [JSON.stringify(legs.map(({ run }) => run)), legs]),
+      ).values(),
+    ];
+  }
+  return found.sort((a, b) => a[0]!.departureMs - b[0]!.departureMs || a.length - b.length);
+}
+
+/** Returns the stations that were asked for by name, if their end has others too. */
+function exactOf(codes: readonly string[], ranks: readonly number[] = []): string[] | undefined {
+  const exact = codes.filter((_, at) => !ranks[at]);
+  return exact.length > 0 && exact.length < codes.length ? exact : undefined;
+}
+
+function optimalItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
   const scan = new Scan(index, query);
   const found: Leg[][] = [];
   let onward: readonly Profile[] = index.network.transfers.map(() => []);
@@ -66,7 +100,7 @@ export function findItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
     onward = stations;
     withFewerChanges = origin;
   }
-  return found.sort((a, b) => a[0]!.departureMs - b[0]!.departureMs || a.length - b.length);
+  return found;
 }
 
 class Scan {
@@ -75,6 +109,15 @@ class Scan {
   readonly #isDestination: Uint8Array;
   /** By run. */
   readonly #lateS: Float64Array;
+  readonly #full: readonly (readonly Stretch[] | undefined)[];
+  /** Flags by hop. */
+  readonly #skipsOrigin: Uint8Array | undefined;
+  readonly #skipsDestination: Uint8Array | undefined;
+  /**
+   * All boardings of the previous round at the stations of `dependsOnTrain`, latest first. A profile is not enough there, because a
+   * passenger may be unable to change to its best train.
+   */
+  #boardings: readonly (readonly Boarding[] | undefined)[] = [];
 
   constructor(
     private readonly index: DayIndex,
@@ -90,6 +133,9 @@ class Scan {
     this.#isOrigin = flags(query.from);
     this.#isDestination = flags(query.to);
     this.#lateS = latenessOf(index, query);
+    this.#full = stretchesOf(index, query);
+    this.#skipsOrigin = passedOver(index, 'from', query.from, query.fromRanks);
+    this.#skipsDestination = passedOver(index, 'to', query.to, query.toRanks);
   }
 
   /**
@@ -108,6 +154,10 @@ class Scan {
     const origin: Profile = [];
     const stations = network.transfers.map((): Profile => []);
     const exits = new Array<Exit | undefined>(runs.length).fill(undefined);
+    const boardings = stations.map((_, at): Boarding[] | undefined =>
+      network.dependsOnTrain[at] ? [] : undefined,
+    );
+    const allExits = new Map<number, Exit[]>();
     const boards = this.#reachable(ridesBefore);
     const { alights, leastS } = this.#leadingOn(onward);
     let boundS = firstFrom(known, dayEndS)?.exit.arrivalS ?? NEVER_S;
@@ -120,20 +170,40 @@ class Scan {
       for (; next < known.length && known[next]!.departureS >= departureS[hop]!; next += 1)
         boundS = Math.min(boundS, known[next]!.exit.arrivalS);
       const end = to[hop]!;
-      if (end !== CLOSED && this.#isDestination[end] === 1)
+      const isPartlyFull = this.#full[train] !== undefined;
+      if (isPartlyFull) exits[train] = undefined;
+      if (end !== CLOSED && this.#isDestination[end] === 1 && this.#skipsDestination?.[hop] !== 1)
         exits[train] = { hop, arrivalS: arrivalS[hop]!, moves: 0, transferS: 0, next: undefined };
       else if (
         end !== CLOSED &&
         arrivalS[hop]! + leastS[end]! <= Math.min(boundS, exits[train]?.arrivalS ?? NEVER_S)
       )
         exits[train] = this.#bestExit(hop, exits[train], onward);
-      const exit = exits[train];
+      const exit = isPartlyFull ? this.#exitWithSeats(hop, exits[train], allExits) : exits[train];
       const start = from[hop]!;
       if (exit === undefined || exit.arrivalS > boundS || start === CLOSED || boards[start] === 0) continue;
       extend(stations[start]!, hop, departureS[hop]!, exit);
-      if (this.#isOrigin[start] === 1) extend(origin, hop, departureS[hop]!, exit);
+      boardings[start]?.push({ hop, departureS: departureS[hop]!, exit });
+      if (this.#isOrigin[start] === 1 && this.#skipsOrigin?.[hop] !== 1)
+        extend(origin, hop, departureS[hop]!, exit);
     }
+    this.#boardings = boardings;
     return { origin, stations };
+  }
+
+  /** Records the exit after a hop of a partly full run, and returns the best exit for which a passenger who boards that hop has a seat. */
+  #exitWithSeats(hop: number, own: Exit | undefined, allExits: Map<number, Exit[]>): Exit | undefined {
+    const { run, stop } = this.index;
+    const train = run[hop]!;
+    const hasSeat = (exit: Exit): boolean =>
+      !this.#full[train]!.some(
+        ({ fromStop, toStop }) => stop[hop]! <= fromStop && toStop <= stop[exit.hop]! + 1,
+      );
+    const exits = [...(own ? [own] : []), ...(allExits.get(train) ?? [])]
+      .filter(hasSeat)
+      .sort((a, b) => a.arrivalS - b.arrivalS || a.moves - b.moves);
+    allExits.set(train, exits);
+    return exits[0];
   }
 
   /** Two rides reach nearly every station, so those stations are not computed. */
@@ -165,7 +235,14 @@ class Scan {
     const alightsS = this.index.arrivalS[hop]! + this.#lateS[run[hop]!]!;
     let best = staying;
     for (const transfer of network.transfers[to[hop]!]!) {
-      const next = firstFrom(onward[transfer.to]!, alightsS + transfer.neededS);
+      let transferS = transfer.neededS;
+      let next = firstFrom(onward[transfer.to]!, alightsS + transferS);
+      if (
+        next !== undefined &&
+        transfer.byTrain !== undefined &&
+        next.exit.arrivalS <= (best?.arrivalS ?? NEVER_S)
+      )
+        [next, transferS] = this.#changeByTrain(run[hop]!, alightsS, transfer.to, transfer.byTrain);
       if (next === undefined) continue;
       const { arrivalS } = next.exit;
       const moves = next.exit.moves + (transfer.to === to[hop] ? 0 : 1);
@@ -174,10 +251,42 @@ class Scan {
         arrivalS < best.arrivalS ||
         (arrivalS === best.arrivalS && moves <= best.moves)
       )
-        best = { hop, arrivalS, moves, transferS: transfer.neededS, next };
+        best = { hop, arrivalS, moves, transferS, next };
     }
     return best;
   }
+
+  /** Returns the best boarding at a station that the passengers of a run can reach, and the seconds that the change needs. */
+  #changeByTrain(
+    train: number,
+    alightsS: number,
+    station: number,
+    byTrain: TransferTimes,
+  ): [Boarding | undefined, number] {
+    const { runs, run } = this.index;
+    const { schedule, date } = runs[train]!;
+    const times = timesAfter(byTrain, { line: schedule.line, train: schedule.train, date });
+    const boardings = this.#boardings[station] ?? [];
+    let found: [Boarding | undefined, number] = [undefined, 0];
+    for (let at = positionFrom(boardings, alightsS); at >= 0; at -= 1) {
+      const next = boardings[at]!;
+      const bestS = found[0]?.exit.arrivalS ?? NEVER_S;
+      if (next.departureS >= bestS) break;
+      if (next.exit.arrivalS >= bestS || run[next.hop] === train) continue;
+      const neededS = Math.ceil((msToReach(times, runs[run[next.hop]!]!.schedule) ?? Infinity) / 1_000);
+      if (alightsS + neededS <= next.departureS) found = [next, neededS];
+    }
+    return found;
+  }
+}
+
+function stretchesOf({ runs }: DayIndex, { full = [] }: ScanQuery): (Stretch[] | undefined)[] {
+  const trains = new Set(full.map(({ run }) => run.train));
+  return runs.map(({ schedule: { line, train }, date }) =>
+    trains.size > 0 && trains.has(train)
+      ? full.filter(({ run }) => run.train === train && run.date === date && run.line === line)
+      : undefined,
+  );
 }
 
 function latenessOf({ runs }: DayIndex, { obstacles }: ScanQuery): Float64Array {
@@ -205,12 +314,17 @@ function extend(profile: Profile, hop: number, departureS: number, exit: Exit): 
 
 /** Returns the first boarding at or after a time, which is also the one that arrives first. */
 function firstFrom(profile: Profile, timeS: number): Boarding | undefined {
-  let found: Boarding | undefined;
+  const at = positionFrom(profile, timeS);
+  return at < 0 ? undefined : profile[at];
+}
+
+function positionFrom(profile: readonly Boarding[], timeS: number): number {
+  let found = -1;
   for (let low = 0, high = profile.length - 1; low <= high; ) {
     const middle = (low + high) >>> 1;
     if (profile[middle]!.departureS < timeS) high = middle - 1;
     else {
-      found = profile[middle];
+      found = middle;
       low = middle + 1;
     }
   }

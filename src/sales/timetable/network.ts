@@ -1,6 +1,15 @@
 /** The trains and stations of all lines, with the changes that the rules allow. Stations are numbered, so that a search uses only arrays. */
+
 import type { TrainSchedule } from '../../client/index.js';
-import { namesOf, type TransferRules, type TransferStation, transferMs } from '../rules/transfer-rules.js';
+import {
+  nameKey,
+  namesOf,
+  rowsOf,
+  type TransferRules,
+  type TransferStation,
+  type TransferTimes,
+  transferTimes,
+} from '../rules/transfer-rules.js';
 
 export interface Timetable {
   readonly schedules: readonly TrainSchedule[];
@@ -11,7 +20,10 @@ export interface Timetable {
 export interface Transfer {
   /** The number of the station from which the next train departs. */
   readonly to: number;
+  /** The least time that any two trains need. */
   readonly neededS: number;
+  /** Defined if the time depends on the trains. */
+  readonly byTrain: TransferTimes | undefined;
 }
 
 export class Network {
@@ -21,6 +33,8 @@ export class Network {
   readonly transfers: readonly (readonly Transfer[])[];
   /** The stations that the rule `transfers` names and no train serves. */
   readonly unmatched: readonly string[];
+  /** Flags the stations at which the time to reach a departure depends on the trains. */
+  readonly dependsOnTrain: Uint8Array;
 
   constructor(
     readonly timetable: Timetable,
@@ -34,22 +48,34 @@ export class Network {
       if (station.city !== undefined) append(byCity, station.city, number);
     }
     const partners = new Map<string, string[]>();
-    for (const [from, onward] of rules.transfers)
+    for (const [from, onward] of rowsOf(rules))
       for (const to of onward.keys()) {
         append(partners, from, to);
         append(partners, to, from);
       }
     this.numbers = new Map(stations.map(({ code }, number) => [code, number]));
-    this.unmatched = [...partners.keys()].filter((name) => !byName.has(name));
+    const named = new Set([...rules.transfers].flatMap(([from, onward]) => [from, ...onward.keys()]));
+    this.unmatched = [...named].filter((name) => !byName.has(name) && !byName.has(nameKey(name)));
     this.transfers = stations.map((station, number) => {
       const listed = namesOf(station)
         .flatMap((name) => partners.get(name) ?? [])
         .flatMap((name) => byName.get(name) ?? []);
-      return [...new Set([number, ...(byCity.get(station.city) ?? []), ...listed])].flatMap((to) => {
-        const ms = transferMs(rules, station, stations[to]!);
-        return ms === undefined ? [] : { to, neededS: Math.ceil(ms / 1_000) };
+      const stated = station.transfers?.flatMap(({ to }) => this.numbers.get(to) ?? []) ?? [];
+      const near = [...(byCity.get(station.city) ?? []), ...(byName.get(nameKey(station.name)) ?? [])];
+      return [...new Set([number, ...near, ...listed, ...stated])].flatMap((to) => {
+        const times = transferTimes(rules, station, stations[to]!);
+        const { usualMs = Infinity, exceptions } = times;
+        const neededS = Math.min(
+          Math.ceil(usualMs / 1_000),
+          ...exceptions.map((each) => each.neededS ?? Infinity),
+        );
+        return neededS === Infinity
+          ? []
+          : { to, neededS, byTrain: exceptions.length > 0 ? times : undefined };
       });
     });
+    this.dependsOnTrain = new Uint8Array(stations.length);
+    for (const { to, byTrain } of this.transfers.flat()) if (byTrain) this.dependsOnTrain[to] = 1;
   }
 }
 

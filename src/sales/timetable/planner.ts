@@ -55,12 +55,18 @@ export class Planner {
       );
     const query = queryOf(request);
     const { timetable, unread } = await this.timetables.current();
-    const found = (await this.#find(this.#networkOf(timetable), date, query)).filter(
+    const network = this.#networkOf(timetable);
+    const found = (await this.#find(network, date, query)).filter(
       ([first]) => first!.departureMs >= (request.afterMs ?? 0),
     );
     const nextMs = found[ITINERARIES_MAX]?.[0]?.departureMs;
     const page = found.filter(([first]) => first!.departureMs < (nextMs ?? Infinity));
-    return { itineraries: page.map((legs) => ({ legs })), nextMs: nextMs ?? 0, unread: [...unread] };
+    return {
+      itineraries: page.map((legs) => ({ legs })),
+      nextMs: nextMs ?? 0,
+      unread: [...unread],
+      longestJourneyMs: network.rules.longestJourney,
+    };
   }
 
   /** The stations that the rule `transfers` names and no train serves. They are unknown before the first search. */
@@ -110,13 +116,20 @@ function queryOf(request: pb.PlanItinerariesRequest.$Properties): ScanQuery {
       throw invalidArgument(field, `the request has ${count} ${field}: send ${min} to ${max}`);
   // A station at both ends, as from a city to one of its stations, belongs to the smaller end. No itinerary then returns to its start.
   const origins = from.length > to.length ? from.filter((code) => !to.includes(code)) : from;
+  const destinations = to.filter((code) => !origins.includes(code));
+  const given = obstacles.map(({ run, lateS, fromStop, toStop }) => ({
+    run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
+    lateS: lateS || Infinity,
+    fromStop: fromStop ?? 0,
+    toStop: toStop ?? 0,
+  }));
   return {
     from: origins,
-    to: to.filter((code) => !origins.includes(code)),
+    to: destinations,
+    fromRanks: origins.map((code) => request.fromRanks?.[from.indexOf(code)] ?? 0),
+    toRanks: destinations.map((code) => request.toRanks?.[to.indexOf(code)] ?? 0),
     changes,
-    obstacles: obstacles.map(({ run, lateS }) => ({
-      run: { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
-      lateS: lateS || Infinity,
-    })),
+    obstacles: given.filter(({ toStop }) => toStop === 0),
+    full: given.filter(({ toStop }) => toStop > 0),
   };
 }

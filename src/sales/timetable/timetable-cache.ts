@@ -131,7 +131,7 @@ export class TimetableCache {
     return this.#cached;
   }
 
-  /** The catalogue adds the cities and the alternative names. */
+  /** The catalogue adds the cities, the transfers and the alternative names. */
   async #stationsOf(schedules: readonly TrainSchedule[]): Promise<Station[]> {
     const stations = new Map<string, Station>();
     for (const { stops } of schedules)
@@ -141,7 +141,7 @@ export class TimetableCache {
     for (let at = 0; at < codes.length; at += STATIONS_PER_REQUEST)
       for (const { asked, station } of await this.source.tickets.stations(
         codes.slice(at, at + STATIONS_PER_REQUEST),
-        READ,
+        { ...READ, transfers: true },
       ))
         if (station?.code === asked) stations.set(asked, station);
     return [...stations.values()];

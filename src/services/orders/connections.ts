@@ -1,6 +1,7 @@
 /** Applies the transfer rules to the legs of an itinerary before they are sold or changed. */
 
 import type { CallOptions, LinkRequest, Order, TicketsApi } from '../../client/index.js';
+import type { RunKey } from '../../client/types/ticket-types.js';
 import { RailkvError } from '../../proto/errors.js';
 import { expectedArrivalMs, expectedDepartureMs, type TimedJourney } from '../../proto/expected-times.js';
 import type { Leg } from '../../sales/booking/legs.js';
@@ -16,6 +17,7 @@ import type { OrderIntent } from './order-intent.js';
 
 /** An order has this shape. */
 export interface Ride extends TimedJourney {
+  readonly run: RunKey;
   readonly from: { readonly station: string; readonly name: string };
   readonly to: { readonly station: string; readonly name: string };
 }
@@ -23,7 +25,8 @@ export interface Ride extends TimedJourney {
 /** What a leg records about its changes of train. */
 export type LegTimes = Required<Pick<LinkRequest, 'arriveByMs' | 'transferTimes'>>;
 
-export const rideOf = ({ from, to }: OrderIntent): Ride => ({
+export const rideOf = ({ plan, from, to }: OrderIntent): Ride => ({
+  run: plan.run,
   from,
   to,
   departureMs: from.departureMs,
@@ -32,6 +35,9 @@ export const rideOf = ({ from, to }: OrderIntent): Ride => ({
 });
 
 export class Connections {
+  /** The stations that have been read, by code. An instance serves one request, so they do not become outdated. */
+  readonly #known = new Map<string, TransferStation>();
+
   constructor(
     private readonly tickets: Pick<TicketsApi, 'stations'>,
     private readonly rules: TransferRules,
@@ -121,7 +127,13 @@ export class Connections {
   /** The time that a passenger needs to change from the first train to the second, or 0 if the rules do not allow the change. */
   async transferMs(first: Ride, second: Ride): Promise<number> {
     const stationOf = await this.#stations([first, second]);
-    return transferMs(this.rules, stationOf(first.to), stationOf(second.from)) ?? 0;
+    return (
+      transferMs(
+        this.rules,
+        { run: first.run, to: stationOf(first.to) },
+        { run: second.run, from: stationOf(second.from) },
+      ) ?? 0
+    );
   }
 
   /** @param isChange Whether the passenger changes directly from the first train to the second. */
@@ -140,15 +152,12 @@ export class Connections {
   }
 
   async #stations(rides: readonly Ride[]): Promise<(stop: Ride['from']) => TransferStation> {
-    // The catalogue has the cities and the alternative names. The usual change within one station needs neither.
-    const codes = rides.flatMap(({ from }, at) => {
-      const arrival = rides[at - 1]?.to.station;
-      const isUsual = arrival === from.station && this.rules.transfers.size === 0;
-      return arrival === undefined || isUsual ? [] : [arrival, from.station];
-    });
-    const known = codes.length === 0 ? [] : await this.tickets.stations([...new Set(codes)], this.call);
-    return ({ station: code, name }) =>
-      known.find(({ station }) => station?.code === code)?.station ?? { code, name };
+    const changes = rides.slice(1).flatMap(({ from }, at) => [rides[at]!.to.station, from.station]);
+    const codes = [...new Set(changes)].filter((code) => !this.#known.has(code));
+    if (codes.length > 0)
+      for (const { station } of await this.tickets.stations(codes, { ...this.call, transfers: true }))
+        if (station !== undefined) this.#known.set(station.code, station);
+    return ({ station: code, name }) => this.#known.get(code) ?? { code, name };
   }
 }
 

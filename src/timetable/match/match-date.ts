@@ -37,6 +37,8 @@ export interface Placement {
   readonly isPart?: boolean;
   /** For a station that is in the catalogue under two codes, the code that this run uses, by the usual code. */
   readonly codes?: ReadonlyMap<string, string>;
+  /** The run's own code for each stop, if it has the train's stations. A run may call at one station under two codes. */
+  readonly stopCodes?: readonly string[] | undefined;
   /** Present if the run is published under another service date. */
   readonly dayStartMs?: number;
 }
@@ -111,7 +113,7 @@ export class DateMatcher {
 
   /** Finds the trains that the feed has moved to another service date, as from 00:10 to 24:10 of the day before. */
   #matchAcrossDates(plan: TimetablePlan): void {
-    if (this.#byDate.size === 0 || plan.dates.length < 2) return;
+    if (this.#byDate.size === 0) return;
     const byTimes = groupBy(this.present, (each) => [`${each.departureMs} ${each.arrivalMs} ${each.stops}`]);
     for (const trip of plan.trips()) {
       const { run, stops, dayStartMs: startMs } = trip.planned;
@@ -185,12 +187,17 @@ export class DateMatcher {
           isPart,
           isDecided: this.options.decisions.get(train.plan.run.train) === there.run.train,
           codes: this.#codesOf(details.get(there)),
+          stopCodes: this.#stopCodes(train, details.get(there)),
         });
       else this.#placements.set(train.key, { run: await freeKey(train.plan, taken), isPart });
     }
   }
 
-  #place(key: string, there: RunSummary, more: Pick<Placement, 'isPart' | 'isDecided' | 'codes'> = {}): void {
+  #place(
+    key: string,
+    there: RunSummary,
+    more: Pick<Placement, 'isPart' | 'isDecided' | 'codes' | 'stopCodes'> = {},
+  ): void {
     this.#accounted.add(there);
     this.#placements.set(key, { run: there.run, there, ...more });
   }
@@ -307,8 +314,18 @@ export class DateMatcher {
   /** Older versions, and other railways, may have published a station under a second code. It is then recognised by its name. */
   #usualCode({ station, name }: RunDetail['stops'][number]): string {
     if (this.#codes.has(station)) return station;
-    const [named, ...others] = this.#byName.get(foldName(name)) ?? [];
-    return named === undefined || others.length > 0 ? station : named.code;
+    const named = this.#byName.get(foldName(name)) ?? [];
+    return (
+      (named.length === 1 ? named[0] : named.find(({ also }) => also?.includes(station)))?.code ?? station
+    );
+  }
+
+  #stopCodes({ plan }: Train, detail: RunDetail | undefined): string[] | undefined {
+    const stops = detail?.stops ?? [];
+    const isSame =
+      stops.length === plan.stops.length &&
+      stops.every((stop, at) => this.#usualCode(stop) === plan.stops[at]?.station);
+    return isSame ? stops.map(({ station }) => station) : undefined;
   }
 
   #codesOf(detail: RunDetail | undefined): ReadonlyMap<string, string> {

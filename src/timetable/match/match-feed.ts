@@ -5,8 +5,12 @@
  * The matcher uses only the cluster's catalogue and runs, and keeps no state. It matches the stations first, then the lines, and then
  * the runs of each date.
  */
+
 import type { Line, RunSummary, Station } from '../../client/index.js';
 import { compareText } from '../../env/sorted.js';
+import { addDays } from '../../proto/dates.js';
+import { dayNumber, type StationTransfer } from '../../proto/station-transfers.js';
+import { searchFieldsOf } from '../../proto/stations.js';
 import { publishedId } from '../stations.js';
 import type {
   FindPublishedIds,
@@ -18,7 +22,8 @@ import type {
 import { type Ambiguity, DateMatcher, type DateOptions, type Placement } from './match-date.js';
 import { isUnchangedLine, type MatchedLines, matchLines } from './match-lines.js';
 import { StationMatcher } from './match-stations.js';
-import { refuseOtherRailway } from './other-railway.js';
+import { mergeTransfers, publishedTransfers, withinLimit } from './match-transfers.js';
+import { refuseOtherRailway, refuseRenamed } from './other-railway.js';
 import { Published, type Retry, type Tickets } from './published.js';
 import { comparableRuns, findWitnesses } from './witnesses.js';
 
@@ -54,6 +59,14 @@ export interface MatchedFeed {
   readonly ambiguous: readonly Ambiguity[];
   /** The ids of the feed's lines, both in the feed and in the cluster. */
   readonly lineIds: ReadonlySet<string>;
+  /**
+   * Returns the transfers to register, by station code, and the number that exceed a station's limit. Transfers of dates before
+   * `expiredBefore` are removed.
+   */
+  transfers(expiredBefore: string): {
+    lists: ReadonlyMap<string, readonly StationTransfer[]>;
+    leftOut: number;
+  };
 }
 
 /**
@@ -70,11 +83,23 @@ export async function matchFeed(
   // Lines that are not selected are matched too, because a train may have moved to or from one of them.
   const plan = selected.withAllLines();
   const cluster = new Published(tickets, retry);
-  const { stations, lines, present } = await matchCatalogue(cluster, plan, options);
+  const { stations, lines, present, known } = await matchCatalogue(cluster, plan, options);
   const registered = await stations.registrations();
-  const matcher = new DateMatcher(cluster, present, registered, lines, { isWhole, decisions });
+  // A train may have moved here from a neighbouring service date, as from 00:10 to 24:10 of the day before.
+  const neighbours = await cluster.runs(
+    [...lines.owners.keys()].filter((line) => known.has(line)),
+    [addDays(plan.dates[0]!.date, -1), addDays(plan.dates.at(-1)!.date, 1)],
+  );
+  const matcher = new DateMatcher(cluster, [...present, ...neighbours], registered, lines, {
+    isWhole,
+    decisions,
+  });
   const placements = await matcher.match(plan);
-  return new Rewriting(selected, plan, registered, lines, placements).result(present, matcher, isWhole);
+  return new Rewriting(selected, plan, registered, stations, lines, placements).result(
+    present,
+    matcher,
+    isWhole,
+  );
 }
 
 /**
@@ -115,9 +140,10 @@ async function matchCatalogue(
   const prefix = publishedId(railway)('');
   const stations = new StationMatcher(plan, cluster, { prefix, isRenamed });
   const ids = [...plan.lines.map(({ line }) => line), ...plan.idleLines];
-  const related = [...new Set([...ids, ...(known.size === 0 ? [] : await stations.lookUp())])].filter(
-    (line) => known.has(line) && line.startsWith(prefix),
-  );
+  const calling = known.size === 0 ? [] : [...(await stations.lookUp())];
+  const related = [
+    ...new Set([...ids, ...(isRenamed && calling.length === 0 ? known.keys() : calling)]),
+  ].filter((line) => known.has(line) && line.startsWith(prefix));
   const dates = plan.dates.map(({ date }) => date);
   const present = await cluster.runs(related, dates);
   const isUnchanged = !stations.hasChanges && plan.lines.every((line) => isUnchangedLine(line, known));
@@ -128,6 +154,12 @@ async function matchCatalogue(
   const lines = await matchLines(plan, known, stations, witnesses);
   const conflicts = { stations: known.size === 0 ? [] : await stations.conflicts(), lines: lines.conflicts };
   if (!isRenamed) refuseOtherRailway(stations, known, conflicts);
+  if (
+    !isRenamed &&
+    known.size > 0 &&
+    ![...stations.stations.keys()].some((code) => stations.publishedOf(code))
+  )
+    refuseRenamed((await matchCatalogue(cluster, plan, { railway, isRenamed: true })).stations);
   return { known, stations, lines, present };
 }
 
@@ -139,6 +171,7 @@ class Rewriting {
     private readonly selection: TimetablePlan,
     private readonly plan: TimetablePlan,
     private readonly stations: ReadonlyMap<string, Station>,
+    private readonly catalogue: StationMatcher,
     private readonly lines: MatchedLines,
     private readonly placements: (trip: PlannedTrip) => Placement | undefined,
   ) {
@@ -176,7 +209,38 @@ class Rewriting {
         : [],
       ambiguous: matcher.ambiguous.filter(({ feedLine }) => this.#selected.has(feedLine)),
       lineIds: new Set([...ownIds, ...this.#selected]),
+      transfers: (expiredBefore) => this.#transfers(expiredBefore, isWhole),
     };
+  }
+
+  #transfers(expiredBefore: string, isWhole: boolean): ReturnType<MatchedFeed['transfers']> {
+    const lists = new Map<string, readonly StationTransfer[]>();
+    let leftOut = 0;
+    if (this.plan.transfers === undefined) return { lists, leftOut };
+    const codes = new Map(
+      [...this.stations].map(([own, station]) => [
+        own,
+        [station, ...this.catalogue.twinsOf(own)].map(({ code }) => code),
+      ]),
+    );
+    const imported = publishedTransfers(
+      this.plan,
+      (trip) => this.placements(trip)?.run,
+      (own) => codes.get(own) ?? [],
+    );
+    const covered = new Set(isWhole ? [...codes.values()].flat() : []);
+    const days = new Set(isWhole ? this.plan.dates.map(({ date }) => dayNumber(date)) : []);
+    const firstDay = dayNumber(expiredBefore);
+    for (const [own, { code }] of this.stations) {
+      const all = mergeTransfers(this.catalogue.publishedOf(own)?.transfers ?? [], imported.get(code) ?? [], {
+        hasDay: (day) => day < firstDay || days.has(day),
+        hasStation: (to) => covered.has(to),
+      });
+      const kept = withinLimit(all);
+      leftOut += all.length - kept.length;
+      for (const each of codes.get(own) ?? []) lists.set(each, kept);
+    }
+    return { lists, leftOut };
   }
 
   *#runs(): IterableIterator<MatchedRun> {
@@ -206,12 +270,15 @@ class Rewriting {
     }
   }
 
-  #rewrite(source: PlannedRun, { run, codes, dayStartMs = source.dayStartMs }: Placement): PlannedRun {
+  #rewrite(
+    source: PlannedRun,
+    { run, codes, stopCodes, dayStartMs = source.dayStartMs }: Placement,
+  ): PlannedRun {
     const shiftS = (source.dayStartMs - dayStartMs) / 1_000;
-    const stops = source.stops.map((stop) => {
+    const stops = source.stops.map((stop, at) => {
       const code = this.stations.get(stop.station)?.code ?? stop.station;
       const times = { arrivalS: stop.arrivalS + shiftS, departureS: stop.departureS + shiftS };
-      return { ...stop, ...times, station: codes?.get(code) ?? code };
+      return { ...stop, ...times, station: stopCodes?.[at] ?? codes?.get(code) ?? code };
     });
     return { ...source, run, stops, dayStartMs };
   }
@@ -235,7 +302,13 @@ class Rewriting {
       .map(([line, { stations, runs }]) => ({
         line,
         name: names.get(line) ?? '',
-        stations: [...stations.values()],
+        stations: [...stations].flatMap(([own, station]) => [
+          station,
+          ...this.catalogue
+            .twinsOf(own)
+            .filter((twin) => twin.lines.includes(line))
+            .map(({ code, name }) => ({ code, name, also: [station.code], ...searchFieldsOf(station) })),
+        ]),
         runs,
       }));
   }

@@ -5,7 +5,7 @@
 
 import type { Line, RunDetail, Station } from '../../client/index.js';
 import { ALTERNATIVE_NAMES_MAX, foldName, isAlike } from '../../proto/station-names.js';
-import { searchFieldsOf } from '../../proto/stations.js';
+import { isOneStation, searchFieldsOf } from '../../proto/stations.js';
 import { groupBy } from '../group-by.js';
 import type { FeedStation } from '../stations.js';
 import type { TimetablePlan } from '../timetable-plan.js';
@@ -111,6 +111,9 @@ export class StationMatcher {
     settle(({ byName, byTimes }) => byName && byTimes);
     settle((each) => each.byName && hasCode(each));
     settle(({ byName, byId }) => byName && byId);
+    // If several stops of a station are published as stations, any of them will do.
+    for (const each of evidence)
+      if (isStopOf(each.feed, each.published) && this.#pairs.open([each]).length > 0) this.#pairs.add(each);
     settle(({ byId, byTimes }) => byId && byTimes);
     settle(({ byName }) => byName);
     // If the feed still lists the published station under its name, the trains were diverted, and it was not renamed.
@@ -198,6 +201,18 @@ export class StationMatcher {
     return station && this.#pairs.ofFeed.get(station);
   }
 
+  /** Returns the other stops of a station that older versions published as separate stations. Their runs keep those codes. */
+  twinsOf(code: string): PublishedStation[] {
+    const station = this.stations.get(code);
+    if (station === undefined) return [];
+    const known = this.#pairs.ofFeed.get(station);
+    return this.#found(station).filter(
+      (each) =>
+        !this.#pairs.ofPublished.has(each) &&
+        (isStopOf(station, each) || (known !== undefined && isOneStation(known, each))),
+    );
+  }
+
   /** Returns the new stations of the feed whose code belongs to another published station. */
   async conflicts(): Promise<Candidate<FeedStation, PublishedStation>[]> {
     const unmatched = [...this.stations.values()].filter((each) => !this.#pairs.ofFeed.has(each));
@@ -226,7 +241,7 @@ export class StationMatcher {
       const isUsable = (alias: string): boolean =>
         !station.ids.includes(alias) ||
         ((known === undefined || hasId(station, known)) &&
-          this.published.found(alias).every((each) => each === known));
+          this.published.found(alias).every((each) => each === known || isStopOf(station, each)));
       // The former name stays an alias, because people still type it. A name that another station has taken over does not.
       const former = known === undefined || this.#byName.has(foldName(known.name)) ? [] : [known.name];
       const also = [...new Set([...former, ...[station.code, ...station.also].filter(isUsable)])]
@@ -248,3 +263,6 @@ const hasName = (feed: FeedStation, { name }: Station): boolean =>
 
 const hasId = ({ ids }: FeedStation, { code, also = [] }: Station): boolean =>
   ids.some((id) => id === code || also.includes(id));
+
+const isStopOf = (feed: FeedStation, published: Station): boolean =>
+  hasName(feed, published) && feed.ids.includes(published.code);

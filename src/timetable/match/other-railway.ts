@@ -63,3 +63,19 @@ function refusal(stations: readonly IdConflict[], lines: readonly IdConflict[]):
     },
   );
 }
+
+/** @param matcher has matched the stations as if they were renamed */
+export function refuseRenamed(matcher: StationMatcher): void {
+  const renamed = [...matcher.stations.values()].flatMap(({ code, name }) => {
+    const published = matcher.publishedOf(code);
+    return published === undefined ? [] : [`${name} has the trains of ${published.name}`];
+  });
+  if (2 * renamed.length <= matcher.stations.size) return;
+  throw new CommandFailed(
+    'OTHER_RAILWAY',
+    `the timetable has none of the cluster's stations, but seems to be a published one with new names and ids: ${renamed.slice(0, SHOWN).join('; ')}. Nothing was published`,
+    {
+      next: 'pass --renamed if it is the same railway; otherwise pass --railway KEY in every import of this railway',
+    },
+  );
+}

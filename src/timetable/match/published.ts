@@ -38,7 +38,7 @@ export class Published {
     for (const text of asked) this.#answers.set(text, []);
     await inParallel(requests, LOOKUPS_IN_FLIGHT, async (request) => {
       for (const { asked: text, station, lines } of await this.retry(() =>
-        this.tickets.stations(request, READ),
+        this.tickets.stations(request, { ...READ, transfers: true }),
       )) {
         if (station === undefined) continue;
         const known = this.#stations.get(station.code) ?? { ...station, lines };

@@ -7,7 +7,6 @@
  */
 import { createHash } from 'node:crypto';
 import {
-  type LineRegistration,
   planHash,
   type RailkvClient,
   RailkvError,
@@ -35,6 +34,8 @@ export const LINES_PER_BATCH = 256;
 /** The number of concurrent publish requests. With more, they wait so long in the nodes that the SDK sends them again. */
 const RUNS_IN_FLIGHT = 256;
 const LISTS_IN_FLIGHT = 32;
+/** The transfers of a date are kept for this many days, because its trains may still be travelling. */
+const TRANSFER_DAYS_KEPT = 7;
 const RETRY_AFTER_MS = 500;
 /** The maximum number of request ids that the import tries for one run. After that, it counts the run as rejected. */
 const ATTEMPTS_MAX = 5;
@@ -92,7 +93,7 @@ class Publication {
       const { client, match, isDryRun = false, onProgress } = this.#options;
       onProgress(0, 'matching the published runs');
       const feed = await match((request) => this.#withRetries(request));
-      if (!isDryRun) await this.#registerLines(feed.timetable.lines);
+      if (!isDryRun) await this.#registerLines(feed);
       for (const [date, runs] of groupBy(feed.published, ({ run }) => [run.date]))
         this.#tally.days.set(date, runs);
       for (const each of feed.ambiguous) this.#tally.ambiguous.push(each);
@@ -122,9 +123,20 @@ class Publication {
     return this.#options.nowMs() - this.#answeredMs > this.#giveUpAfterMs;
   }
 
-  async #registerLines(planned: readonly LineRegistration[]): Promise<void> {
+  async #registerLines(feed: MatchedFeed): Promise<void> {
     const { client, linesPerGroup = 1 } = this.#options;
-    const lines = planned.map(({ line, name, stations }) => ({ line, name, stations }));
+    const { lists, leftOut } = feed.transfers(
+      addDays(dateIn('UTC', this.#options.nowMs()), -TRANSFER_DAYS_KEPT),
+    );
+    this.#tally.transfersLeftOut = leftOut;
+    const lines = feed.timetable.lines.map(({ line, name, stations }) => ({
+      line,
+      name,
+      stations: stations.map((station) => {
+        const transfers = lists.get(station.code);
+        return transfers === undefined ? station : { ...station, transfers };
+      }),
+    }));
     if (linesPerGroup > 1) lines.sort((a, b) => compareLines(a.line, b.line));
     const size = LINES_PER_BATCH - (LINES_PER_BATCH % linesPerGroup);
     for (let at = 0; at < lines.length; at += size) {

@@ -35,6 +35,8 @@ export interface Tally {
   readonly cancelled: RunKey[];
   /** Runs that stay on sale under a number that the timetable has changed, such as `jinghu G1 2026-12-01 is G101`. */
   readonly renumbered: string[];
+  /** The transfers that exceed the limit of their station. */
+  transfersLeftOut: number;
   /** Trains that were not published, because each may be a published run. Those runs are left unchanged. */
   readonly ambiguous: Ambiguity[];
   readonly refused: Map<string, Refused>;
@@ -58,6 +60,7 @@ export function newTally(): Tally {
     days: new Map(),
     cancelled: [],
     renumbered: [],
+    transfersLeftOut: 0,
     ambiguous: [],
     refused: new Map(),
     left: 0,

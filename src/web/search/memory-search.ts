@@ -2,9 +2,16 @@
  * Answers searches for direct trains and for connections from the gateway's memory. A search returns undefined unless memory gives the
  * result that the nodes would give. The caller then reads from the nodes, which also reports unreachable lines and invalid requests.
  */
+
 import { LRUCache } from 'lru-cache';
 import type { Room, RunKey, Station } from '../../client/index.js';
-import { LegCheck, type LegSource, type PlannedLeg, priceOf } from '../../client/itineraries/leg-check.js';
+import {
+  LegCheck,
+  type LegSource,
+  type PlannedLeg,
+  planEnds,
+  priceOf,
+} from '../../client/itineraries/leg-check.js';
 import { byDeparture, closestMatches } from '../../client/tickets/search.js';
 import { fail } from '../../env/invariant.js';
 import { daysAround } from '../../proto/dates.js';
@@ -116,21 +123,12 @@ export class MemorySearch {
     if (this.#follow(query.date) === undefined || !this.#fares.hasCurrentRules) return undefined;
     const nowMs = this.gateway.clock.wallMs();
     const { date, changes = CHANGES_MAX, passengers = 1, direct = true, afterMs = Math.ceil(nowMs) } = query;
-    const codesOf = async (name: string): Promise<string[]> =>
-      (await this.places.get(name)).known.map(({ station }) => station.code);
-    const [fromStations, toStations] = [await codesOf(query.from), await codesOf(query.to)];
-    if (fromStations.length === 0 || toStations.length === 0) return undefined;
+    const ends = planEnds((await this.places.get(query.from)).known, (await this.places.get(query.to)).known);
+    if (ends.fromStations.length === 0 || ends.toStations.length === 0) return undefined;
     try {
-      const check = new LegCheck(this.#legs(await this.rooms()), { passengers, direct, nowMs });
+      const check = new LegCheck(this.#legs(await this.rooms()), { ends, passengers, direct, nowMs });
       const { itineraries, ...page } = await check.search(async (obstacles) => {
-        const plan = await this.#planner.plan({
-          fromStations,
-          toStations,
-          date,
-          changes,
-          afterMs,
-          obstacles,
-        });
+        const plan = await this.#planner.plan({ ...ends, date, changes, afterMs, obstacles });
         if (plan.unread.length > 0) throw new NotInMemory();
         return plan;
       });

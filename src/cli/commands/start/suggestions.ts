@@ -1,6 +1,8 @@
 /** Suggests three commands that work on the cluster as it is now: a search, a purchase on a train that is on sale, and `status`. */
+
 import { resolve } from 'node:path';
 import type { Line, Offer, RailkvClient, RunSummary } from '../../../client/index.js';
+import { stationName } from '../../../client/tickets/station-name.js';
 
 import { shellWord } from '../../../text/shell-word.js';
 
@@ -89,7 +91,13 @@ async function findOffer(
 
 async function openOffer(client: RailkvClient, journey: ExampleJourney): Promise<Found | undefined> {
   const offer = (await client.tickets.search(journey)).offers.find((each) => each.open);
-  return offer && { offer, date: journey.date };
+  if (offer === undefined) return undefined;
+  const known = await client.tickets.stations([offer.from.station, offer.to.station]);
+  const inEnglish = (stop: Offer['from']): Offer['from'] => {
+    const station = known.find((each) => each.station?.code === stop.station)?.station;
+    return station === undefined ? stop : { ...stop, name: stationName(station, 'en') };
+  };
+  return { offer: { ...offer, from: inEnglish(offer.from), to: inEnglish(offer.to) }, date: journey.date };
 }
 
 /** Returns the candidate run with the most stops, because it makes the best example. */

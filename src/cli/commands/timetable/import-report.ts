@@ -20,6 +20,7 @@ export function tallyJson(tally: Tally) {
     overridden: [...tally.overridden],
     renumbered: [...tally.renumbered],
     retired: tally.retired,
+    ...(tally.transfersLeftOut > 0 && { transfersLeftOut: tally.transfersLeftOut }),
     cancelled: tally.cancelled.map((run) => ({ ...run })),
     ambiguous: tally.ambiguous.map(({ run, candidates }) => ({
       run: { ...run },
@@ -60,6 +61,9 @@ export function renderCounts(tally: Tally): string {
     `${plural(tally.published, 'run')} published, ${tally.alreadyThere} already there, ${refusedRuns(tally)} refused`,
     ` in ${formatElapsed(tally.elapsedMs)}${rate}\n`,
     renderRefusals(tally),
+    tally.transfersLeftOut > 0
+      ? `${plural(tally.transfersLeftOut, 'transfer')} left out, because a station stores at most 60 KiB of them: keep fewer dates on sale\n`
+      : '',
     tally.retired > 0 ? `${plural(tally.retired, 'run')} retired, and not published again\n` : '',
     renderRuns('cancelled or amended by staff, and left unchanged', tally.overridden),
     renderRuns('renumbered in the timetable, and still on sale under the published number', tally.renumbered),

@@ -2,11 +2,13 @@
 
 import { plural } from '../../../text/format.js';
 import { formatFinding } from '../../../timetable/finding.js';
+import { groupBy } from '../../../timetable/group-by.js';
 import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import type { Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 
 const FINDINGS_SHOWN = 10;
+const CITIES_SHOWN = 20;
 
 export function renderOutline(plan: TimetablePlan): string {
   const first = plan.dates[0];
@@ -30,7 +32,12 @@ export function renderOutline(plan: TimetablePlan): string {
     `${plural(plan.runCount, 'run')} on ${plural(plan.lines.length, 'line')}, ${span}${origin}, times in ${plan.timezone}\n`,
     ...refusals,
     ...findings,
-    more > 0 ? `  and ${more} more findings\n` : '',
+    more > 0
+      ? `  and ${more} more findings (in all: ${[...plan.findingCounts].map(([code, count]) => `${count} ${code}`).join(', ')}): -o json lists them\n`
+      : '',
+    plan.ignoredFiles.length > 0 ? `  ignored files: ${plan.ignoredFiles.join(', ')}\n` : '',
+    plan.transfers ? `  ${plural(plan.transfers.length, 'transfer')} read from transfers.txt\n` : '',
+    renderCities(plan),
   ].join('');
 }
 
@@ -58,6 +65,10 @@ export function outlineJson(plan: TimetablePlan) {
       examples: examples.map((example) => ({ ...example })),
     })),
     findings: Object.fromEntries(plan.findingCounts),
+    warnings: plan.findings.map(({ code, file, line, message }) => ({ code, file, line, message })),
+    ignoredFiles: [...plan.ignoredFiles],
+    transfers: plan.transfers?.length ?? 0,
+    cities: citiesOf(plan),
   } satisfies Json;
 }
 
@@ -65,4 +76,29 @@ function countFindings(plan: TimetablePlan): number {
   let count = 0;
   for (const each of plan.findingCounts.values()) count += each;
   return count;
+}
+
+/** Returns the cities in which the plan's trains call at several stations, the largest first. */
+function citiesOf({ lines }: TimetablePlan): { name: string; listed: boolean; stations: string[] }[] {
+  const served = new Map(lines.flatMap(({ stations }) => stations.map((each) => [each.code, each] as const)));
+  return [...groupBy(served.values(), ({ city }) => (city === undefined ? [] : [city])).values()]
+    .filter(({ length }) => length > 1)
+    .sort((a, b) => b.length - a.length)
+    .map((stations) => ({
+      name: stations[0]?.cityNames?.[0] ?? '',
+      listed: stations[0]?.cityListed === true,
+      stations: stations.map(({ name }) => name),
+    }));
+}
+
+function renderCities(plan: TimetablePlan): string {
+  const cities = citiesOf(plan);
+  const shown = cities
+    .slice(0, CITIES_SHOWN)
+    .map(
+      ({ name, listed, stations }) =>
+        `  ${listed ? 'listed' : 'guessed'} city ${name}: ${stations.join(', ')}\n`,
+    );
+  const more = cities.length - shown.length;
+  return shown.join('') + (more > 0 ? `  and ${more} more: -o json lists all cities\n` : '');
 }

@@ -1,0 +1,221 @@
+/** Tests what an import makes of a feed's stations, cities, transfers and branches. */
+import { describe, expect, it } from 'vitest';
+import { outlineJson, renderOutline } from '../../src/cli/commands/timetable/outline.js';
+import { TRANSFER_BYTES_MAX, transferBytes } from '../../src/proto/station-transfers.js';
+import { readRules } from '../../src/sales/rules/rules.js';
+import { transferMs } from '../../src/sales/rules/transfer-rules.js';
+import { withinLimit } from '../../src/timetable/match/match-transfers.js';
+import { type Feed, planOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
+
+const trip = (number: string, calls: string, route = 'main'): Trip => ({
+  id: `t${number}`,
+  number,
+  calls,
+  route,
+});
+const stops = (...rows: string[]) => ({
+  'stops.txt': ['stop_id,stop_name,stop_lat,stop_lon,platform_code', ...rows].join('\n'),
+});
+const transfers = (...rows: string[]) => ({
+  'transfers.txt': [
+    'from_stop_id,to_stop_id,transfer_type,min_transfer_time,from_trip_id,to_trip_id,from_route_id,to_route_id',
+    ...rows,
+  ].join('\n'),
+});
+const UNCHANGED = { published: 0, differing: [], cancelled: [], ambiguous: [] };
+
+/** The minutes needed from the end of one train to the start of another. */
+function minutes(
+  railway: RailwayInMemory,
+  first: string,
+  second: string,
+  { rules = '{}', date = '2026-12-01' } = {},
+): number | undefined {
+  const legOf = (train: string) => {
+    const { run, stops: calls } = [...railway.runs.values()].find(
+      (each) => each.run.train === train && each.run.date === date,
+    )!;
+    const stationAt = (at: number) =>
+      railway.catalogue
+        .find(calls.at(at)!.station)
+        .find(({ station }) => station.code === calls.at(at)!.station)!.station;
+    return { run, from: stationAt(0), to: stationAt(-1) };
+  };
+  const ms = transferMs(readRules(rules, 'rules.yaml'), legOf(first), legOf(second));
+  return ms && ms / 60_000;
+}
+
+async function imported(...given: Parameters<RailwayInMemory['import']>): Promise<RailwayInMemory> {
+  const railway = new RailwayInMemory();
+  await railway.import(...given);
+  return railway;
+}
+
+const warningsOf = async (feed: Feed, code: string) =>
+  outlineJson(await planOf(feed)).warnings.filter((each) => each.code === code);
+
+describe('transfers', () => {
+  const trips = [
+    trip('1', 'A 480, J 540'),
+    trip('2', 'J 546, B 600', 'hill'),
+    trip('3', 'J 600, B 660', 'hill'),
+    trip('4', 'J 600, C 660'),
+    trip('5', 'K 600, C 670'),
+  ];
+  const feed = {
+    trips,
+    files: transfers('J,J,2,2700,,,,', 'J,J,3,,,,main,hill', 'J,J,1,,t1,t2,,', 'J,K,2,600,,,,'),
+  };
+
+  it.each(['route', 'train:1'])('apply the most specific row, with lines by %s', async (lineBy) => {
+    const railway = await imported(feed, { lineBy });
+    expect([...'2345'].map((train) => minutes(railway, '1', train))).toEqual([0, undefined, 45, 10]);
+  });
+
+  it('yield to the rules file, in which a name may have another case and other spaces', async () => {
+    const railway = await imported(feed);
+    const rules = 'transfers: [{ from: STOP\u00a0 j, time: 7m }]';
+    expect([...'2345'].map((train) => minutes(railway, '1', train, { rules }))).toEqual([7, 7, 7, 10]);
+  });
+
+  it('between trains are replaced only on the imported dates, and not by a supplement', async () => {
+    const railway = await imported(feed, { days: 2 });
+    await railway.import({ trips, files: transfers() }, { isWhole: false });
+    expect(minutes(railway, '1', '4')).toBe(45);
+    await railway.import({ trips, files: transfers() });
+    expect([minutes(railway, '1', '2'), minutes(railway, '1', '2', { date: '2026-12-02' })]).toEqual([20, 0]);
+  });
+
+  it('are reported if they are ignored, as are unused files', async () => {
+    const files = {
+      ...transfers('J,X,3,,,,,', 'J,J,2,,,,,', 'J,J,9,,,,,', 'J,J,1,,t9,,,', 'J,J,3,,,,x,', 'J,J,0,,,,,'),
+      'pathways.txt': 'pathway_id\n',
+    };
+    expect((await warningsOf({ trips, files }, 'IGNORED_TRANSFER')).map(({ line }) => line)).toEqual([
+      2, 3, 4, 5, 6, 0,
+    ]);
+    expect(renderOutline(await planOf({ trips, files }))).toContain('ignored files: pathways.txt');
+  });
+
+  it('keep their prohibitions if a station has too many', () => {
+    const forbidden = { to: 'J', arriving: [], departing: [], days: [], rank: 0 };
+    const kept = withinLimit([
+      ...Array.from({ length: 9_000 }, (_, day) => ({ ...forbidden, neededS: 0, days: [day] })),
+      forbidden,
+    ]);
+    expect(kept.at(-1)).toBe(forbidden);
+    expect(transferBytes(kept)).toBeLessThanOrEqual(TRANSFER_BYTES_MAX);
+  });
+});
+
+describe('nearby stops with one name', () => {
+  const trips = [trip('1', 'A 480, J1 540'), trip('2', 'J2 570, F 600'), trip('3', 'J2 700, A 760, J1 800')];
+  const files = stops('A,Alder,50,8,', 'J1,Junction,51,8,1', 'J2,Junction,51.002,8,2', 'F,Junction,52,8,');
+
+  it('are the platforms of one station', async () => {
+    const railway = await imported({
+      trips,
+      routes: { main: 'RE1' },
+      files: { ...files, ...transfers('J2,J1,3,,,,,') },
+    });
+    expect(railway.on()).toEqual(['main 1: A J1', 'main 2: J1 F', 'main 3: J1 A J1']);
+    expect([...railway.runs.values()][1]?.stops[0]).toMatchObject({ platform: '2', lineName: 'RE1' });
+    expect(minutes(railway, '1', '2')).toBe(20);
+  });
+
+  it('keep their codes and runs if they are published as separate stations', async () => {
+    const railway = await imported({
+      trips,
+      stops: { A: 'Alder', J1: 'Junction', J2: 'Junction', F: 'Junction' },
+    });
+    expect(await railway.import({ trips, files })).toMatchObject(UNCHANGED);
+    expect(minutes(railway, '1', '2')).toBe(20);
+    expect(
+      await railway.import({ trips, files: { ...files, ...transfers('J1,J2,2,120,,,,') } }),
+    ).toMatchObject(UNCHANGED);
+    expect(minutes(railway, '1', '2')).toBe(2);
+    for (const code of ['J1', 'J2'])
+      expect(
+        railway.catalogue
+          .find(code)
+          .map(({ station }) => station.code)
+          .sort(),
+      ).toEqual(['J1', 'J2']);
+  });
+});
+
+describe('cities', () => {
+  const trips = [trip('1', 'A 480, B 540'), trip('2', 'C 700, D 800')];
+  const files = stops('A,Bayport,49.9,8,', 'B,Oak,50,8,', 'C,Oak Heath,50.089,8,', 'D,Oak Vale,50.3,8,');
+  const rules = 'cityTransfer: 10m';
+
+  it('are guessed only from names within 20 km, and a change then takes time for its distance', async () => {
+    expect(outlineJson(await planOf({ trips, files })).cities).toEqual([
+      { name: 'Oak', listed: false, stations: ['Oak', 'Oak Heath'] },
+    ]);
+    expect(minutes(await imported({ trips, files }), '1', '2', { rules })).toBe(60);
+  });
+
+  it('are trusted if they are listed, whatever the case and the spaces', async () => {
+    const feed = {
+      trips,
+      files: { ...files, 'cities.txt': 'city_name,stop_id\nOld Oak,B\nold\u00a0Oak,C\n' },
+    };
+    expect(renderOutline(await planOf(feed))).toContain('listed city Old Oak: Oak, Oak Heath');
+    expect(minutes(await imported(feed), '1', '2', { rules })).toBe(10);
+  });
+});
+
+it.each([
+  ['divide', 'A 480, B 500, C 540', 'A 480, B 500, D 550'],
+  ['merge', 'C 400, A 480, B 500', 'D 410, A 480, B 500'],
+])('publishes and reports trips with one number that %s', async (_, one, other) => {
+  const feed = {
+    trips: [trip('R', one), { ...trip('R', other), id: 'branch' }, { ...trip('R', other), id: 'copy' }],
+  };
+  const railway = await imported({ trips: feed.trips.slice(0, 1) });
+  expect(await railway.import(feed)).toMatchObject({ ...UNCHANGED, published: 1 });
+  expect(await warningsOf(feed, 'SHARED_SECTION')).toHaveLength(1);
+});
+
+it.each([
+  [['B 550, C 600'], []],
+  [['X 550, C 600'], ['another station']],
+  [['B 10, C 60'], ['next service date']],
+  [
+    ['B 550, C 600', 'B 555, D 600'],
+    ['divides', 'divides'],
+  ],
+])('reports each in-seat transfer that it drops (%j)', async (onward, reasons) => {
+  const next = onward.map((calls, at) => trip(`2${at}`, calls));
+  const feed = {
+    trips: [trip('1', 'A 480, B 540'), ...next],
+    files: transfers(...next.map(({ id }) => `,,4,,t1,${id},,`)),
+  };
+  expect((await warningsOf(feed, 'DROPPED_LINK')).map(({ message }) => message)).toEqual(
+    reasons.map((each) => expect.stringContaining(each)),
+  );
+});
+
+it.each([
+  ['2026-12-02', 'A 10, B 40', '2026-12-01', 'A 1450, B 1480'],
+  ['2026-12-01', 'A 1450, B 1480', '2026-12-02', 'A 10, B 40'],
+])(
+  'recognises a train of %s on the neighbouring service date alone',
+  async (from, calls, movedTo, movedCalls) => {
+    const railway = await imported({ trips: [trip('1', calls)] }, { from });
+    expect(await railway.import({ trips: [trip('1', movedCalls)] }, { from: movedTo })).toMatchObject(
+      UNCHANGED,
+    );
+  },
+);
+
+it('stops at a feed in which every name and id has changed, but not at another railway', async () => {
+  const railway = await imported({ trips: [trip('1', 'A 480, B 540')] });
+  const renamed = { trips: [trip('7', 'X 480, Y 540', 'new')] };
+  await expect(railway.import(renamed)).rejects.toThrow('Stop X has the trains of Stop A');
+  expect(await railway.import(renamed, { isRenamed: true })).toMatchObject(UNCHANGED);
+  expect(await railway.import({ trips: [trip('1', 'P 480, Q 545', 'other')] })).toMatchObject({
+    published: 1,
+  });
+});
