@@ -13,8 +13,11 @@ describe('a ticket change', () => {
       const sold = await office.paid(orders.place({ ...ride('G1', 0, 1), passengers: ['ann', 'bob'] }));
       const { reference } = sold.order;
       const held = await change(office, reference, ride('D1', 0, 2));
+      const { payment } = await orders.pay(held.order.reference);
       await orders.refund(reference, { back: FARE }, { passengers: ['bob'] });
-      expect(await office.kept(sold, await office.paid(held))).toBe(4 * FARE + 500);
+      expect(await refusalOf(orders.pay(held.order.reference))).toMatchObject({ reason: 'TRANSFER_REFUSED' });
+      await office.services.bank.pay(payment);
+      expect(await office.kept(sold, await orders.get(held.order.reference))).toBe(4 * FARE + 500);
       expect(await office.free('G1', 'D1')).toEqual([5, 3]);
     },
     'changeFee: 5%',

@@ -314,8 +314,8 @@ describe('a cancellation that is entered after the arrival', () => {
 it('adds a stop with run amend, and the retry of an earlier order still finds that order', async () => {
   const reference = await paidOrder('a');
   expect((await railkv(`${AMEND} -y --add-stop XYZ=07:00`)).err).toContain("has 0 stations called 'XYZ'");
-  expect((await railkv(`${AMEND} -y --add-stop NKH=00:10-00:12+0`)).err).toContain(
-    'added, arrives 00:10, departs 00:12',
+  expect((await railkv(`${AMEND} -y --add-stop NKH=08:10-08:12+0`)).err).toContain(
+    'added, arrives 08:10, departs 08:12',
   );
   expect((await read()).inventory[0]?.sold).toEqual([0, 1, 1, 1]);
   for (const services of [shop, await OrderServices.start(cluster, shop)]) {

@@ -139,12 +139,21 @@ export class Ledger implements LedgerApi {
 
   linked(
     reference: string,
-    { reference: other, amount, missing = false }: LinkResult,
+    { reference: other, amount, missing = false, prepaid = false, lastDepartureMs = 0 }: LinkResult,
     options: OrderOptions = {},
   ): Promise<Order> {
     return this.orders.change(
       reference,
-      (order) => ({ linked: { order, reference: other, amount: amountOf(amount, 'amount'), missing } }),
+      (order) => ({
+        linked: {
+          order,
+          reference: other,
+          amount: amountOf(amount, 'amount'),
+          missing,
+          prepaid,
+          lastDepartureMs,
+        },
+      }),
       options,
     );
   }

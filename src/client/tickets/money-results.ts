@@ -28,7 +28,13 @@ export function ledgerFieldsFrom({
     ...(changes.length > 0 && { changes: changes.map(changeFrom), told }),
     ...(untold.length > 0 && { untold: untold.map(failedNotificationFrom) }),
     ...(links.length > 0 && { links: links.map(linkFrom) }),
-    ...(waiting && { waiting: { untilMs: waiting.untilMs, ...(waiting.place && { place: waiting.place }) } }),
+    ...(waiting && {
+      waiting: {
+        untilMs: waiting.untilMs,
+        ...(waiting.place && { place: waiting.place }),
+        ...(waiting.unpaid && { unpaid: true }),
+      },
+    }),
     ...(waitUntilMs && { waitUntilMs }),
     ...(waivers.length > 0 && {
       waivers: waivers.map(({ passengerId, brokenAt }) => ({ passengerId, brokenAt })),
@@ -84,6 +90,7 @@ function linkFrom(link: pb.OrderLink): OrderLink {
       transferTimes: { beforeMs: link.transferTimes.beforeMs, afterMs: link.transferTimes.afterMs },
     }),
     ...(returning && { returning }),
+    ...(link.booking && { booking: link.booking }),
     ...(lost && { lost }),
   };
 }

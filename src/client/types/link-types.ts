@@ -30,6 +30,11 @@ export interface OrderLink {
   readonly departureMs?: number;
   /** On a leg of an itinerary, the time that its passengers need to change to this leg and to the next one. */
   readonly transferTimes?: { readonly beforeMs: number; readonly afterMs: number };
+  /**
+   * On the new order of a change, the id of its booking: the reference of the first leg, the dearest choice or the order that was changed
+   * first. Absent below cluster level 26.
+   */
+  readonly booking?: string;
   /** Present if the secondary is a leg of the return trip. */
   readonly returning?: true;
   /** The forwarded amount that the primary took back and refunded, because a restore lost the other order. */
@@ -39,7 +44,7 @@ export interface OrderLink {
 /** A link of a new order. `share` defaults to 0. */
 export type LinkRequest = Pick<
   OrderLink,
-  'reference' | 'kind' | 'role' | 'refund' | 'untilMs' | 'departureMs' | 'transferTimes'
+  'reference' | 'kind' | 'role' | 'refund' | 'untilMs' | 'departureMs' | 'transferTimes' | 'booking'
 > & {
   /** On the order's first link, the latest arrival that reaches the next leg. The buyer is notified when a delay first exceeds it. */
   readonly arriveByMs?: number;
@@ -62,10 +67,12 @@ export interface Waiting {
   /** When the order leaves the waitlist with a full refund, if it has no seats by then. */
   readonly untilMs: number;
   /**
-   * 1 plus the number of earlier waiters who want the same class on an overlapping part of the run. It is absent from the response to the
+   * 1 plus the number of waiters ahead who want the same class on an overlapping part of the run. It is absent from the response to the
    * purchase, from lists of a run's orders and from the change feed, because it changes while the order does not.
    */
   readonly place?: number;
+  /** Present until the request is paid, from cluster level 26. Paid waiters go first. */
+  readonly unpaid?: true;
 }
 
 /** Ends tickets of an order in favour of another order. */
@@ -92,6 +99,10 @@ export interface LinkResult {
   readonly amount: number;
   /** True if the other order does not exist. The amount then returns to this order, which refunds it. */
   readonly missing?: boolean;
+  /** Reports instead that the primary of this waiting choice is paid. Pass an `amount` of 0. It is ignored below cluster level 26. */
+  readonly prepaid?: boolean;
+  /** Like `prepaid`, reports that the forwarded money now pays for a train with this departure. This order is kept for 30 days after it. */
+  readonly lastDepartureMs?: number;
 }
 
 /** The right to refund or change a ticket without a fee until its train departs, because its itinerary was broken. */

@@ -20674,6 +20674,12 @@ export namespace railkv {
             /** Linked missing. */
             missing: boolean;
 
+            /** Linked prepaid. */
+            prepaid: boolean;
+
+            /** Linked lastDepartureMs. */
+            lastDepartureMs: number;
+
             /**
              * Creates a new Linked instance using the specified properties.
              * @param [properties] Properties to set
@@ -20717,6 +20723,12 @@ export namespace railkv {
 
                 /** Linked missing */
                 missing?: (boolean|null);
+
+                /** Linked prepaid */
+                prepaid?: (boolean|null);
+
+                /** Linked lastDepartureMs */
+                lastDepartureMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -25507,6 +25519,12 @@ export namespace railkv {
             /** OrderLink returning. */
             returning: boolean;
 
+            /** OrderLink booking. */
+            booking: string;
+
+            /** OrderLink lastDepartureMs. */
+            lastDepartureMs: number;
+
             /** OrderLink amount. */
             amount: number;
 
@@ -25581,6 +25599,12 @@ export namespace railkv {
                 /** OrderLink returning */
                 returning?: (boolean|null);
 
+                /** OrderLink booking */
+                booking?: (string|null);
+
+                /** OrderLink lastDepartureMs */
+                lastDepartureMs?: (number|null);
+
                 /** OrderLink amount */
                 amount?: (number|null);
 
@@ -25626,6 +25650,9 @@ export namespace railkv {
             /** Waiting place. */
             place: number;
 
+            /** Waiting unpaid. */
+            unpaid: boolean;
+
             /**
              * Creates a new Waiting instance using the specified properties.
              * @param [properties] Properties to set
@@ -25663,6 +25690,9 @@ export namespace railkv {
 
                 /** Waiting place */
                 place?: (number|null);
+
+                /** Waiting unpaid */
+                unpaid?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -36205,6 +36235,9 @@ export namespace railkv {
                 /** Waiter preferences. */
                 preferences: string[];
 
+                /** Waiter unpaid. */
+                unpaid: boolean;
+
                 /**
                  * Creates a new Waiter instance using the specified properties.
                  * @param [properties] Properties to set
@@ -36251,6 +36284,9 @@ export namespace railkv {
 
                     /** Waiter preferences */
                     preferences?: (string[]|null);
+
+                    /** Waiter unpaid */
+                    unpaid?: (boolean|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -37030,6 +37066,12 @@ export namespace railkv {
             /** OrderRow settleByMs. */
             settleByMs: number;
 
+            /** OrderRow borrowed. */
+            borrowed?: (railkv.v1.BorrowedRow|null);
+
+            /** OrderRow awaitsPrepayment. */
+            awaitsPrepayment: boolean;
+
             /** OrderRow waivers. */
             waivers: railkv.v1.Waiver[];
 
@@ -37128,6 +37170,12 @@ export namespace railkv {
                 /** OrderRow settleByMs */
                 settleByMs?: (number|null);
 
+                /** OrderRow borrowed */
+                borrowed?: (railkv.v1.BorrowedRow.$Properties|null);
+
+                /** OrderRow awaitsPrepayment */
+                awaitsPrepayment?: (boolean|null);
+
                 /** OrderRow waivers */
                 waivers?: (railkv.v1.Waiver.$Properties[]|null);
 
@@ -37140,6 +37188,83 @@ export namespace railkv {
 
             /** Shape of an OrderRow. */
             type $Shape = railkv.v1.OrderRow.$Properties;
+        }
+
+        /**
+         * Properties of a BorrowedRow.
+         * @deprecated Use railkv.v1.BorrowedRow.$Properties instead.
+         */
+        interface IBorrowedRow extends railkv.v1.BorrowedRow.$Properties {
+        }
+
+        /** Represents a BorrowedRow. */
+        class BorrowedRow {
+
+            /**
+             * Constructs a new BorrowedRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.BorrowedRow.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BorrowedRow tickets. */
+            tickets: number[];
+
+            /** BorrowedRow boughtFrom. */
+            boughtFrom: number;
+
+            /** BorrowedRow boughtTo. */
+            boughtTo: number;
+
+            /**
+             * Creates a new BorrowedRow instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BorrowedRow instance
+             */
+            static create(properties: railkv.v1.BorrowedRow.$Shape): railkv.v1.BorrowedRow & railkv.v1.BorrowedRow.$Shape;
+            static create(properties?: railkv.v1.BorrowedRow.$Properties): railkv.v1.BorrowedRow;
+
+            /**
+             * Encodes the specified BorrowedRow message. Does not implicitly {@link railkv.v1.BorrowedRow.verify|verify} messages.
+             * @param message BorrowedRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.BorrowedRow.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BorrowedRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.BorrowedRow & railkv.v1.BorrowedRow.$Shape} BorrowedRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.BorrowedRow & railkv.v1.BorrowedRow.$Shape;
+        }
+
+        namespace BorrowedRow {
+
+            /** Properties of a BorrowedRow. */
+            interface $Properties {
+
+                /** BorrowedRow tickets */
+                tickets?: (number[]|null);
+
+                /** BorrowedRow boughtFrom */
+                boughtFrom?: (number|null);
+
+                /** BorrowedRow boughtTo */
+                boughtTo?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BorrowedRow. */
+            type $Shape = railkv.v1.BorrowedRow.$Properties;
         }
 
         /**

@@ -1,5 +1,5 @@
 /** Enforces the per-buyer order limits: unpaid orders, orders cancelled or expired today, and requests on the waitlist. */
-import type { Order } from '../../client/index.js';
+import type { Order, OrderLink } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { WAITING_REQUESTS_MAX } from '../../sales/rules/booking-limits.js';
 import type { Rules } from '../../sales/rules/rules.js';
@@ -29,14 +29,30 @@ export async function checkLimits(
     end === undefined && nowMs <= Math.max(placedMs + UNPAID_MS_MAX, waitUntilMs);
   const waiters: ListedOrder[] = [];
   const unpaid: ListedOrder[] = [];
+  const lacksLeg = async (links: readonly OrderLink[]): Promise<boolean> => {
+    const legs = await Promise.all(
+      links.filter(({ kind }) => kind === 'leg').map(({ reference }) => read(reference)),
+    );
+    return legs.some((leg) => leg?.withdrawn !== undefined);
+  };
   const seen = async <T extends ListedOrder>(listed: T): Promise<T> => {
     if (!isOpen(listed)) return listed;
     try {
-      const { state, withdrawn, money, waiting, waitUntilMs } = (await read(listed.reference)) ?? {};
+      const {
+        state,
+        withdrawn,
+        money,
+        waiting,
+        waitUntilMs,
+        links = [],
+      } = (await read(listed.reference)) ?? {};
       const isPrepaid = money?.state === 'paid' && waitUntilMs !== undefined;
-      // A hold that ended because the railway amended or cancelled the run (`withdrawn`) does not count against its buyer.
+      // A hold that ended because the railway amended or cancelled one of its runs (`withdrawn`) does not count against its buyer.
       const isDropped =
-        (state === 'expired' || state === 'cancelled') && withdrawn === undefined && !isPrepaid;
+        (state === 'expired' || state === 'cancelled') &&
+        withdrawn === undefined &&
+        !isPrepaid &&
+        !(await lacksLeg(links));
       if (state !== 'held') return { ...listed, end: isDropped ? 'dropped' : 'bought' };
       if (waiting !== undefined) waiters.push(listed);
       if (!isPrepaid) unpaid.push(listed);

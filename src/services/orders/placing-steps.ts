@@ -87,7 +87,13 @@ export class PlacingSteps {
   ): Promise<Turn | undefined> {
     const { rooms, soldOut: known } = this.parts;
     if (rooms.covers(intent.plan.run)) return await rooms.admit(caller, buyer, journeyOf(intent), request);
-    if (!intent.waits && isSoleAttempt(intent) && (await known.isSoldOut(journeyOf(intent))))
+    // A change may keep its seats on a train that is sold out.
+    if (
+      !intent.waits &&
+      !request.change &&
+      isSoleAttempt(intent) &&
+      (await known.isSoldOut(journeyOf(intent)))
+    )
       throw soldOut(intent);
     return undefined;
   }

@@ -1,6 +1,7 @@
 /**
  * Changes sold tickets to another train. The new order is held with a link to the old one, whose tickets stay valid until the payment
  * service transfers them: immediately if their fares cover the new ones, and otherwise once the buyer has paid for the new order.
+ * On the same run, the store exchanges the tickets by itself.
  */
 
 import { formatAmount } from '../../client/currency.js';
@@ -9,9 +10,11 @@ import { RailkvError } from '../../proto/errors.js';
 import { expectedDepartureMs } from '../../proto/expected-times.js';
 import type { pb } from '../../proto/index.js';
 import { payerLink } from '../../proto/order-links.js';
-import { formatOrderReference } from '../../proto/order-reference.js';
+import { formatOrderReference, parseOrderReference } from '../../proto/order-reference.js';
 import type { Caller } from '../../proto/principal.js';
+import { bookingIdOf } from '../../sales/booking/booking-id.js';
 import { changedFrom, changedTo } from '../../sales/booking/links.js';
+import { isOrderGone, isRetired } from '../../sales/booking/read.js';
 import type { BookingReader } from '../../sales/booking/reader.js';
 import { CHANGES_MAX } from '../../sales/rules/booking-limits.js';
 import { quoteChange, termsAfterChange } from '../../sales/rules/change-quote.js';
@@ -105,9 +108,14 @@ export class TicketChanges {
     const { payments, listed, clock, railkv } = steps.parts;
     const change = request.change ?? {};
     await payments.checkSalesOpen();
-    const booking = await this.#bookingOf(buyer, change, tariff, call);
+    const booking = await this.#bookingOf(buyer, change, call);
     // The open changes are read before the old order is priced, so that a change which completes meanwhile shows in one of the two reads.
-    const claims = await readChangeClaims(railkv, booking, train.reference, { ...call, buyer });
+    const claims = await readChangeClaims(
+      railkv,
+      parseOrderReference(booking)?.orderId ?? '',
+      train.reference,
+      { ...call, buyer },
+    );
     const { reader, old, intent, quote, terms } = await this.#price(buyer, change, train, tariff, call);
     if (old.orderId === intent.key) throw reused(old.reference);
     for (const other of claims.open) checkIndependent(other, intent);
@@ -130,18 +138,32 @@ export class TicketChanges {
       );
     }
     await claims.claim();
-    await turn?.claim([intent.reference], call, old.reference);
-    await steps.holdLinked(intent, buyer, terms, turn, call);
+    await turn?.claim([intent.reference], call, booking);
+    if (quote.toPay === 0) await this.#keepPayers(old, intent.from.departureMs, buyer, call);
+    const links = (terms.links ?? []).map((link) => ({ ...link, booking }));
+    await steps.holdLinked(intent, buyer, { ...terms, links }, turn, call);
   }
 
-  /** Returns the id of the order that was bought first. All legs of an itinerary have the same id. */
-  async #bookingOf(buyer: string, change: Change, { rules }: Tariff, call: CallOptions): Promise<string> {
-    const { railkv, clock } = this.steps.parts;
+  async #bookingOf(buyer: string, change: Change, call: CallOptions): Promise<string> {
+    const { railkv } = this.steps.parts;
     const old = await railkv.tickets.order(change.reference ?? '', { ...call, buyer, read: 'linearizable' });
-    const reader = bookingReader(railkv.tickets, rules, clock.wallMs(), { ...call, buyer });
-    const { first = old } = await reader.origin(old);
-    reader.checkAllRead();
-    return first.orderId;
+    return await bookingIdOf(railkv, old, { ...call, buyer });
+  }
+
+  /**
+   * Keeps every order through which the old order got its money until after the new departure, because a refund needs the order that has
+   * the payment. It precedes the hold, so that no crash can skip it.
+   */
+  async #keepPayers(order: Order, lastDepartureMs: number, buyer: string, call: CallOptions): Promise<void> {
+    const link = payerLink(order);
+    if (link === undefined) return;
+    try {
+      const news = { reference: order.reference, amount: 0, lastDepartureMs };
+      const payer = await this.steps.parts.railkv.ledger.linked(link.reference, news, { ...call, buyer });
+      await this.#keepPayers(payer, lastDepartureMs, buyer, call);
+    } catch (error) {
+      if (!isOrderGone(error) && !isRetired(error)) throw error;
+    }
   }
 
   async #checkLimits(buyer: string, intent: OrderIntent, tariff: Tariff, call: CallOptions): Promise<Page> {

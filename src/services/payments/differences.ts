@@ -12,6 +12,7 @@ import { type Cover, coverageOf, outcomeOf, totalOf } from './refund-coverage.js
 
 /** An update to send to the store. Each is idempotent. */
 export type OrderUpdate =
+  | { readonly kind: 'prepayment returned' }
   | { readonly kind: 'paid'; readonly money: ReceivedPayment }
   | { readonly kind: 'unpaid'; readonly payment: string }
   | { readonly kind: 'money back'; readonly reference: string; readonly result: RefundResult };
@@ -54,7 +55,11 @@ export function updatesFor(booking: Booking, payment: ProviderPayment): readonly
   if (paid !== undefined && !isKnown) news.push({ kind: 'paid', money: paid });
   else if (state === 'closed' && isOwn && (money.state === 'open' || money.state === 'closing'))
     news.push({ kind: 'unpaid', payment: id });
-  for (const cover of coverageOf(booking, payment).covers) {
+  const { covers, rests } = coverageOf(booking, payment);
+  // A refund without an owner was made outside railkv. The request then ends, and only the remainder is paid out.
+  if (isOwn && order.waiting && money.state === 'paid' && rests.some(({ owner }) => owner === undefined))
+    news.push({ kind: 'prepayment returned' });
+  for (const cover of covers) {
     const { number, state: known } = cover.debt;
     const outcome = outcomeOf(cover, payment);
     if (outcome === undefined || outcome.state === 'pending') continue;
@@ -68,6 +73,8 @@ export function describeUpdate(news: OrderUpdate): string {
   switch (news.kind) {
     case 'paid':
       return `${formatAmount(news.money.amount, news.money.currency)} was received, but the order had not recorded it`;
+    case 'prepayment returned':
+      return 'money was returned at the provider, but the order was still on the waitlist';
     case 'unpaid':
       return 'the payment is closed, but the order was still waiting for it';
     case 'money back': {

@@ -5,16 +5,22 @@
  * Both ends keep an outbox task until they are settled. Every command is idempotent, and follows from a state of the primary that can
  * no longer change, so any number of processes may settle a link concurrently, and each may crash between two commands.
  */
+
 import { type Order, type OrderLink, RailkvError } from '../../client/index.js';
 import { payerLink } from '../../proto/order-links.js';
+import { formatOrderReference } from '../../proto/order-reference.js';
+import { changedFrom } from '../../sales/booking/links.js';
 import { findSecondary, linkTo } from '../../sales/booking/money.js';
-import { type Absence, findOrder, isOrderGone, isRetired } from '../../sales/booking/read.js';
+import { type Absence, findOrder, ifPresent, isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { faresOf, sum } from '../../sales/rules/refund-quote.js';
 import { percentageOf } from '../../sales/rules/rounding.js';
 import type { PaymentStore } from './payment-store.js';
 
 /** `Unpaid` needs a payment id, and a secondary that gets no money has none. */
 const NO_PAYMENT = 'none';
+
+export const HOLD_ENDED: ReadonlySet<string> = new Set(['HOLD_EXPIRED', 'ALREADY_CANCELLED']);
+export const STATE_CHANGED: ReadonlySet<string> = new Set([...HOLD_ENDED, 'NOT_A_HOLD', 'ALREADY_REFUNDED']);
 
 export const awaitsMoney = ({ money }: Order): boolean =>
   money?.state === 'open' || money?.state === 'closing';
@@ -59,6 +65,42 @@ export class LinkSettlement {
         throw new RailkvError('HOLD_EXPIRED', `${fault} has another price by now: order again`);
     };
     await Promise.all((primary.links ?? []).filter(({ kind }) => kind === 'leg').map(check));
+  }
+
+  /**
+   * Checks that the payment of a change would end and refund all its old tickets. On the same run, the store moves a check to the new ticket.
+   * @throws RailkvError TRANSFER_REFUSED or ALREADY_CHECKED
+   */
+  async checkReplaceable(order: Order, buyer: string): Promise<void> {
+    const link = changedFrom(order);
+    if (link === undefined) return;
+    const old = ifPresent(await findOrder(this.store, link.reference, buyer));
+    const tickets = passengersOf(order).map((id) =>
+      old?.tickets.find(({ passengerId }) => passengerId === id),
+    );
+    const refusal = (reason: 'TRANSFER_REFUSED' | 'ALREADY_CHECKED', fault: string): RailkvError =>
+      new RailkvError(
+        reason,
+        `${order.reference} cannot be paid, because a ticket that it replaces has ${fault}: cancel this change`,
+        { metadata: { reference: link.reference } },
+      );
+    if (old === undefined || tickets.some((ticket) => ticket?.state !== 'sold'))
+      throw refusal('TRANSFER_REFUSED', 'ended');
+    // The link has a booking from the cluster level on at which the store exchanges tickets.
+    const isExchange =
+      link.booking !== undefined &&
+      formatOrderReference({ ...order.run, orderId: old.orderId }) === old.reference;
+    if (!isExchange && tickets.some((ticket) => ticket?.checked))
+      throw refusal('ALREADY_CHECKED', 'been checked');
+  }
+
+  /** Cancels a hold, unless it has been sold or has ended meanwhile. Returns the order as it is then. */
+  async endHold(reference: string, buyer: string): Promise<Order> {
+    const { tickets } = this.store;
+    await tickets.cancel(reference, { buyer }).catch((error: unknown) => {
+      if (!(error instanceof RailkvError && STATE_CHANGED.has(error.reason))) throw error;
+    });
+    return await tickets.order(reference, { buyer, read: 'linearizable' });
   }
 
   /** Settles an order's links from either end, as far as they are decided, and returns the updated order. */
@@ -106,17 +148,33 @@ export class LinkSettlement {
     if (payer.kind === 'change' && holdsSeats(secondary))
       return await this.#transfer(secondary, payer, buyer);
     const primary = await findOrder(this.store, payer.reference, buyer);
+    // An unpaid itinerary that has lost a leg cannot be paid, and must not keep its buyer from ordering again.
+    if (
+      payer.kind === 'leg' &&
+      secondary.withdrawn !== undefined &&
+      typeof primary === 'object' &&
+      primary.state === 'held' &&
+      linkTo(primary, secondary)
+    )
+      return await this.endHold(primary.reference, buyer);
     // The store would take the transfer of a choice that the primary does not list for a ticket change.
     const isWanted =
       typeof primary === 'object' && isPaidWaiter(primary) && linkTo(primary, secondary) !== undefined;
     return isWanted && holdsSeats(secondary) ? await this.#transfer(secondary, payer, buyer) : primary;
   }
 
-  /** A choice that got seats before the buyer paid would otherwise wait for the redelivery of its task. */
+  /** Reports the payment to the waiting choices. A choice that got seats before it would otherwise wait for the redelivery of its task. */
   async #takeServedChoice(waiter: Order, buyer: string): Promise<Order> {
     for (const link of waiter.links ?? []) {
       const choice = await findSecondary(this.store, waiter, link, buyer);
-      if (typeof choice === 'string' || !holdsSeats(choice)) continue;
+      if (typeof choice === 'string') continue;
+      if (choice.waiting?.unpaid)
+        await this.store.ledger.linked(
+          choice.reference,
+          { reference: waiter.reference, amount: 0, prepaid: true },
+          { buyer },
+        );
+      if (!holdsSeats(choice)) continue;
       const payer = payerLink(choice);
       const primary = payer && (await this.#transfer(choice, payer, buyer));
       if (typeof primary === 'object') return primary;

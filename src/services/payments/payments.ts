@@ -10,7 +10,14 @@ import { type Booking, findSecondary, readBooking, withOrder } from '../../sales
 import { findOrder, isOrderGone, isRetired } from '../../sales/booking/read.js';
 import { possibleRefundKeys, refundKeys } from './booking.js';
 import { keyOfOrder, type OrderUpdate, paidMoney, resultOf, updatesFor } from './differences.js';
-import { awaitsMoney, awaitsPrimary, isPaidWaiter, LinkSettlement } from './link-settlement.js';
+import {
+  awaitsMoney,
+  awaitsPrimary,
+  HOLD_ENDED,
+  isPaidWaiter,
+  LinkSettlement,
+  STATE_CHANGED,
+} from './link-settlement.js';
 import { checkPayable, termsOf } from './payable.js';
 import type { PaymentStore } from './payment-store.js';
 import {
@@ -28,9 +35,6 @@ import type { ReturnedTickets } from './returned-tickets.js';
 
 /** How long a caller should wait before it asks again about a pending refund. */
 const PENDING_RETRY_MS = 2_000;
-const HOLD_ENDED: ReadonlySet<string> = new Set(['HOLD_EXPIRED', 'ALREADY_CANCELLED']);
-const STATE_CHANGED: ReadonlySet<string> = new Set([...HOLD_ENDED, 'NOT_A_HOLD', 'ALREADY_REFUNDED']);
-
 /** The buyers' order lists. */
 export interface OrderLists {
   /** Adds the order to its buyer's list unless it is there, and throws if that is not certain. */
@@ -87,7 +91,7 @@ export class Payments {
    * An itinerary or a waitlist request has one payment, which belongs to its primary, whichever of its orders is named.
    * @param page The choices never cause a second payment, so an existing payment may keep its page.
    * @throws RailkvError ORDER_NOT_FOUND, HOLD_EXPIRED, ALREADY_CANCELLED, ALREADY_REFUNDED, NOT_A_HOLD, NO_PRICE, NO_FARE, DEPARTED,
-   *   LINKED_ORDER or WRONG_CLUSTER
+   *   LINKED_ORDER, ALREADY_CHECKED, TRANSFER_REFUSED or WRONG_CLUSTER
    */
   async begin(named: string, buyer: string, nowMs: number, page: PageChoices = {}): Promise<ProviderPayment> {
     const booking = await this.#payable(named, buyer);
@@ -99,6 +103,7 @@ export class Payments {
     if (known && (known.state === 'paid' || known.state === 'pending')) return known;
     checkPayable(order, nowMs);
     await this.links.checkLegsHeld(order, buyer);
+    await this.links.checkReplaceable(order, buyer);
     if (known) return known;
     const terms = {
       ...termsOf(booking, this.clusters.own, page.language),
@@ -212,6 +217,7 @@ export class Payments {
       settled = (
         await this.update(booking, closed.state === 'open' ? { ...closed, state: 'closed' } : closed)
       ).order;
+      if (isPaidWaiter(settled)) settled = await this.links.settleLinks(settled, buyer);
     }
     const owed = (settled.money?.debts ?? []).filter((debt) => debt.state === 'owed');
     return await this.#payBackAll(settled, buyer, owed);
@@ -493,6 +499,8 @@ export class Payments {
     switch (news.kind) {
       case 'paid':
         return ledger.paid(reference, news.money, { buyer });
+      case 'prepayment returned':
+        return this.links.endHold(reference, buyer);
       case 'unpaid':
         return ledger.unpaid(reference, news.payment, { buyer });
       case 'money back':

@@ -64,7 +64,7 @@ export class Turn {
 
   /**
    * Makes these orders the buyer's one booking in the room.
-   * @param changed The order whose tickets they change, if any.
+   * @param changed The id of the booking whose tickets they change, if any.
    * @throws RailkvError ORDER_LIMIT or SERVER_BUSY
    */
   async claim(references: readonly string[], call: CallOptions, changed?: string): Promise<void> {

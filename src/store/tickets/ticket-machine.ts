@@ -46,6 +46,7 @@ import { doDueWork } from './commands/due-work.js';
 import { refusePlan } from './commands/purchase.js';
 import { EntryEvents } from './entry-events.js';
 import { COMMANDS_PER_LEAF_SWEEP, ENTRY_DUE_RUNS_MAX } from './limits.js';
+import { replacedOrder } from './orders/link.js';
 import { heldUntilMs } from './orders/order.js';
 import { clarifyRefusal, refusal } from './refusals.js';
 import { opensAt } from './runs/sale-times.js';
@@ -246,7 +247,7 @@ export class TicketMachine implements StateMachine<pb.Answer.$Properties> {
       run.seatsLeft(wanted.class ?? '', inventory, from, to) >= (wanted.passengers?.length ?? 0)
     )
       return undefined;
-    if (!isEarly && wanted.waitUntilMs) return undefined;
+    if (!isEarly && (wanted.waitUntilMs || replacedOrder(wanted))) return undefined;
     const refused = refusePlan(timeMs, run, run.presentPlan, wanted)?.refusal;
     if (refused && refused.reason !== 'NOT_YET_ON_SALE') return undefined; // the log records any other refusal
     if ((command.notAfterMs ?? 0) < this.state.timeMs) return undefined; // expired, or the group's time is ahead

@@ -32,6 +32,7 @@ interface Choice {
 
 export class Bookings {
   /** The choices that were on the waitlist when they were last read, in order of arrival. */
+  readonly #prepaid = new WeakSet<Purchase>();
   #waiting: Purchase[] = [];
 
   constructor(private readonly scene: Scene) {}
@@ -163,6 +164,12 @@ export class Bookings {
       const { reference } = placed.order;
       if (booking[0]?.reference !== reference) booking.reverse();
       if (random.chance(0.85)) await this.#pay(booking, passengers.card());
+      // A buyer who returns from the payment page reads the order, which also reports the payment to the further choices.
+      if (
+        booking[0]?.isPaying &&
+        (await site.railkv.orders.get(reference, { buyer: party.buyer })).order.money?.state === 'paid'
+      )
+        for (const choice of booking) this.#prepaid.add(choice);
       this.#waiting.push(...booking.filter(({ soldMs }) => soldMs === undefined));
       if (random.chance(0.15))
         this.#later(async () => {
@@ -181,7 +188,7 @@ export class Bookings {
     });
   }
 
-  /** Reads the waiting orders. None may fit into the free seats, and none may have been overtaken by a party that needs as much. */
+  /** Reads the waiting orders. None may fit into the free seats, and only a paid party may overtake an unpaid one that needs no more. */
   async watchWaitlist(): Promise<void> {
     const { site, passengers, diary } = this.scene;
     const still: Purchase[] = [];
@@ -201,6 +208,7 @@ export class Bookings {
       } else if (order?.tickets[0]?.seat) {
         for (const earlier of still) {
           const fitted =
+            (this.#prepaid.has(earlier) || !choice.isPaying) &&
             earlier.journey === journey &&
             earlier.from >= from &&
             earlier.to <= to &&

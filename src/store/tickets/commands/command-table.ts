@@ -106,9 +106,11 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
     later: [
       {
         level: LEVEL_OF.facts,
-        isIn: ({ links }) => links?.some(({ transferTimes }) => transferTimes) === true,
+        isIn: ({ links }) =>
+          links?.some((link) => link.transferTimes || link.booking || link.lastDepartureMs) === true,
         drop({ links }) {
-          for (const link of links ?? []) delete link.transferTimes;
+          for (const link of links ?? [])
+            Object.assign(link, { transferTimes: null, booking: '', lastDepartureMs: 0 });
         },
       },
       {
@@ -194,7 +196,17 @@ export const HANDLERS: { readonly [Kind in CommandKind]: Row<Bodies[Kind]> } = {
   },
   told: { problem: (body) => toldProblem(body) ?? orderProblem(body.order), report: onOrder(noteTold) },
   transfer: { problem: transferProblem, report: onOrder(noteTransfer) },
-  linked: { problem: linkedProblem, report: onOrder(noteLinked) },
+  linked: {
+    problem: linkedProblem,
+    report: onOrder(noteLinked),
+    later: [
+      {
+        level: LEVEL_OF.facts,
+        isIn: ({ prepaid, lastDepartureMs }) => !!(prepaid || lastDepartureMs),
+        drop: (body) => void Object.assign(body, { prepaid: false, lastDepartureMs: 0 }),
+      },
+    ],
+  },
   review: { problem: reviewProblem, report: onOrder(noteReview) },
 
   publish: {

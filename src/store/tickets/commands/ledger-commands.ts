@@ -4,6 +4,7 @@
  * They carry no request id. They are idempotent, because the order itself shows whether each was applied. They also never expire,
  * because rejecting a late retry would report "never done" for something that may have been done.
  */
+
 import { fail } from '../../../env/invariant.js';
 import type { pb } from '../../../proto/index.js';
 import { legShares, payerLink } from '../../../proto/order-links.js';
@@ -25,7 +26,9 @@ import { type OrderEvent, transitionFor } from '../orders/order-states.js';
 import { type Result, refuse } from '../refusals.js';
 import type { OrderRecord } from '../requests/request-record.js';
 import type { Run } from '../runs/run.js';
+import { catchUp } from './amendment-pass.js';
 import type { Applying } from './applying.js';
+import { endReplaced, exchangedOrder } from './links/exchange.js';
 import { findOrder, isRecord, refuseHold, refuseSecondary, show } from './order-commands.js';
 import { applyStep, changed } from './order-steps.js';
 
@@ -94,12 +97,16 @@ export function notePaid(
 ): Result | undefined {
   const { order } = record.outcome;
   const { payment = '', amount = 0, currency = '' } = paid as pb.Paid;
+  const replaced = exchangedOrder(at, run, record.caller, order);
+  if (replaced !== undefined) catchUp(at, run, replaced);
   const money = order.money ?? priceOf(currency, []);
   const shares = legShares(order);
   const surplus = amount - receivedBy(money, payment, currency, shares);
   if (surplus === amount && fits(money, paid, shares)) {
     const step = transitionFor(order, orderState(order), isWaiting(order) ? 'a waiter is paid for' : 'Paid');
     if (typeof step === 'object') {
+      if (replaced !== undefined) endReplaced(at, run, replaced, record, 0);
+      run.notePrepaid(record);
       money.payment = payment;
       money.paid += amount - shares;
       applyStep(at, run, record, step, { amount: amount - shares });

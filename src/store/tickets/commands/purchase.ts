@@ -27,6 +27,7 @@ import type { Run } from '../runs/run.js';
 import { refuseSaleTime } from '../runs/sale-times.js';
 import { catchUp } from './amendment-pass.js';
 import type { Applying, ApplyingCommand } from './applying.js';
+import { exchangeCovered, exchangedOrder, exchangeSeatsFor } from './links/exchange.js';
 import { refuseWaiter, requestTransfer, serveWaitlist } from './links/waiting.js';
 import { seatsFor } from './purchase-choices.js';
 
@@ -41,7 +42,10 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
   const inventory = run.classes.get(className) ?? fail('the class was checked');
   const passengers = (wanted.passengers ?? []).map(({ passengerId }) => passengerId ?? '');
   serveWaitlist(at, run); // `refusePassengers` may have ended an order, whose seats go to waiters first
-  let seats = seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted);
+  const replaced = exchangedOrder(at, run, at.caller, wanted);
+  const exchange = replaced && exchangeSeatsFor(run, replaced.outcome.order, wanted);
+  let seats =
+    exchange?.seats ?? seatsFor(inventory, run.blocks.quotaSeats(className, fromStop, toStop), wanted);
   if (wanted.waitUntilMs && !Array.isArray(seats)) seats = refuseWaiter(at.nowMs, run, wanted) ?? [];
   if (!Array.isArray(seats)) return seats;
 
@@ -69,6 +73,7 @@ export function purchase(at: ApplyingCommand, run: Run, wanted: pb.Purchase.$Pro
     choices: hasChoices(wanted) ? wanted.passengers?.map(choiceOf) : undefined,
     revision: at.state.runChanged(run),
   };
+  if (exchange?.borrowed) order.borrowed = exchange.borrowed;
   const { rowKey: key, caller, requestId, hash, notAfterMs, group, index } = at;
   const record: OrderRecord = {
     key,
@@ -108,12 +113,14 @@ function placeLinked(
   if (money !== undefined && payerLink(order)) money.state = OPEN;
   run.place(record, at.sharesRows);
   if (seats.length > 0) {
-    requestTransfer(at, run, record);
+    if (!exchangeCovered(at, run, record)) requestTransfer(at, run, record);
     return;
   }
   order.wasQueued = true;
+  const unpaid = at.state.recordsFacts;
+  if (unpaid) order.awaitsPrepayment = true;
   const preferences = (passengers ?? []).map(({ preference }) => preference ?? '');
-  run.waitlist.add({ key: record.key, ...run.stretchOf(order), preferences });
+  run.waitlist.add({ key: record.key, ...run.stretchOf(order), preferences, unpaid });
 }
 
 /**

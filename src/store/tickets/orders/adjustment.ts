@@ -7,6 +7,7 @@
 import { mayAlight, mayBoard, mayTravel, type RunPlan } from '../run-plan.js';
 import type { Inventory } from '../seats/inventory.js';
 import { hadEnded } from '../train-progress.js';
+import { takenSpans } from './borrowed-seats.js';
 import { PAID, sumOf } from './money.js';
 import { holdingOf, isWaiting, liveTickets, type Order } from './order.js';
 import { timesDiffer, timesOfSale } from './order-times.js';
@@ -136,7 +137,9 @@ export function exchangeSeats(
   if (isWaiting(order)) return;
   const { fromStop, toStop } = plan.stretchOf(order);
   const holding = holdingOf(order);
-  for (const ticket of adjustment.tickets) inventory.release(order.seats[ticket]!, fromStop, toStop, holding);
+  for (const ticket of adjustment.tickets)
+    for (const span of takenSpans(order, ticket, plan))
+      inventory.release(order.seats[ticket]!, ...span, holding);
   if (adjustment.kind === 'revise')
     for (const seat of adjustment.seats) inventory.take(seat, fromStop, toStop, holding);
 }

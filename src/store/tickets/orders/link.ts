@@ -15,6 +15,8 @@ export interface Link {
   readonly arriveByMs: number;
   readonly transferTimes?: { readonly beforeMs: number; readonly afterMs: number };
   readonly returning: boolean;
+  readonly booking?: string;
+  lastDepartureMs?: number;
   refund: number;
   amount: number;
   pendingMs: number;
@@ -35,6 +37,8 @@ export const linkOf = (link: pb.OrderLink.$Properties): Link => ({
     transferTimes: { beforeMs: link.transferTimes.beforeMs ?? 0, afterMs: link.transferTimes.afterMs ?? 0 },
   }),
   returning: link.returning ?? false,
+  ...(link.booking && { booking: link.booking }),
+  ...(link.lastDepartureMs && { lastDepartureMs: link.lastDepartureMs }),
   refund: link.refund ?? 0,
   amount: link.amount ?? 0,
   pendingMs: link.pendingMs ?? 0,
@@ -64,4 +68,9 @@ export function decideLinks(links: readonly Link[], isSold: boolean, nowMs: numb
 
 /** The latest departure of the orders that got money through these links, or 0. */
 export const lastPaidDepartureMs = (links: readonly Link[]): number =>
-  Math.max(0, ...links.map(({ amount, departureMs }) => (amount > 0 ? departureMs : 0)));
+  Math.max(
+    0,
+    ...links.map(({ amount, departureMs, lastDepartureMs = 0 }) =>
+      amount > 0 ? Math.max(departureMs, lastDepartureMs) : 0,
+    ),
+  );

@@ -59,6 +59,11 @@ export function decodeOrder(row: pb.OrderRow.$Properties): Order {
   if (row.links?.length) order.links = row.links.map(linkOf);
   if (row.waitUntilMs) order.waitUntilMs = row.waitUntilMs;
   if (row.wasQueued) order.wasQueued = true;
+  if (row.awaitsPrepayment) order.awaitsPrepayment = true;
+  if (row.borrowed) {
+    const { tickets, boughtFrom, boughtTo } = row.borrowed as pb.BorrowedRow;
+    order.borrowed = { tickets, boughtFrom, boughtTo };
+  }
   if (row.settleByMs) order.settleByMs = row.settleByMs;
   if (row.waivers?.length)
     order.waivers = row.waivers.map(({ passengerId, brokenAt }) => ({
@@ -207,10 +212,12 @@ export function encodeOrder(order: Order): pb.OrderRow.$Properties {
   if (order.checks !== undefined) row.checks = [...order.checks];
   if (order.links !== undefined) {
     row.links = order.links;
+    row.borrowed = order.borrowed ?? null;
     row.settleByMs = order.settleByMs ?? 0;
   }
   if (order.waitUntilMs !== undefined) {
     row.waitUntilMs = order.waitUntilMs;
+    row.awaitsPrepayment = order.awaitsPrepayment ?? false;
     row.wasQueued = order.wasQueued ?? false;
   }
   if (order.waivers !== undefined) row.waivers = order.waivers;

@@ -9,6 +9,7 @@ import type { Delays } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
 import type { BoughtJourney, RunPlan } from '../run-plan.js';
 import type { Holding } from '../seats/inventory.js';
+import type { Borrowed } from './borrowed-seats.js';
 import { type Link, linkOf } from './link.js';
 import { CLOSING, describeMoney, type Money, PAID, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
@@ -65,6 +66,10 @@ export interface Order extends BoughtJourney {
   waitUntilMs?: number;
   /** Present if the purchase found too few seats, and joined the waitlist. */
   wasQueued?: true;
+  /** Present if the order joined the waitlist, and its request is not known to be paid. */
+  awaitsPrepayment?: true;
+  /** Present while a held change shares seats with the tickets that it replaces. */
+  borrowed?: Borrowed;
   /** Until when a secondary that is closing keeps its seats, which is the departure of its train. */
   settleByMs?: number;
   /** Absent if no ticket has a waiver. The list is replaced and never modified. */
@@ -273,6 +278,7 @@ export function describeOrder(
   }
   if (when === 'bought') return described;
   described.deadlineMs = presentDeadlineMs(order);
+  if (described.waiting && order.awaitsPrepayment) described.waiting.unpaid = true;
   if (order.links !== undefined) described.links = order.links.map(linkOf);
   if (order.waivers !== undefined) described.waivers = order.waivers;
   if (awaitsReview(order)) described.reviewMs = order.reviewMs ?? 0;

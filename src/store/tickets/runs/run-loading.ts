@@ -193,7 +193,7 @@ function checkInventory({ classes, train, date }: Run, rows: Rows): void {
 
 /** Checks that the waitlist has exactly the orders that wait, with their classes, stops and party sizes. */
 function checkWaitlist({ waitlist, plan, train, date }: Run, waiting: Map<RowKey, Order>): void {
-  const isListed = waitlist.all.every(({ key, className, fromStop, toStop, preferences }) => {
+  const isListed = waitlist.all.every(({ key, className, fromStop, toStop, preferences, unpaid }) => {
     const order = waiting.get(key);
     waiting.delete(key);
     const stretch = order && plan?.stretchOf(order);
@@ -201,6 +201,7 @@ function checkWaitlist({ waitlist, plan, train, date }: Run, waiting: Map<RowKey
       order?.className === className &&
       stretch?.fromStop === fromStop &&
       stretch.toStop === toStop &&
+      !!order.awaitsPrepayment === unpaid &&
       order.passengers.length === preferences.length
     );
   });

@@ -22,6 +22,7 @@ import { type Delays, delaysFor, delaysOf } from '../delays.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, PRIMARY_KEPT_MS } from '../limits.js';
 import { exchangeSeats, FREEING, type Revision } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
+import { handOver, stopBorrowing, takenSpans } from '../orders/borrowed-seats.js';
 import { lastPaidDepartureMs } from '../orders/link.js';
 import { PAID } from '../orders/money.js';
 import {
@@ -379,6 +380,13 @@ export class Run {
     this.#dirtyClasses.add(order.className);
   }
 
+  /** Lets an order whose waitlist request is paid go before the unpaid ones. */
+  notePrepaid({ key, outcome: { order } }: OrderRecord): void {
+    if (!order.awaitsPrepayment) return;
+    delete order.awaitsPrepayment;
+    if (isWaiting(order)) this.waitlist.markPaid(key);
+  }
+
   /** The order as it is now, with its place if it is on the waitlist. */
   describe({ key, requestId, outcome }: OrderRecord): pb.Order.$Properties {
     const described = describeOrder(this, requestId, outcome.order, this.presentPlan, 'now');
@@ -388,10 +396,11 @@ export class Run {
 
   takeSeats(order: Order): void {
     const inventory = this.classOf(order);
-    const { fromStop, toStop } = this.stretchOf(order);
     for (let at = 0; at < order.seats.length; at += 1) {
       const state = order.states[at]!;
-      if (isLive(state)) inventory.take(order.seats[at]!, fromStop, toStop, state === HELD ? 'held' : 'sold');
+      if (isLive(state))
+        for (const span of takenSpans(order, at, this.presentPlan))
+          inventory.take(order.seats[at]!, span[0], span[1], state === HELD ? 'held' : 'sold');
     }
     if (order.states[0] === HELD) this.#noteHeldMs(order);
   }
@@ -435,6 +444,7 @@ export class Run {
   confirm(record: OrderRecord): void {
     const { order } = record.outcome;
     const { fromStop, toStop } = this.stretchOf(order);
+    if (order.borrowed) fail('a ticket was sold while an old ticket has its seat');
     for (const at of order.states.keys()) {
       moveTicket(order, at, SOLD);
       this.classOf(order).confirm(fromStop, toStop);
@@ -444,6 +454,10 @@ export class Run {
   /** Moves tickets to other seats. The order keeps the seats that were bought, because a retry of the purchase must show them. */
   reseat(order: Order, revision: Revision): void {
     exchangeSeats(this.classOf(order), order, revision, this.presentPlan);
+    for (const ticket of revision.tickets) {
+      handOver(this, order, ticket);
+      stopBorrowing(order, ticket);
+    }
     const amended = amendedOf(order);
     if (amended.boughtSeats.length === 0) amended.boughtSeats = order.seats;
     order.seats = order.seats.map((seat, ticket) => revision.seats[revision.tickets.indexOf(ticket)] ?? seat);
@@ -459,16 +473,18 @@ export class Run {
       return;
     }
     const inventory = this.classOf(order);
-    const { fromStop, toStop } = this.stretchOf(order);
     for (const at of tickets) {
       const was = order.states[at] === HELD ? 'held' : 'sold';
       if (!this.requests.liveOrdersOf(order.passengers[at]!).includes(record))
         fail('the ticket that ends is not a live one of its passenger');
+      for (const span of takenSpans(order, at, this.presentPlan))
+        inventory.release(order.seats[at]!, ...span, was);
+      handOver(this, order, at);
       moveTicket(order, at, as);
-      inventory.release(order.seats[at]!, fromStop, toStop, was);
       // A seat that was sold from a quota (see `blocks.ts`) normally returns to it. While orders are being adjusted to an
       // amendment it stays free instead, so that a passenger whose seat was removed can get it.
-      this.blocks.ticketEnded(this.stretchOf(order), order.seats[at]!, !this.isAdjusting);
+      if (order.borrowed?.tickets.includes(at)) stopBorrowing(order, at);
+      else this.blocks.ticketEnded(this.stretchOf(order), order.seats[at]!, !this.isAdjusting);
     }
     this.#dirtyClasses.add(order.className);
   }

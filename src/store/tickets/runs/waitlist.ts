@@ -1,6 +1,6 @@
 /**
  * The orders of a run that wait for seats, in order of arrival. One row stores the seats that each of them wants, so finding the
- * waiters that fit reads no order.
+ * waiters that fit reads no order. Paid waiters are served before unpaid ones.
  */
 import { fail } from '../../../env/invariant.js';
 import { pb } from '../../../proto/index.js';
@@ -19,6 +19,7 @@ export interface Demand {
 export interface Waiter extends Demand {
   /** The key of the order's request record. */
   readonly key: RowKey;
+  unpaid: boolean;
 }
 
 /** The estimated memory use of a waiter. */
@@ -76,25 +77,37 @@ export class Waitlist {
     return at >= 0 ? at : fail('a waiting order is not on the waitlist');
   }
 
+  markPaid(key: RowKey): void {
+    this.#waiters[this.#indexOf(key)]!.unpaid = false;
+    this.isDirty = true;
+  }
+
+  /** The waiter to serve next among those that fit. */
+  first(fits: (demand: Demand) => boolean): Waiter | undefined {
+    return this.#waiters.find((waiter) => !waiter.unpaid && fits(waiter)) ?? this.#waiters.find(fits);
+  }
+
   /** @param fits must ignore the preferences, except for their number */
   hasAny(fits: (demand: Demand) => boolean): boolean {
     for (const { demand } of this.#demands.values()) if (fits(demand)) return true;
     return false;
   }
 
-  /** 1 plus the number of earlier waiters who compete for the same seats. */
+  /** 1 plus the number of waiters ahead who compete for the same seats. */
   placeOf(key: RowKey): number {
     const at = this.#indexOf(key);
-    const { className, fromStop, toStop } = this.#waiters[at]!;
+    const { className, fromStop, toStop, unpaid } = this.#waiters[at]!;
     const competes = (other: Waiter): boolean =>
       other.className === className && other.fromStop < toStop && fromStop < other.toStop;
-    return 1 + this.#waiters.slice(0, at).filter(competes).length;
+    const ahead = this.#waiters.filter((other, index) => (other.unpaid === unpaid ? index < at : unpaid));
+    return 1 + ahead.filter(competes).length;
   }
 
   adopt(row: Uint8Array | undefined): void {
     if (row === undefined) return;
-    for (const { key, className, fromStop, toStop, preferences } of pb.WaitlistRow.decode(row).waiters)
-      this.add({ key: toLatin1(key), className, fromStop, toStop, preferences });
+    for (const { key, className, fromStop, toStop, preferences, unpaid } of pb.WaitlistRow.decode(row)
+      .waiters)
+      this.add({ key: toLatin1(key), className, fromStop, toStop, preferences, unpaid });
     this.isDirty = false;
   }
 

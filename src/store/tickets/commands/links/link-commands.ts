@@ -27,7 +27,7 @@ const OBJECTIONS = {
 const linkTo = ({ links }: Order, other: string): Link | undefined =>
   links?.find(({ reference }) => reference === other);
 
-const faresOf = ({ money }: Order, tickets: readonly number[]): number =>
+export const faresOf = ({ money }: Order, tickets: readonly number[]): number =>
   sumOf(tickets.map((ticket) => money?.fares[ticket] ?? 0));
 
 /** Ends tickets in favour of another order. Their fares are divided into the forwarded amount, a refund and a fee. */
@@ -39,7 +39,7 @@ export function noteTransfer(
 ): Result | undefined {
   const { order } = record.outcome;
   const transfer = command as pb.Transfer;
-  const { to, passengerIds, amount, departureMs } = transfer;
+  const { to, passengerIds } = transfer;
   const known = linkTo(order, to);
   if (known?.passengerIds.length) return undefined;
   const tickets = passengerIds.map((passenger) => order.passengers.indexOf(passenger));
@@ -49,6 +49,22 @@ export function noteTransfer(
       why,
     });
 
+  transferTickets(at, run, record, tickets, transfer, known);
+  return undefined;
+}
+
+/** @param known the link of a waiter to its choice. A change adds a link instead. */
+export function transferTickets(
+  at: Applying,
+  run: Run,
+  record: OrderRecord,
+  tickets: readonly number[],
+  transfer: Pick<pb.Transfer, 'to' | 'amount' | 'refund' | 'departureMs'>,
+  known?: Link,
+): void {
+  const { order } = record.outcome;
+  const { to, amount, departureMs } = transfer;
+  const passengerIds = tickets.map((ticket) => order.passengers[ticket]!);
   const money = order.money ?? fail('an order without a price was transferred');
   const rest = faresOf(order, tickets) - amount;
   const refund = isWaiting(order) ? rest : transfer.refund;
@@ -59,7 +75,6 @@ export function noteTransfer(
   if (known === undefined) order.links = [...(order.links ?? []), link];
   at.state.markers.add(ROW_LINKS);
   applyStep(at, run, record, stepFor(order, orderState(order), 'Transfer'), { tickets, amount: refund });
-  return undefined;
 }
 
 function objectionTo(
@@ -90,8 +105,14 @@ export function noteLinked(
   command: pb.Linked.$Properties,
 ): undefined {
   const { order } = record.outcome;
-  const { reference, amount, missing } = command as pb.Linked;
+  const { reference, amount, missing, prepaid, lastDepartureMs } = command as pb.Linked;
   const link = linkTo(order, reference);
+  if (link !== undefined && (prepaid || lastDepartureMs > 0)) {
+    if (prepaid && link.role === 'secondary') run.notePrepaid(record);
+    if (lastDepartureMs > (link.lastDepartureMs ?? 0)) link.lastDepartureMs = lastDepartureMs;
+    changed(at, run, record);
+    return;
+  }
   if (link?.amount !== amount) return;
   if (missing && amount > 0) {
     const money = order.money ?? fail('an order without a price has a link');

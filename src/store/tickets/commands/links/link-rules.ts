@@ -73,6 +73,8 @@ function linkProblem(link: Link, price: number): Problem | undefined {
   const isFresh = link.amount + link.pendingMs + link.lost + link.passengerIds.length === 0;
   return (
     referenceProblem('links.reference', link.reference) ??
+    (link.booking ? referenceProblem('links.booking', link.booking) : undefined) ??
+    momentProblem('links.last_departure_ms', link.lastDepartureMs) ??
     momentProblem('links.arrive_by_ms', link.arriveByMs) ??
     (role === 'primary'
       ? unless(share > 0 === (kind === 'leg'), 'links.share', 'must be above 0 for a leg, and 0 for a choice')
@@ -111,8 +113,16 @@ export function transferProblem(transfer: pb.Transfer.$Properties): Problem | un
   );
 }
 
-export const linkedProblem = ({ order, reference, amount }: pb.Linked.$Properties): Problem | undefined =>
-  orderProblem(order) ?? referenceProblem('reference', reference) ?? amountProblem('amount', amount);
+export const linkedProblem = ({
+  order,
+  reference,
+  amount,
+  lastDepartureMs,
+}: pb.Linked.$Properties): Problem | undefined =>
+  orderProblem(order) ??
+  referenceProblem('reference', reference) ??
+  amountProblem('amount', amount) ??
+  momentProblem('last_departure_ms', lastDepartureMs);
 
 export const reviewProblem = ({ order, waiver }: pb.Review.$Properties): Problem | undefined =>
   orderProblem(order) ?? (waiver ? referenceProblem('waiver.broken_at', waiver.brokenAt) : undefined);

@@ -1,3 +1,4 @@
+import { FACTS_ENTRY_FORMAT } from '../../../../proto/versions.js';
 import { describe, expect, it } from 'vitest';
 import { DAY_MS } from '../../../../proto/dates.js';
 import type { pb } from '../../../../proto/index.js';
@@ -127,14 +128,14 @@ describe('a ticket change', () => {
     expect(train.order('a')).toEqual(before);
   });
 
-  it('on the same run ignores only the ticket that it replaces', () => {
-    const train = new Train();
+  it.each([[LINKS_ENTRY_FORMAT, 'held, closing 0, link 0'], [FACTS_ENTRY_FORMAT, 'sold, paid 100, link 0']])('on the same run ignores only the ticket that it replaces (format %i)', (format, state) => {
+    const train = new Train({}, format);
     train.sell('a');
     const change = (id: string) => hold(id, { passengers: ['a'], links: [secondary('change', here('a'))] });
     expect(train.replica.one(T0, change('b'), 'bob').refusal?.reason).toBe('PASSENGER_HOLDS_TRAIN');
     expect(train.send(change('b'), change('c'))).toBe('done,PASSENGER_HOLDS_TRAIN');
     train.replica.installSnapshot();
-    expect(stateOf(train, 'b')).toBe('held, closing 0, link 0');
+    expect(stateOf(train, 'b')).toBe(state);
     train.send(transfer('a', { to: here('b'), amount: 100 }), pay('b'));
     expect(['a', 'b'].map((id) => stateOf(train, id))).toEqual([
       'refunded, paid 0, link 100 pending',

@@ -77,6 +77,8 @@ function onOrder(
     transfer(id, { passengerIds: passengers, refund: 10 }),
     transfer(id, { to: THIRD, passengerIds: passengers.slice(0, 1) }),
     linked(id, order.links?.[0]?.amount ?? 0, random.chance(0.3)),
+    report(id, { linked: { reference: OTHER, prepaid: true } }),
+    hold(newId, { passengers, from: random.below(2), links: [secondary('change', here(id), 0)] }),
     hold(newId, { passengers, links: [secondary('change', here(id), random.pick([0, price]))] }),
   ])!;
 }
@@ -109,7 +111,13 @@ function randomCommand(random: TestRandom, run: Run, id: string, nowMs: number):
 function checkRun(run: Run, nowMs: number, received: ReadonlyMap<string, number>): void {
   expect(waitlistViolation(run, nowMs)).toBeUndefined();
   const amounts = recordsOf(run).map(({ outcome: { order } }) => order.money!.paid + forwarded(order));
-  expect(sumOf(amounts)).toBe(sumOf([...received.values()]));
+  // An exchange delivers its money without a Paid command.
+  const exchanged = recordsOf(run)
+    .flatMap(({ outcome }) => outcome.order.links ?? [])
+    .filter(
+      ({ reference }) => reference.startsWith(here('')) && !received.has(reference.slice(here('').length)),
+    );
+  expect(sumOf(amounts)).toBe(sumOf([...received.values()]) + forwarded({ links: exchanged }));
 }
 
 /** Applies one history to a replica that keeps everything in memory, and to one that keeps losing it. @returns the run at the end */

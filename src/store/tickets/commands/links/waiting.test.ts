@@ -47,7 +47,7 @@ describe('a waiter', () => {
 
   it('that is unpaid becomes an ordinary hold, whose seat goes to the next waiter when it expires', () => {
     const train = soldOut();
-    train.send(wait('a'), wait('b'), pay('b'), follow('refund', 's0'));
+    train.send(wait('a'), wait('b'), follow('refund', 's0'), pay('b'));
     expect([stateOf(train, 'a'), stateOf(train, 'b')]).toEqual(['held, due 0', 'place 1, paid 100']);
     train.tick();
     expect([stateOf(train, 'a'), stateOf(train, 'b')]).toEqual(['expired, unpaid 0', 'sold, paid 100']);

@@ -36,7 +36,7 @@ export function refuseWaiter(nowMs: number, run: Run, wanted: pb.Purchase.$Prope
 }
 
 /**
- * Gives seats to every waiter that fits, in order of arrival. It pauses whenever the sale does, which also lets the passengers whom an
+ * Gives seats to every waiter that fits, paid ones first. It pauses whenever the sale does, which also lets the passengers whom an
  * amendment has displaced go first. It ignores the sale's opening time, because no log entry marks that moment.
  */
 export function serveWaitlist(at: Applying, run: Run): void {
@@ -50,7 +50,7 @@ function serveFitting(at: Applying, run: Run): void {
     run.seatsLeft(className, run.classes.get(className)!, fromStop, toStop) >= preferences.length &&
     at.nowMs < (sale ? closesAt(sale, plan, fromStop) : plan.departureMs(fromStop));
   // Selling a quota's seat for a short journey frees the rest of that seat, so each round starts again at the first waiter.
-  while (waitlist.hasAny(fits)) serve(at, run, waitlist.all.find(fits)!);
+  while (waitlist.hasAny(fits)) serve(at, run, waitlist.first(fits)!);
 }
 
 /** Takes a waiter off the list: it gets seats, unless it is overdue or an amendment ends it. */

@@ -1,0 +1,139 @@
+/**
+ * A change of tickets on the same run. Both orders are in one group, so one command ends the old tickets and sells the new ones: the
+ * Purchase if the old fares cover the new ones, and otherwise Paid. Passengers keep their checks, and their seats where possible.
+ */
+
+import { pb } from '../../../../proto/index.js';
+import { formatOrderReference, parseOrderReference } from '../../../../proto/order-reference.js';
+import { requestRow } from '../../buckets.js';
+import { type Borrowed, spansAround } from '../../orders/borrowed-seats.js';
+import { replacedOrder } from '../../orders/link.js';
+import { PAID, sumOf } from '../../orders/money.js';
+import { HELD, type Order, SOLD } from '../../orders/order.js';
+import { stepFor } from '../../orders/order-states.js';
+import type { Result } from '../../refusals.js';
+import { isOrder, type OrderRecord } from '../../requests/request-record.js';
+import type { Run } from '../../runs/run.js';
+import type { Applying } from '../applying.js';
+import { applyStep } from '../order-steps.js';
+import { seatsFor } from '../purchase-choices.js';
+import { faresOf, noteLinked, transferTickets } from './link-commands.js';
+
+const referenceOf = ({ line, train, date }: Run, orderId: string): string =>
+  formatOrderReference({ line, train, date, orderId });
+
+/** The paid order of this run whose tickets a purchase or a hold replaces. */
+export function exchangedOrder(
+  at: Applying,
+  run: Run,
+  caller: string,
+  next: Pick<pb.Purchase.$Properties, 'links'>,
+): OrderRecord | undefined {
+  const reference = replacedOrder(next);
+  if (reference === undefined || !at.state.recordsFacts) return undefined;
+  const orderId = parseOrderReference(reference)?.orderId ?? '';
+  const old =
+    reference === referenceOf(run, orderId) ? run.requests.get(requestRow(caller, orderId)) : undefined;
+  return isOrder(old) && old.outcome.order.money?.state === PAID ? old : undefined;
+}
+
+const soldTickets = (old: Order, passengers: readonly string[]): number[] =>
+  passengers.map((id) => old.passengers.indexOf(id)).filter((ticket) => old.states[ticket] === SOLD);
+
+/** Like `seatsFor`. A passenger who names no other seat keeps the old one, if it is free on the added segments. */
+export function exchangeSeatsFor(
+  run: Run,
+  old: Order,
+  wanted: pb.Purchase.$Properties,
+): { seats: number[] | Result; borrowed?: Borrowed } | undefined {
+  const [from, to, passengers] = [wanted.fromStop ?? 0, wanted.toStop ?? 0, wanted.passengers ?? []];
+  const { className, fromStop, toStop } = run.stretchOf(old);
+  const [boughtFrom, boughtTo] = [Math.max(from, fromStop), Math.min(to, toStop)];
+  if (className !== wanted.class || boughtFrom >= boughtTo) return undefined;
+  const inventory = run.classOf(old);
+  const added = spansAround([from, to], [boughtFrom, boughtTo]);
+  const kept = passengers.map(({ passengerId, seat: named }) => {
+    const seat = old.seats[soldTickets(old, [passengerId ?? ''])[0] ?? -1];
+    if (
+      seat === undefined ||
+      inventory.layout.isRemoved(seat) ||
+      (named && inventory.layout.find(named) !== seat)
+    )
+      return undefined;
+    return added.every((span) => inventory.isFree(seat, ...span)) ? seat : undefined;
+  });
+  const tickets = [...kept.keys()].filter((ticket) => kept[ticket] !== undefined);
+  if (tickets.length === 0) return undefined;
+  const moving = {
+    fromStop: from,
+    toStop: to,
+    class: className,
+    passengers: passengers.filter((_, ticket) => !tickets.includes(ticket)),
+  };
+  const others =
+    moving.passengers.length === 0
+      ? []
+      : seatsFor(inventory, run.blocks.quotaSeats(className, from, to), moving);
+  if (!Array.isArray(others)) return { seats: others };
+  return { seats: kept.map((seat) => seat ?? others.shift()!), borrowed: { tickets, boughtFrom, boughtTo } };
+}
+
+/**
+ * Sells a hold with the fares of the tickets that it replaces.
+ * @returns false if they cannot pay for it. The payment service then gets the refusal of its Transfer, and releases the hold.
+ */
+export function exchangeCovered(at: Applying, run: Run, record: OrderRecord): boolean {
+  const { order } = record.outcome;
+  const old = exchangedOrder(at, run, record.caller, order);
+  const [link, money, source] = [order.links?.[0], order.money, old?.outcome.order];
+  if (!old || !link?.share || !money || source?.money?.currency !== money.currency) return false;
+  const tickets = soldTickets(source, order.passengers);
+  const isLate = link.untilMs > 0 && at.nowMs > link.untilMs;
+  if (
+    isLate ||
+    tickets.length < order.passengers.length ||
+    link.share + link.refund > faresOf(source, tickets)
+  )
+    return false;
+  endReplaced(at, run, old, record, link.share);
+  money.payment = source.money.payment;
+  money.paid += link.share;
+  applyStep(at, run, record, stepFor(order, HELD, 'Paid'), { amount: sumOf(money.fares) });
+  noteLinked(
+    at,
+    run,
+    old,
+    new pb.Linked({ reference: referenceOf(run, record.requestId), amount: link.share }),
+  );
+  return true;
+}
+
+/**
+ * Ends the tickets that a hold replaces, just before it is sold. If some have ended meanwhile, the others bear the quoted fee.
+ * @param amount the part of their fares that pays for the hold
+ */
+export function endReplaced(
+  at: Applying,
+  run: Run,
+  old: OrderRecord,
+  { requestId, outcome: { order } }: OrderRecord,
+  amount: number,
+): void {
+  const source = old.outcome.order;
+  const tickets = soldTickets(source, order.passengers);
+  if (tickets.length === 0) return;
+  const quoted = faresOf(
+    source,
+    order.passengers.map((id) => source.passengers.indexOf(id)),
+  );
+  const fee = Math.max(0, quoted - amount - (order.links?.[0]?.refund ?? 0));
+  const refund = Math.max(0, faresOf(source, tickets) - amount - fee);
+  const checks = (source.checks ?? []).filter(({ ticket }) => tickets.includes(ticket));
+  if (checks.length > 0)
+    order.checks = checks.map((check) => ({
+      ...check,
+      ticket: order.passengers.indexOf(source.passengers[check.ticket]!),
+    }));
+  const departureMs = run.presentPlan.departureMs(run.stretchOf(order).fromStop);
+  transferTickets(at, run, old, tickets, { to: referenceOf(run, requestId), amount, refund, departureMs });
+}

@@ -1,0 +1,57 @@
+/**
+ * A held change on the same run can keep its passengers' seats. Where the old and the new journey overlap, the old ticket stays the
+ * only owner of the seat, and the hold takes just the other segments. The overlap passes to the hold when the old ticket leaves it.
+ */
+import type { RunPlan } from '../run-plan.js';
+import type { Run } from '../runs/run.js';
+import { type Order, SOLD } from './order.js';
+
+export interface Borrowed {
+  /** The positions of the tickets whose seats the old order still has. */
+  readonly tickets: number[];
+  /** The ends of the overlap, in the plan version under which the hold was bought. */
+  readonly boughtFrom: number;
+  readonly boughtTo: number;
+}
+
+type Span = readonly [from: number, to: number];
+
+/** The stops between which an old ticket has the seat of this ticket, if one does. */
+export function borrowedSpan(order: Order, ticket: number, plan: RunPlan): Span | undefined {
+  if (!order.borrowed?.tickets.includes(ticket)) return undefined;
+  const { fromStop, toStop } = plan.stretchOf({ ...order, ...order.borrowed });
+  return [fromStop, toStop];
+}
+
+/** The parts of a journey before and after an overlap. */
+export const spansAround = ([from, to]: Span, overlap: Span): Span[] =>
+  [[from, overlap[0]] as const, [overlap[1], to] as const].filter(([start, end]) => start < end);
+
+/** The stops between which a live ticket takes its seat in the inventory. */
+export function takenSpans(order: Order, ticket: number, plan: RunPlan): Span[] {
+  const { fromStop, toStop } = plan.stretchOf(order);
+  const overlap = borrowedSpan(order, ticket, plan);
+  return overlap === undefined ? [[fromStop, toStop]] : spansAround([fromStop, toStop], overlap);
+}
+
+export function stopBorrowing(order: Order, ticket: number): void {
+  if (order.borrowed === undefined) return;
+  const tickets = order.borrowed.tickets.filter((each) => each !== ticket);
+  if (tickets.length > 0) order.borrowed = { ...order.borrowed, tickets };
+  else delete order.borrowed;
+}
+
+/** Gives a seat that a sold ticket has just released to the hold that borrowed it, if there is one. */
+export function handOver(run: Run, lender: Order, ticket: number): void {
+  if (lender.money === undefined || lender.states[ticket] !== SOLD) return;
+  const passenger = lender.passengers[ticket]!;
+  for (const record of run.requests.liveOrdersOf(passenger)) {
+    const { order } = record.outcome;
+    const own = order.passengers.indexOf(passenger);
+    const overlap = borrowedSpan(order, own, run.presentPlan);
+    if (overlap === undefined) continue;
+    run.classOf(order).take(order.seats[own]!, ...overlap, 'held');
+    stopBorrowing(order, own);
+    run.requests.changed(record);
+  }
+}
