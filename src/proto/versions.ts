@@ -44,6 +44,7 @@ export const FORWARDED_READS_PROTOCOL = 4;
  *   can keep or set a TTL.
  * - 17: a group that several lines share stores the removal mark of orders by line.
  * - 18: recorded facts: every order with a price has a history, refund records have their tickets, and tickets have waivers.
+ *   Runs with orders gain stops, checks can be undone, a change on one run is an exchange, and paid waiters go first.
  */
 export const ENTRY_FORMAT = 1;
 export const SPLIT_ENTRY_FORMAT = 2;

@@ -105,11 +105,12 @@ const ORDER: Complete<Order> = {
       transferTimes: { beforeMs: 1, afterMs: 1 },
       returning: true,
       lost: 1,
+      booking: 'jinghu/G5/2026-12-01/o1',
     },
   ],
   waivers: [{ passengerId: 'P1', brokenAt: 'jinghu/G5/2026-12-01/o1' }],
   reviewMs: NOW,
-  waiting: { untilMs: DEPARTURE - HOUR, place: 3 },
+  waiting: { untilMs: DEPARTURE - HOUR, place: 3, unpaid: true },
   waitUntilMs: DEPARTURE - HOUR,
 };
 
@@ -171,7 +172,7 @@ async function droppedBy(project: (view: OrderView) => unknown, omitted: string)
 }
 
 /** The provider's ids, the notifier's progress and the inputs of later decisions are of no use to a buyer. */
-const INTERNAL = `tickets.chosenSeat money.payment money.debts.number money.debts.payment money.debts.refund money.refundTerms
+const INTERNAL = `links.booking waiting.unpaid tickets.chosenSeat money.payment money.debts.number money.debts.payment money.debts.refund money.refundTerms
   reviewMs links.transferTimes
   told untold planVersion suspension.sinceMs waitUntilMs links.share links.refund links.untilMs links.departureMs links.returning links.lost`;
 /** Only the CLI's JSON has these details. */

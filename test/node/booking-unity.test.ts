@@ -1,6 +1,7 @@
 /** Tests the rules that must see a whole booking, and not only one of its orders. */
-import type { SignedTicket } from '../../src/client/index.js';
+
 import { expect, vi } from 'vitest';
+import type { SignedTicket } from '../../src/client/index.js';
 import { bookingIdOf } from '../../src/sales/booking/booking-id.js';
 import { claimOrder } from '../../src/services/rooms/order-claims.js';
 import { ALICE } from '../sim/order-services.js';

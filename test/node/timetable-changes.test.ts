@@ -108,7 +108,7 @@ function importFeed(flags: readonly string[] = [], answer?: string) {
   });
   return runWith(
     ['timetable', 'import', feed, '--from', DATE, '--layout', LAYOUT, ...flags],
-    { tickets },
+    { tickets, kv: keysInMemory() },
     terminal,
   );
 }

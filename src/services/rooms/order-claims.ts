@@ -6,8 +6,7 @@
  * The legs, choices and changes of one booking count as one order, so a claim is a list of references, separated by spaces.
  */
 
-import type { Order } from '../../client/index.js';
-import type { CallOptions, KvApi, TicketsApi } from '../../client/index.js';
+import type { CallOptions, KvApi, Order, TicketsApi } from '../../client/index.js';
 import { RailkvError } from '../../proto/errors.js';
 import { bookingIdOf } from '../../sales/booking/booking-id.js';
 import { findOrFence } from '../../sales/booking/read.js';

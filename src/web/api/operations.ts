@@ -198,6 +198,8 @@ export const OPERATIONS: readonly Operation[] = [
       'ALREADY_REFUNDED',
       'NOT_A_HOLD',
       'NO_PRICE',
+      'ALREADY_CHECKED',
+      'TRANSFER_REFUSED',
       'NO_FARE',
       'SALE_CLOSED',
       'DEPARTED',

@@ -1,8 +1,7 @@
-import { FACTS_ENTRY_FORMAT } from '../../../../proto/versions.js';
 import { describe, expect, it } from 'vitest';
 import { DAY_MS } from '../../../../proto/dates.js';
 import type { pb } from '../../../../proto/index.js';
-import { LINKS_ENTRY_FORMAT } from '../../../../proto/versions.js';
+import { FACTS_ENTRY_FORMAT, LINKS_ENTRY_FORMAT } from '../../../../proto/versions.js';
 import { ROW_LINKS } from '../../buckets.js';
 import { countOf } from '../../orders/outbox.js';
 import {
@@ -128,7 +127,10 @@ describe('a ticket change', () => {
     expect(train.order('a')).toEqual(before);
   });
 
-  it.each([[LINKS_ENTRY_FORMAT, 'held, closing 0, link 0'], [FACTS_ENTRY_FORMAT, 'sold, paid 100, link 0']])('on the same run ignores only the ticket that it replaces (format %i)', (format, state) => {
+  it.each([
+    [LINKS_ENTRY_FORMAT, 'held, closing 0, link 0'],
+    [FACTS_ENTRY_FORMAT, 'sold, paid 100, link 0'],
+  ])('on the same run ignores only the ticket that it replaces (format %i)', (format, state) => {
     const train = new Train({}, format);
     train.sell('a');
     const change = (id: string) => hold(id, { passengers: ['a'], links: [secondary('change', here('a'))] });
@@ -138,7 +140,7 @@ describe('a ticket change', () => {
     expect(stateOf(train, 'b')).toBe(state);
     train.send(transfer('a', { to: here('b'), amount: 100 }), pay('b'));
     expect(['a', 'b'].map((id) => stateOf(train, id))).toEqual([
-      'refunded, paid 0, link 100 pending',
+      `refunded, paid 0, link 100${format < FACTS_ENTRY_FORMAT ? ' pending' : ''}`,
       'sold, paid 100, link 0',
     ]);
   });
