@@ -102,18 +102,21 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     for (const [id, text] of Object.entries({ from: 'VNP', to: 'HGH', date: out, return: back }))
       await page.locator(`#${id}`).fill(text);
     await button(page, en.findTrains).click();
-    await page.locator('.connection .primary').first().click();
+    await page.locator('.connection a.fare').first().click();
     await arrive('Hangzhou East to');
-    await page.locator('.connection .primary').first().click();
+    await page.locator('.connection a.fare').first().click();
     await page.locator('#document-0').fill(document);
     await page.locator('#leg-0').getByRole('button', { name: 'First class' }).click();
     await page.locator('#leg-0 [aria-current]', { hasText: 'First class' }).waitFor();
+    await page.locator('[name=seat]').last().check();
+    const seat = (await page.locator('[name=seat]:checked').inputValue()).split('-')[1]!;
+    await Promise.all([page.waitForEvent('load'), page.locator('[value="seats:2"]').click()]);
     await arrive(en.whoTravels);
     await button(page, en.reserve).click();
     await arrive(en.titleHeld);
     await pay(page);
     await arrive(en.titleSold);
-    expect(await page.locator('.ticket').innerText()).toContain('First class');
+    expect(await page.locator('.ticket').innerText()).toMatch(new RegExp(`${seat}.*First class`, 's'));
     expect(await page.locator('.leg-tabs a').count()).toBe(4);
 
     await page.locator('.leg-tabs a').last().click();

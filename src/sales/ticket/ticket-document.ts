@@ -178,7 +178,7 @@ export function ticketCards(
   const sign = format.sign(order);
   const date = dateIn(fromZone, order.departureMs);
   const stop = (at: OfferStop, zone: string, ms: number, delayS: number | undefined, align: string): Markup =>
-    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br><b>${nameOf(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
+    html`<td align="${align}" valign="top" width="38%"><b style="font-size:28px">${timeIn(zone, ms)}</b><br><b style="font-size:14px">${nameOf(at)}</b>${at.platform && html`<br><span style="${MUTED}">${texts.platform(at.platform)}</span>`}
 ${dateIn(zone, ms) !== date && html`<br><span style="${MUTED}">${format.date(dateIn(zone, ms), 'short')}</span>`}
 ${(delayS ?? 0) >= 60 && html`<br><b style="color:#8a5200;font-size:13px">${texts.expected(timeIn(zone, expectedMs(ms, delayS)))}</b>`}</td>`;
   const fact = (name: string, value: Markup | string | number, size = 16): Markup =>

@@ -1,4 +1,5 @@
 /** The first step of a ticket change: the buyer chooses the passengers and searches for the new train. The checkout shows the quote. */
+
 import { html } from 'hono/html';
 import { RailkvError } from '../../../client/index.js';
 import { offerIdOf } from '../../../sales/ids.js';
@@ -11,6 +12,7 @@ import { departureDate, timeline } from '../parts/journey.js';
 import { field, hidden, notice, render } from '../parts/layout.js';
 import { STATION_LENGTH_MAX } from '../parts/search-form.js';
 import type { Html, View } from '../view.js';
+import { legTabs } from './linked.js';
 import { orderIdOf, redirectToOrder } from './order.js';
 import { describeTicket } from './refund.js';
 
@@ -50,8 +52,9 @@ export async function showChange(view: View): Promise<Response> {
     : html`<div class="row spread"><ul>${chosen.map((at) => html`<li>${hidden('ticket', at)}${describeTicket(view, order.tickets[at]!)}</li>`)}</ul>
 ${unused.length > 1 && html`<a class="link" href="${view.link(`/orders/${id}/change`)}">${texts.otherPassengers}</a>`}</div>`;
   const isFault = typeof found === 'string';
+  const tabs = legTabs(view, placed, '/change');
   const content = html`<div class="wrap narrow page stack">
-<h1>${texts.changeTickets}</h1>
+<h1>${texts.changeTickets}</h1>${tabs}
 ${isFault && notice('bad', found)}
 <section class="card stack"><div><h2>${texts.oldTrain}</h2><p class="hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)}</p></div>${timeline(view, order)}</section>
 <form class="card stack" action="${view.link(`/orders/${id}/change`)}">${who}
@@ -62,7 +65,7 @@ ${!isFault && !asksWho && (await results(view, placed, found, chosen))}
   return await render(view, {
     title: texts.changeTickets,
     content,
-    needs: ['search'],
+    needs: ['search', tabs && 'legs'],
     status: isFault ? 400 : 200,
   });
 }

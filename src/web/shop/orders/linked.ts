@@ -47,10 +47,10 @@ ${old && notice('plain', html`${outcome} <a href="${orderLink(view, old.referenc
 }
 
 /** Each leg has its own page, so that a conductor is never shown the QR code of another train. */
-export function legTabs(view: View, placed: BuyerOrder): Html | false {
+export function legTabs(view: View, placed: BuyerOrder, page: '' | '/change' = ''): Html | false {
   const tabs = legsOf(placed).map(
     (leg) =>
-      html`<a href="${orderLink(view, leg.reference)}" ${leg.reference === placed.order.reference && CURRENT}><b>${leg.run.train}</b> <small>${view.format.date(departureDate(leg), 'short')}</small> <small>${timeIn(timezoneOf(leg), leg.departureMs)}</small></a>`,
+      html`<a href="${orderLink(view, leg.reference)}${page}" ${leg.reference === placed.order.reference && CURRENT}><b>${leg.run.train}</b> <small>${view.format.date(departureDate(leg), 'short')}</small> <small>${timeIn(timezoneOf(leg), leg.departureMs)}</small></a>`,
   );
   return (
     tabs.length > 1 &&

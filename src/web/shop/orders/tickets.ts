@@ -115,17 +115,19 @@ function tickets(view: View, placed: BuyerOrder, hasAlert: boolean): Html {
   const { id, order, barcodes } = placed;
   const { delay: _delay, suspension: _suspension, ...onTime } = order;
   const link = view.link(`/orders/${id}`);
+  // The page has the tickets of one leg, so a longer journey is printed from its file.
+  const isDirect = legsOf(placed).length < 2;
   return html`${!hasAlert && html`<p class="lead">${barcodes ? texts.showTicket : texts.showId}</p>`}
 ${remarks(view, hasAlert ? onTime : order)}
 ${placed.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, placed, ticket))}
 <div class="row actions screen-only">
 <a class="button primary" href="${link}/ticket">${icon('download')}${texts.download}</a>
 <a class="button" href="${link}/calendar">${icon('calendar')}${texts.addToCalendar}</a>
-<button class="button with-script" type="button" data-print>${icon('print')}${texts.print}</button>
+${isDirect && html`<button class="button with-script" type="button" data-print>${icon('print')}${texts.print}</button>`}
 ${placed.can.change && html`<a class="button" href="${link}/change">${icon('swap')}${texts.changeTickets}</a>`}
 <a class="button" href="${link}/refund">${icon('refund')}${texts.refundTickets}</a>
 </div>
-<p class="hint screen-only">${texts.downloadHint}</p>`;
+<p class="hint screen-only">${isDirect ? texts.downloadHint : texts.journeyDownloadHint}</p>`;
 }
 
 /** Returns the next trains on which the order's passengers can buy seats. The list is empty if the search fails. */
@@ -214,5 +216,5 @@ function history(
     ];
   });
   if (entries.length < 2) return undefined;
-  return html`<section class="card stack screen-only"><h2>${texts.history}</h2><ol class="history">${entries}</ol></section>`;
+  return html`<section class="card stack screen-only"><h2>${texts.history}${order.links && ` · ${order.run.train}`}</h2><ol class="history">${entries}</ol></section>`;
 }

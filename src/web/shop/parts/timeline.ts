@@ -27,7 +27,7 @@ export function legsTimeline<Leg extends Journey>(
     const sign = format.sign(leg);
     const next = legs[at + 1];
     return html`<li>${call(texts.departs, leg.from, leg.departureMs, leg.delay?.departureS)}
-<div class="ride"><p><b>${leg.run.train}</b> · ${sign && `${sign} · `}${format.duration(leg.arrivalMs - leg.departureMs)}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
+<div class="ride"><p><b>${leg.run.train}</b> · ${format.duration(leg.arrivalMs - leg.departureMs)}${sign && ` · ${sign}`}</p>${remarks(view, leg)}${extra?.(leg, at)}</div>
 ${call(texts.arrives, leg.to, leg.arrivalMs, leg.delay?.arrivalS)}</li>${next && transfer(view, leg, next)}`;
   });
   return html`<ol class="leg-line">${items}</ol>`;
@@ -49,7 +49,7 @@ export function directions<Leg extends Journey>(
 }
 
 /** Marks a time that is on a later date than the departure of the first leg. */
-export function daysLater({ texts }: View, first: Journey, timezone: string, ms: number): Html | false {
+function daysLater({ texts }: View, first: Journey, timezone: string, ms: number): Html | false {
   const days = daysBetween(departureDate(first), dateIn(timezone, ms));
   return days > 0 && html` <small>${texts.daysLater(days)}</small>`;
 }

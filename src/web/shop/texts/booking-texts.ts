@@ -36,6 +36,10 @@ export const BOOKING_TEXTS = {
     'You give up everything that this unpaid order holds, and you can cancel only a limited number of orders a day.',
     '该未支付订单的所有座位或候补排位将一并取消，且每天可取消的次数有限。',
   ),
+  journeyDownloadHint: both(
+    'The download has the tickets for all your trains. You can open it offline, and print it.',
+    '下载的文件包含各程车票，可离线打开和打印。',
+  ),
   ticketsByTrain: both('Tickets for each train', '各程车票'),
   stateConfirming: both('Confirming', '确认中'),
   titleConfirming: both('We are confirming your tickets', '正在确认您的车票'),

@@ -23,6 +23,11 @@ export const CONNECTION_TEXTS = {
     (count: number) => (count === 1 ? '1 change' : `${count} changes`),
     (count) => `换乘 ${count} 次`,
   ),
+  changeAt: both(
+    (stations: string) => `Change at ${stations}`,
+    (stations) => `在${stations}换乘`,
+  ),
+  wholeJourney: both('Whole journey', '全程'),
   fastestConnection: both('Fastest', '用时最短'),
   connectionPrice: both(
     (price: string) => `from ${price}`,

@@ -7,7 +7,7 @@ export const SEARCH_TEXTS = {
     (name) => `“${name}”对应多个地点，请选择：`,
   ),
   filters: both('Time, passengers and sorting', '时间、人数与排序'),
-  leavingFrom: both('Leaving from', '出发时间不早于'),
+  leavingFrom: both('Earliest departure', '出发时间不早于'),
   anyTime: both('Any time', '不限'),
   sortBy: both('Sort by', '排序'),
   byDeparture: both('Departure', '出发最早'),
