@@ -390,9 +390,9 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
     );
     await expectText(hostile('Q'), origin);
     await page.locator('#from').fill('XXA');
-    await page.getByRole('option').waitFor();
+    await page.getByRole('listbox').getByRole('option').waitFor();
     await expectText(origin);
-    await page.getByRole('option').click();
+    await page.getByRole('listbox').getByRole('option').click();
     await button(page, en.findTrains).click();
     await expectText(train, origin, reason);
     await page.locator('a.fare').click();
