@@ -115,6 +115,8 @@ export class OrderServices {
       run,
       fromStop: over.fromStop ?? 0,
       toStop: over.toStop ?? 3,
+      fromStation: over.fromStation ?? '',
+      toStation: over.toStation ?? '',
       class: over.class ?? 'second',
       holdMs: over.holdMs ?? 0,
       passengers,

@@ -3,16 +3,7 @@
  * only owner of the seat, and the hold takes just the other segments. The overlap passes to the hold when the old ticket leaves it.
  */
 import type { RunPlan } from '../run-plan.js';
-import type { Run } from '../runs/run.js';
-import { type Order, SOLD } from './order.js';
-
-export interface Borrowed {
-  /** The positions of the tickets whose seats the old order still has. */
-  readonly tickets: number[];
-  /** The ends of the overlap, in the plan version under which the hold was bought. */
-  readonly boughtFrom: number;
-  readonly boughtTo: number;
-}
+import type { Order } from './order.js';
 
 type Span = readonly [from: number, to: number];
 
@@ -39,19 +30,4 @@ export function stopBorrowing(order: Order, ticket: number): void {
   const tickets = order.borrowed.tickets.filter((each) => each !== ticket);
   if (tickets.length > 0) order.borrowed = { ...order.borrowed, tickets };
   else delete order.borrowed;
-}
-
-/** Gives a seat that a sold ticket has just released to the hold that borrowed it, if there is one. */
-export function handOver(run: Run, lender: Order, ticket: number): void {
-  if (lender.money === undefined || lender.states[ticket] !== SOLD) return;
-  const passenger = lender.passengers[ticket]!;
-  for (const record of run.requests.liveOrdersOf(passenger)) {
-    const { order } = record.outcome;
-    const own = order.passengers.indexOf(passenger);
-    const overlap = borrowedSpan(order, own, run.presentPlan);
-    if (overlap === undefined) continue;
-    run.classOf(order).take(order.seats[own]!, ...overlap, 'held');
-    stopBorrowing(order, own);
-    run.requests.changed(record);
-  }
 }

@@ -9,7 +9,6 @@ import type { Delays } from '../delays.js';
 import { CLOSING_MS } from '../limits.js';
 import type { BoughtJourney, RunPlan } from '../run-plan.js';
 import type { Holding } from '../seats/inventory.js';
-import type { Borrowed } from './borrowed-seats.js';
 import { type Link, linkOf } from './link.js';
 import { CLOSING, describeMoney, type Money, PAID, sumOf } from './money.js';
 import { describeHistory, type OrderHistory } from './order-history.js';
@@ -76,6 +75,15 @@ export interface Order extends BoughtJourney {
   waivers?: { readonly passengerId: string; readonly brokenAt: string }[];
   /** When the train of this leg last changed, until its itinerary has been reviewed. */
   reviewMs?: number;
+}
+
+/** See borrowed-seats.ts. */
+export interface Borrowed {
+  /** The positions of the tickets whose seats the old order still has. */
+  readonly tickets: number[];
+  /** The ends of the overlap, in the plan version under which the hold was bought. */
+  readonly boughtFrom: number;
+  readonly boughtTo: number;
 }
 
 export interface Check {

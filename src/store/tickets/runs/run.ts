@@ -22,7 +22,7 @@ import { type Delays, delaysFor, delaysOf } from '../delays.js';
 import { ENDED_ORDER_KEPT_MS, GIVEN_UP_KEPT_MS, PRIMARY_KEPT_MS } from '../limits.js';
 import { exchangeSeats, FREEING, type Revision } from '../orders/adjustment.js';
 import { Effects } from '../orders/amendment-effects.js';
-import { handOver, stopBorrowing, takenSpans } from '../orders/borrowed-seats.js';
+import { borrowedSpan, stopBorrowing, takenSpans } from '../orders/borrowed-seats.js';
 import { lastPaidDepartureMs } from '../orders/link.js';
 import { PAID } from '../orders/money.js';
 import {
@@ -455,13 +455,28 @@ export class Run {
   reseat(order: Order, revision: Revision): void {
     exchangeSeats(this.classOf(order), order, revision, this.presentPlan);
     for (const ticket of revision.tickets) {
-      handOver(this, order, ticket);
+      this.#handOver(order, ticket);
       stopBorrowing(order, ticket);
     }
     const amended = amendedOf(order);
     if (amended.boughtSeats.length === 0) amended.boughtSeats = order.seats;
     order.seats = order.seats.map((seat, ticket) => revision.seats[revision.tickets.indexOf(ticket)] ?? seat);
     this.#dirtyClasses.add(order.className);
+  }
+
+  /** Gives a seat that a sold ticket has just released to the hold that borrowed it, if there is one. */
+  #handOver(lender: Order, ticket: number): void {
+    if (lender.money === undefined || lender.states[ticket] !== SOLD) return;
+    const passenger = lender.passengers[ticket]!;
+    for (const record of this.requests.liveOrdersOf(passenger)) {
+      const { order } = record.outcome;
+      const own = order.passengers.indexOf(passenger);
+      const overlap = borrowedSpan(order, own, this.presentPlan);
+      if (overlap === undefined) continue;
+      this.classOf(order).take(order.seats[own]!, ...overlap, 'held');
+      stopBorrowing(order, own);
+      this.requests.changed(record);
+    }
   }
 
   /** Ends some tickets and frees their seats. */
@@ -479,7 +494,7 @@ export class Run {
         fail('the ticket that ends is not a live one of its passenger');
       for (const span of takenSpans(order, at, this.presentPlan))
         inventory.release(order.seats[at]!, ...span, was);
-      handOver(this, order, at);
+      this.#handOver(order, at);
       moveTicket(order, at, as);
       // A seat that was sold from a quota (see `blocks.ts`) normally returns to it. While orders are being adjusted to an
       // amendment it stays free instead, so that a passenger whose seat was removed can get it.

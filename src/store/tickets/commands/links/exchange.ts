@@ -6,9 +6,10 @@
 import { pb } from '../../../../proto/index.js';
 import { formatOrderReference, parseOrderReference } from '../../../../proto/order-reference.js';
 import { requestRow } from '../../buckets.js';
-import { type Borrowed, spansAround } from '../../orders/borrowed-seats.js';
+import { spansAround } from '../../orders/borrowed-seats.js';
 import { replacedOrder } from '../../orders/link.js';
 import { PAID, sumOf } from '../../orders/money.js';
+import type { Borrowed } from '../../orders/order.js';
 import { HELD, type Order, SOLD } from '../../orders/order.js';
 import { stepFor } from '../../orders/order-states.js';
 import type { Result } from '../../refusals.js';
