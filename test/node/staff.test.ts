@@ -147,7 +147,16 @@ describe('railkv report', () => {
       refundsFailed: 0,
       prepaid: 0,
     };
-    const totals = { orders: 2, sold: 2, unpriced: 1, held: 1, waiting: 0, refunded: 1, money: [money] };
+    const totals = {
+      orders: 2,
+      sold: 2,
+      changed: 0,
+      unpriced: 1,
+      held: 1,
+      waiting: 0,
+      refunded: 1,
+      money: [money],
+    };
     const report = await cluster.finish(shop.railkv.staff.report({ date: RUN.date }));
     expect(report.totals).toEqual(totals);
     expect(report.runs.map(({ segments }) => segments.map(({ sold }) => sold))).toEqual([
