@@ -44,14 +44,21 @@ export async function translator(stops: readonly Named[], invocation: Invocation
   return (stop) => ({ ...stop, name: names.get(stop.station) ?? stop.name });
 }
 
+/** A headsign is usually the name of a station, so it is translated as one. */
+export const destination = (headsign = ''): Named => ({ station: headsign, name: headsign });
+
 /** Returns copies of offers or orders with the station names that the reader is shown. */
-export async function translated<Journey extends { readonly from: Named; readonly to: Named }>(
-  journeys: readonly Journey[],
-  invocation: Invocation,
-): Promise<Journey[]> {
+export async function translated<
+  Journey extends { readonly from: Named; readonly to: Named; readonly headsign?: string },
+>(journeys: readonly Journey[], invocation: Invocation): Promise<Journey[]> {
   const translate = await translator(
-    journeys.flatMap(({ from, to }) => [from, to]),
+    journeys.flatMap(({ from, to, headsign }) => [from, to, destination(headsign)]),
     invocation,
   );
-  return journeys.map((each) => ({ ...each, from: translate(each.from), to: translate(each.to) }));
+  return journeys.map((each) => ({
+    ...each,
+    from: translate(each.from),
+    to: translate(each.to),
+    ...(each.headsign && { headsign: translate(destination(each.headsign)).name }),
+  }));
 }

@@ -123,6 +123,17 @@ describe('nearby stops with one name', () => {
     expect(minutes(railway, '1', '2')).toBe(20);
   });
 
+  it('keep a run in which they had hidden that the train turns back', async () => {
+    const turning = [trip('1', 'J1 480, A 540'), { ...trip('1', 'A 550, J2 600'), id: 'back' }];
+    const railway = await imported({ trips: turning, stops: { A: 'Alder', J1: 'Junction', J2: 'Junction' } });
+    expect(await railway.import({ trips: turning, files }, { days: 2 })).toMatchObject({
+      ...UNCHANGED,
+      alreadyThere: 1,
+      published: 2,
+    });
+    expect(railway.on()).toEqual(['main 1: J1 A J2']);
+  });
+
   it('keep their codes and runs if they are published as separate stations', async () => {
     const railway = await imported({
       trips,

@@ -18,7 +18,7 @@ import { describeDelay } from '../output/delay.js';
 import { offerJson, priceText, seatsLeft } from '../output/offer.js';
 import { onRequest, signsOf, timeOfDay } from '../output/order.js';
 import { renderTable, right } from '../output/table.js';
-import { type Translate, translator } from '../station-names.js';
+import { destination, type Translate, translator } from '../station-names.js';
 
 type Asked = Required<Pick<ItinerarySearchRequest, 'from' | 'to' | 'date' | 'changes' | 'read'>>;
 
@@ -47,7 +47,7 @@ export async function queryChanges(
   const itineraries = answer.itineraries.filter((each) => departureTime(each.legs[0]!) >= time);
   const legs = itineraries.flatMap((each) => each.legs);
   const translate = await translator(
-    legs.flatMap(({ from, to }) => [from, to]),
+    legs.flatMap(({ from, to, headsign }) => [from, to, destination(headsign)]),
     invocation,
   );
   const { yellow, dim } = invocation.asideColours;
@@ -143,7 +143,7 @@ function renderItineraries(
         seatsLeft(leg, name, terminal.now(), colours),
         priceText(leg.fares, name, colours),
       ]),
-      ...(hasSigns ? [signsOf(leg)] : []),
+      ...(hasSigns ? [signsOf({ ...leg, headsign: translate(destination(leg.headsign)).name })] : []),
     ]);
   });
   const columns = [

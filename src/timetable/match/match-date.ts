@@ -2,6 +2,7 @@
  * Decides under which key each train of a feed is published. Most trains are recognised by the hash in a run's summary. Only the runs
  * that remain are read, and are paired by match-runs.ts.
  */
+
 import {
   type Coach,
   planHash,
@@ -18,6 +19,7 @@ import { groupBy } from '../group-by.js';
 import { timeOf } from '../run-names.js';
 import { dayStartMs } from '../service-day.js';
 import type { PlannedRun, PlannedTrip, TimetablePlan } from '../timetable-plan.js';
+import { appendRun, joinedRuns } from './joined-runs.js';
 import { NEAR_S, publishedNumbers } from './likeness.js';
 import type { MatchedLines } from './match-lines.js';
 import { type DayOptions, type FeedRun, matchDay, type PublishedRun } from './match-runs.js';
@@ -41,6 +43,8 @@ export interface Placement {
   readonly stopCodes?: readonly string[] | undefined;
   /** Present if the run is published under another service date. */
   readonly dayStartMs?: number;
+  /** Present if the train is on sale as a part of a longer run: that run in the feed's ids, and the index of the train's first stop. */
+  readonly within?: { readonly source: PlannedRun; readonly first: number };
 }
 
 /** A train of the feed that may or may not be one of some published runs. */
@@ -167,9 +171,12 @@ export class DateMatcher {
             runs.filter((run) => !same.ofPublished.has(run)),
           );
     const details = await this.cluster.details(left);
+    const published = left.map((summary) => this.#publishedRun(summary, details.get(summary)));
+    for (const [{ summary }, parts] of joinedRuns(rest, published))
+      this.#placeJoined(parts, summary, details.get(summary));
     const day = matchDay(
-      rest,
-      left.map((summary) => this.#publishedRun(summary, details.get(summary))),
+      rest.filter(({ key }) => !this.#placements.has(key)),
+      published.filter(({ summary }) => !this.#accounted.has(summary)),
       {
         ...this.options,
         hasPlan: (run, train) => this.#hasPlan(run, train),
@@ -193,13 +200,22 @@ export class DateMatcher {
     }
   }
 
-  #place(
-    key: string,
-    there: RunSummary,
-    more: Pick<Placement, 'isPart' | 'isDecided' | 'codes' | 'stopCodes'> = {},
-  ): void {
+  #place(key: string, there: RunSummary, more: Omit<Placement, 'run' | 'there'> = {}): void {
     this.#accounted.add(there);
     this.#placements.set(key, { run: there.run, there, ...more });
+  }
+
+  #placeJoined(parts: readonly Train[], there: RunSummary, detail: RunDetail | undefined): void {
+    const source = parts.map((part) => part.source).reduce(appendRun);
+    const stopCodes = detail?.stops.map(({ station }) => station);
+    let first = 0;
+    for (const { key, plan } of parts) {
+      const codes = new Map(
+        plan.stops.map(({ station }, at) => [station, stopCodes?.[first + at] ?? station]),
+      );
+      this.#place(key, there, { within: { source, first }, stopCodes, codes });
+      first += plan.stops.length - 1;
+    }
   }
 
   #report({ plan: { run, stops }, source }: Train, doubts: readonly PublishedRun[]): void {

@@ -253,9 +253,9 @@ class Rewriting {
       const placement = this.placements(trip);
       if (placement === undefined || !this.#selected.has(trip.planned.run.line)) continue;
       const { part, ...whole } = trip;
-      const source = placement.isPart && part !== undefined ? part.alone : trip.planned;
+      const { there, within } = placement;
+      const source = within?.source ?? (placement.isPart && part !== undefined ? part.alone : trip.planned);
       const number = placement.isPart && part !== undefined ? part.number : trip.number;
-      const { there } = placement;
       const isForeign = there !== undefined && !placement.isDecided && !this.lines.owners.has(there.run.line);
       if (run?.source !== source)
         run = { plan: this.#rewrite(source, placement), source, there, isForeign, number };
@@ -263,6 +263,7 @@ class Rewriting {
         trip: {
           ...(placement.isPart ? whole : trip),
           planned: run.plan,
+          ...(within && { part: { first: within.first, alone: trip.planned, number } }),
           ...(placement.codes && { codes: placement.codes }),
         },
         run,
