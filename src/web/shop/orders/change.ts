@@ -93,7 +93,16 @@ async function results(
   chosen: readonly number[],
 ): Promise<Html> {
   const { texts } = view;
-  const trains = withSeats(view, found.offers, chosen.length, {
+  // On their own train, the passengers may be able to keep their seats. The store decides that when the change is placed.
+  const offers = found.offers.map((offer) => {
+    const isOwnRun = offerIdOf({ ...order, run: offer.run }) === offerIdOf(order);
+    if (!isOwnRun || offer.from.stop >= order.to.stop || offer.to.stop <= order.from.stop) return offer;
+    const classes = offer.classes.map((each) =>
+      each.class === order.class ? { ...each, seatsLeft: each.seatsLeft + chosen.length } : each,
+    );
+    return { ...offer, classes };
+  });
+  const trains = withSeats(view, offers, chosen.length, {
     offer: offerIdOf(order),
     class: order.class,
   });
