@@ -155,24 +155,16 @@ class SoldSeats {
  * notification is replaced too, because it may quote the buyer's address.
  */
 export function withoutPassengers(order: ListedOrder): ListedOrder {
-  const { tickets, changes, links, untold } = order;
+  const { tickets, untold } = order;
   const numberOf = (id: string): string =>
     `#${tickets.findIndex(({ passengerId }) => passengerId === id) + 1}`;
+  // Ids are found by their field's name at any depth, so that a new part of an order cannot leak them.
+  const masked = JSON.stringify(order, (field, value: unknown) => {
+    if (field === 'passengerId') return numberOf(value as string);
+    return field === 'passengers' ? (value as string[]).map(numberOf) : value;
+  });
   return {
-    ...order,
-    tickets: tickets.map((ticket) => ({ ...ticket, passengerId: numberOf(ticket.passengerId) })),
-    ...(changes && {
-      changes: changes.map((change) => ({
-        ...change,
-        ...(change.passengers && { passengers: change.passengers.map(numberOf) }),
-      })),
-    }),
-    ...(links && {
-      links: links.map((link) => ({
-        ...link,
-        ...(link.passengers && { passengers: link.passengers.map(numberOf) }),
-      })),
-    }),
+    ...(JSON.parse(masked) as ListedOrder),
     ...(untold && { untold: untold.map(({ revision }) => ({ revision, failure: 'not delivered' })) }),
   };
 }

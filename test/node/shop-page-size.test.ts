@@ -72,7 +72,7 @@ it('keeps every page of a purchase for five passengers within 50 KB', async () =
   await visitor.open(
     `/en/trains?${new URLSearchParams({ from: 'VNP', to: 'HGH', date, return: '2026-12-04' })}`,
   );
-  check('Connections');
+  check('1 change');
   await (await visitor.follow('Choose G')).follow('Choose G');
   check('Return ·');
   await buy('F');

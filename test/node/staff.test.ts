@@ -168,9 +168,7 @@ describe('railkv report', () => {
       JSON.parse((await railkv('report', '--by', 'sale', '--date', date, '-o', 'json')).stdout) as unknown;
     expect(await bySale('today')).toMatchObject({ totals, load: null });
     expect(await bySale('tomorrow')).toMatchObject({ runs: [] });
-    expect((await railkv('report', '--by', 'cash')).stderr).toContain(
-      'no time was recorded for the money of 1 order',
-    );
+    expect((await railkv('report', '--by', 'cash')).stderr).not.toContain('no time was recorded');
     expect((await railkv('report', '--date', RUN.date)).stdout).toContain(
       'CNY 608.30 (fares CNY 553.00, fees CNY 55.30)',
     );

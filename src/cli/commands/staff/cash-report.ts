@@ -44,4 +44,4 @@ export function cashText(heading: string, report: CashReport, { colours, termina
 export const undatedWarning = ({ undatedOrders }: CashReport): string =>
   undatedOrders === 0
     ? ''
-    : `warning: the report may be incomplete, because no time was recorded for the money of ${plural(undatedOrders, 'order')}. Times are recorded after railkv sales notify\n`;
+    : `warning: the report may be incomplete, because no time was recorded for the money of ${plural(undatedOrders, 'order')}. Below cluster level 26, the sales mode open records no times\n`;
