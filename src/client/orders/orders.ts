@@ -93,6 +93,8 @@ export class Orders implements OrdersApi {
         run: { line: run.line, train: run.train, date: run.date },
         fromStop: from.stop,
         toStop: to.stop,
+        fromStation: from.station,
+        toStation: to.station,
         ...(planVersion && { planVersion }),
       }));
       const { currency, journeys: priced } = await this.services.ask(ORDERS.fares, { journeys }, options);

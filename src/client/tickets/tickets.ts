@@ -1,5 +1,6 @@
 /** Implements `TicketsApi`. Each method only translates its arguments into one command or one kind of read. */
 
+import { presentStops } from '../../proto/added-stops.js';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
 import { compareKeys, lineKey, prefixEnd, runKey } from '../../proto/keys.js';
@@ -155,7 +156,11 @@ export class Tickets implements TicketsApi {
   }
 
   async seats({ run, from, to }: Trip, options: ReadCallOptions = {}): Promise<SeatMap> {
-    return seatMapFrom(await this.#getRun(run, { fromStop: from.stop, toStop: to.stop }, options));
+    const response = await this.#getRun(run, { fromStop: from.stop, toStop: to.stop }, options);
+    // The run may have gained stops since the offer was made.
+    const [fromStop, toStop] = presentStops(runDetailFrom(response), from, to);
+    const hasMoved = fromStop !== from.stop || toStop !== to.stop;
+    return seatMapFrom(hasMoved ? await this.#getRun(run, { fromStop, toStop }, options) : response);
   }
 
   async #getRun(

@@ -29947,6 +29947,12 @@ export namespace railkv {
             /** Journey planVersion. */
             planVersion: number;
 
+            /** Journey fromStation. */
+            fromStation: string;
+
+            /** Journey toStation. */
+            toStation: string;
+
             /**
              * Creates a new Journey instance using the specified properties.
              * @param [properties] Properties to set
@@ -29990,6 +29996,12 @@ export namespace railkv {
 
                 /** Journey planVersion */
                 planVersion?: (number|null);
+
+                /** Journey fromStation */
+                fromStation?: (string|null);
+
+                /** Journey toStation */
+                toStation?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -3,6 +3,7 @@ import type { CallOptions } from '../../client/index.js';
 import { encodeRefundTerms } from '../../client/tickets/refund-terms.js';
 import type { Clock } from '../../env/env.js';
 import type { Fares } from '../../fares/fares.js';
+import { presentStops } from '../../proto/added-stops.js';
 import { RailkvError } from '../../proto/errors.js';
 import type { pb } from '../../proto/index.js';
 import { PRICED_JOURNEYS_MAX } from '../../proto/order-limits.js';
@@ -40,9 +41,10 @@ export class FareQuotes {
   ): Promise<pb.FaresResponse.$Properties> {
     refuseMoreThan(PRICED_JOURNEYS_MAX, asked, 'journeys');
     const quote = async (journey: pb.Journey.$Properties): Promise<pb.JourneyFares.$Properties> => ({
-      classes: await this.#withPlan(journey, tariff, call, (plan, fares) =>
-        classFares(plan, amountsOf(plan, fares, journey.fromStop ?? 0, journey.toStop ?? 0), tariff),
-      ),
+      classes: await this.#withPlan(journey, tariff, call, (plan, fares) => {
+        const stops = stopsIn(plan, journey);
+        return stops ? classFares(plan, amountsOf(plan, fares, ...stops), tariff) : [];
+      }),
     });
     return {
       currency: tariff.fares.currency,
@@ -102,16 +104,17 @@ export class FareQuotes {
   }
 
   async #withPlan<Item>(
-    { run, planVersion }: pb.FareTablesRequest.Run.$Properties,
+    asked: pb.Journey.$Properties,
     tariff: Tariff,
     call: CallOptions,
     quote: (plan: Plan, fares: Fares) => Item[],
   ): Promise<Item[]> {
+    const { run, planVersion } = asked;
     try {
       const plan = await this.plans.of(
         { line: run?.line ?? '', train: run?.train ?? '', date: run?.date ?? '' },
         call,
-        ({ version }) => version >= (planVersion ?? 0),
+        (cached) => cached.version >= (planVersion ?? 0) && stopsIn(cached, asked) !== undefined,
       );
       return quote(plan, await this.pricing.faresFor(tariff.fares, plan));
     } catch (error) {
@@ -124,6 +127,17 @@ export class FareQuotes {
 function refuseMoreThan(max: number, { length }: readonly unknown[], items: string): void {
   if (length > max)
     throw new RailkvError('INVALID_REQUEST', `the request has ${length} ${items}: ask for ${max} at most`);
+}
+
+/** The indexes of a journey's stops in a plan, or undefined if the plan has other stations there. */
+function stopsIn(plan: Plan, journey: pb.Journey.$Properties): readonly [number, number] | undefined {
+  const from = { stop: journey.fromStop ?? 0, station: journey.fromStation ?? '' };
+  const to = { stop: journey.toStop ?? 0, station: journey.toStation ?? '' };
+  const stops = presentStops(plan, from, to);
+  const matches = [from, to].every(
+    ({ station }, end) => station === '' || plan.stops[stops[end]!]?.station === station,
+  );
+  return matches ? stops : undefined;
 }
 
 function amountsOf(plan: Plan, fares: Fares, from: number, to: number): Amounts {
