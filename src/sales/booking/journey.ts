@@ -2,6 +2,7 @@
 
 import type { Order, RailkvClient, RefundQuote } from '../../client/index.js';
 import { type OrderView, type ReadOrder, viewOrder } from '../order-view.js';
+import { faresOf, sum } from '../rules/refund-quote.js';
 import { successorsOf } from './links.js';
 import { isOrderGone, isRetired } from './read.js';
 
@@ -53,14 +54,39 @@ export const journeyWithBarcodes = (
     viewOrder(await orders.get(reference, { ...call, barcodes: true }), nowMs),
   );
 
+interface QuotedTickets {
+  readonly passengers: readonly string[];
+  readonly quote: RefundQuote;
+}
+
+const isGivenUp = ({ quote }: QuotedTickets): boolean =>
+  quote.waiver === 'delayed' || quote.waiver === 'retimed';
+
+/**
+ * Divides the passengers of a leg into those whose fee is waived and the others, because one refund has one fee rate. They differ
+ * if only some have changed to a train that is disrupted.
+ * @param all The refunds that are made together.
+ * @returns undefined if one refund is right for all passengers
+ */
+export function byWaiver(
+  order: Order,
+  { passengers, quote }: QuotedTickets,
+  all: readonly QuotedTickets[],
+): string[][] | undefined {
+  const isWaived = (id: string): boolean =>
+    all.some((part) => isGivenUp(part) && part.passengers.includes(id)) ||
+    order.waivers?.some(({ passengerId }) => passengerId === id) === true;
+  const groups = [passengers.filter(isWaived), passengers.filter((id) => !isWaived(id))];
+  // Each group needs a fare, because passengers who travel free may not stay in an order alone.
+  return quote.fee > 0 && groups.every((group) => sum(faresOf(order, group)) > 0) ? groups : undefined;
+}
+
 /**
  * Returns the refunds of several legs in the order in which to make them, with the quotes that apply then. A late or retimed leg comes
  * first, because giving it up waives the fees of its passengers' other legs (see `breakageOf`).
  */
-export function refundedTogether<
-  Part extends { readonly passengers: readonly string[]; readonly quote: RefundQuote },
->(parts: readonly Part[]): Part[] {
-  const givenUp = parts.filter(({ quote }) => quote.waiver === 'delayed' || quote.waiver === 'retimed');
+export function refundedTogether<Part extends QuotedTickets>(parts: readonly Part[]): Part[] {
+  const givenUp = parts.filter(isGivenUp);
   const stranded = givenUp.flatMap(({ passengers }) => passengers);
   const waived = (part: Part): Part =>
     part.passengers.every((id) => stranded.includes(id))

@@ -2,7 +2,7 @@
 
 import { html } from 'hono/html';
 import { RailkvError, type RefundQuote, type Ticket } from '../../../client/index.js';
-import { refundedTogether } from '../../../sales/booking/journey.js';
+import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
 import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
 import { sum } from '../../../sales/rules/refund-quote.js';
 import type { Buyer } from '../../gateway.js';
@@ -50,23 +50,22 @@ export const confirmRefund = (view: View): Promise<Response> =>
       (await journeyOf(view, buyer, placed)).filter(({ id }) => ids.includes(id)),
       party,
     );
-    const confirmed = ({ leg }: Part): number => Number(amounts[ids.indexOf(leg.id)]);
+    const confirmed = ({ leg }: Part): number =>
+      sum(amounts.filter((_, at) => ids[at] === leg.id).map(Number));
     const done: string[] = [];
     try {
-      const quoted = parts.length > 1 ? (await quoteParts(view, buyer, parts)).quoted : undefined;
-      if (
-        quoted &&
-        (quoted.length < parts.length || quoted.some((part) => part.quote.back !== confirmed(part)))
-      )
+      const quoted = ids.length > 1 ? (await quoteParts(view, buyer, parts)).quoted : undefined;
+      if (quoted && parts.some((part) => backOf(quoted, part.leg) !== confirmed(part)))
         throw new RailkvError('PRICE_CHANGED', 'the refund differs from its quote', {
           metadata: {
             back: String(sum(quoted.map(({ quote }) => quote.back))),
             currency: placed.currency ?? '',
           },
         });
-      for (const part of quoted ?? parts) {
-        await sales.refund(buyer, part.leg.id, confirmed(part), part.passengers);
-        done.push(part.leg.order.run.train);
+      const refunds = quoted ?? parts.map((part) => ({ ...part, quote: { back: confirmed(part) } }));
+      for (const [at, { leg, quote, passengers }] of refunds.entries()) {
+        await sales.refund(buyer, leg.id, quote.back, passengers);
+        if (refunds[at + 1]?.leg !== leg) done.push(leg.order.run.train);
       }
       return redirectToOrder(view, placed);
     } catch (error) {
@@ -75,6 +74,12 @@ export const confirmRefund = (view: View): Promise<Response> =>
       return await refundPage(view, buyer, error, done).catch(() => Promise.reject(error));
     }
   });
+
+/** The amount that a train's tickets get back, or undefined if they have no quote. */
+function backOf(quoted: readonly QuotedPart[], leg: BuyerOrder): number | undefined {
+  const own = quoted.filter((part) => part.leg === leg);
+  return own.length > 0 ? sum(own.map(({ quote }) => quote.back)) : undefined;
+}
 
 const soldOf = ({ order }: BuyerOrder): Ticket[] => order.tickets.filter(({ state }) => state === 'sold');
 
@@ -99,16 +104,25 @@ async function quoteParts(
 ): Promise<{ quoted: QuotedPart[]; used: Html[] }> {
   const quoted: QuotedPart[] = [];
   const used: Html[] = [];
+  const withQuote = async (part: Part): Promise<QuotedPart> => ({
+    ...part,
+    quote: await view.shop.sales.quoteRefund(buyer, part.leg.id, part.passengers),
+  });
   for (const part of parts) {
     try {
-      quoted.push({ ...part, quote: await view.shop.sales.quoteRefund(buyer, part.leg.id, part.passengers) });
+      quoted.push(await withQuote(part));
     } catch (error) {
       const isUsed = error instanceof RailkvError && ['DEPARTED', 'ALREADY_CHECKED'].includes(error.reason);
       if (!isUsed || used.length + 1 === parts.length) throw error;
       used.push(notice('warn', html`<b>${part.leg.order.run.train}</b> ${errorText(error, view.language)}`));
     }
   }
-  return { quoted: refundedTogether(quoted), used };
+  const divided = quoted.flatMap(
+    (part) =>
+      byWaiver(part.leg.order, part, quoted)?.map((passengers) => withQuote({ ...part, passengers })) ??
+      Promise.resolve(part),
+  );
+  return { quoted: refundedTogether(await Promise.all(divided)), used };
 }
 
 /**
