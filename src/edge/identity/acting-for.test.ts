@@ -48,7 +48,7 @@ describe('acting for a buyer', () => {
   it('is limited to order commands', () => {
     const orders = new Set([
       ...['purchase', 'confirm', 'cancel', 'refund', 'getOutcome'],
-      ...['openPayment', 'paid', 'unpaid', 'moneyBack', 'transfer', 'linked', 'told'],
+      ...['openPayment', 'paid', 'unpaid', 'moneyBack', 'transfer', 'linked', 'review', 'told'],
     ]);
     for (const kind of COMMAND_KINDS) {
       const act = (): void => authoriseCommand({ role: 'operator' }, { requestId: 'r', [kind]: {} }, true);
