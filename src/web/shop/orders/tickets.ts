@@ -1,7 +1,7 @@
 /** The page of an order that is sold or has ended, and the files with which a buyer keeps its tickets. */
 
 import { html } from 'hono/html';
-import type { RailkvError } from '../../../client/index.js';
+import type { Order, RailkvError, Ticket } from '../../../client/index.js';
 import { addDays } from '../../../proto/dates.js';
 import { hasArrived } from '../../../proto/expected-times.js';
 import { movedAmount } from '../../../sales/booking/links.js';
@@ -166,7 +166,7 @@ function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly Price
 }
 
 /**
- * The passengers with their seats and fares on every train, and one total. A sold order shows its journey on the tickets instead.
+ * The passengers and fares of every train, and one total. A sold order shows its journey on the tickets instead.
  * @param journey Undefined if a leg cannot be read. The total is then omitted, because it would be too low.
  */
 function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] | undefined): Html {
@@ -175,14 +175,23 @@ function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] 
   const { state } = order;
   const legs = journey ?? [placed];
   const money = (amount: number): string | undefined => currency && format.money(amount, currency);
-  const rows = legs.flatMap(({ order: leg, tickets: all }) =>
-    all.map(
-      (ticket) =>
-        html`<div><dt><b>${view.passenger(ticket.passengerId)}</b> ${isChanged(leg, ticket) ? stateBadge(view, 'changed') : ticket.state !== state && stateBadge(view, ticket.state === 'held' ? 'confirming' : ticket.state)}<br>
-<span class="hint">${legs.length > 1 && html`${leg.run.train} · ${routeOf(view, leg)}<br>`}${format.fareKind(ticket.kind)} · ${format.seatClass(leg.class)}${ticket.seat && html` · <span class="nowrap">${texts.seatInCoach(ticket.coach, ticket.seat)}</span>`}</span></dt>
+  const badgeOf = (leg: Order, ticket: Ticket): Html | false =>
+    isChanged(leg, ticket)
+      ? stateBadge(view, 'changed')
+      : ticket.state !== state && stateBadge(view, ticket.state === 'held' ? 'confirming' : ticket.state);
+  const rows = legs.flatMap(({ order: leg, tickets: all }) => {
+    const train = legs.length > 1 && html`<b>${leg.run.train} · ${routeOf(view, leg)}</b><br>`;
+    // The seats on another train are on its own page.
+    if (leg.reference !== order.reference)
+      return html`<div><dt>${train}<span class="hint">${format.seatClass(leg.class)}${all.map((ticket) => html` · ${view.passenger(ticket.passengerId)} ${badgeOf(leg, ticket)}`)}</span></dt>
+<dd>${money(sum(all.map(({ fare }) => fare)))}</dd></div>`;
+    return all.map(
+      (ticket, at) =>
+        html`<div><dt>${at === 0 && train}<b>${view.passenger(ticket.passengerId)}</b> ${badgeOf(leg, ticket)}<br>
+<span class="hint">${format.fareKind(ticket.kind)} · ${format.seatClass(leg.class)}${ticket.seat && html` · <span class="nowrap">${texts.seatInCoach(ticket.coach, ticket.seat)}</span>`}</span></dt>
 <dd>${money(ticket.fare)}</dd></div>`,
-    ),
-  );
+    );
+  });
   const total = (of: 'price' | 'paid' | 'refunded'): number => sum(legs.map((leg) => leg[of]));
   const [paid, refunded] = [total('paid'), total('refunded')];
   // Within a journey, the money of a changed ticket counts for the new order, which is listed too.
