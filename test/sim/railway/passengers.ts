@@ -285,6 +285,7 @@ export class Passengers {
   async checkEntitlements(journey: Journey): Promise<void> {
     const purchases = this.on(journey);
     if (purchases.length === 0) return;
+    await this.site.driver.sleep(1_000); // The tasks arise only when the leader's timer has begun the pass over the orders.
     await this.site.settle();
     for (const purchase of purchases) {
       if (checkMessages(this.site, purchase) > 0) this.diary.count('message due', purchase.reference);
