@@ -217,3 +217,24 @@ describe('a waitlist request', () => {
     expect((await office.free('G1', 'D1')).sort()).toEqual([4, 5]);
   });
 });
+
+scene(
+  'a further choice counts as paid even if the webhook of its request is lost',
+  async (office) => {
+    const { orders } = office;
+    await office.fill('G1');
+    const free = await office.fill('D1');
+    await orders.placeWaiting({ choices: [ride('D1', 0, 1)], passengers: [...'abcde'] });
+    const { order, booking } = await orders.placeWaiting({
+      choices: [ride('G1', 0, 2), ride('D1', 0, 1)],
+      passengers,
+    });
+    const further = booking!.orders[1]!.reference;
+    await office.services.bank.pay((await orders.pay(order.reference)).payment);
+    await orders.get(further);
+    await free();
+    await office.pass(3_000);
+    expect((await orders.get(further)).order.state).toBe('sold');
+  },
+  'unpaidOrders: 2',
+);

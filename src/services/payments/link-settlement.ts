@@ -163,17 +163,27 @@ export class LinkSettlement {
     return isWanted && holdsSeats(secondary) ? await this.#transfer(secondary, payer, buyer) : primary;
   }
 
+  /** Reports a prepayment to the further choices, so that they go before unpaid waiters. A choice whose group is down learns of it at the next read. */
+  async reportPrepayment(waiter: Order, buyer: string): Promise<void> {
+    await Promise.allSettled(
+      (waiter.links ?? []).map(async (link) => {
+        const choice = ifPresent(await findSecondary(this.store, waiter, link, buyer));
+        if (choice !== undefined) await this.#notePrepaid(waiter, choice, buyer);
+      }),
+    );
+  }
+
+  async #notePrepaid({ reference }: Order, choice: Order, buyer: string): Promise<void> {
+    if (choice.waiting?.unpaid)
+      await this.store.ledger.linked(choice.reference, { reference, amount: 0, prepaid: true }, { buyer });
+  }
+
   /** Reports the payment to the waiting choices. A choice that got seats before it would otherwise wait for the redelivery of its task. */
   async #takeServedChoice(waiter: Order, buyer: string): Promise<Order> {
     for (const link of waiter.links ?? []) {
       const choice = await findSecondary(this.store, waiter, link, buyer);
       if (typeof choice === 'string') continue;
-      if (choice.waiting?.unpaid)
-        await this.store.ledger.linked(
-          choice.reference,
-          { reference: waiter.reference, amount: 0, prepaid: true },
-          { buyer },
-        );
+      await this.#notePrepaid(waiter, choice, buyer);
       if (!holdsSeats(choice)) continue;
       const payer = payerLink(choice);
       const primary = payer && (await this.#transfer(choice, payer, buyer));

@@ -329,6 +329,8 @@ export class Payments {
       )
         return withOrder(updated, await this.#recordRefunded(updated, current.payment));
       updated = withOrder(updated, await this.#record(order.reference, buyer, news));
+      if (news.kind === 'paid' && isPaidWaiter(updated.order))
+        await this.links.reportPrepayment(updated.order, buyer);
     }
     return updated;
   }
