@@ -14,24 +14,35 @@ const ARROWS = {
   shard: ['raft', 'store', 'env', 'proto'],
   client: ['env', 'proto'],
   server: ['raft', 'store', 'shard', 'client', 'edge', 'text', 'env', 'proto'],
-  sales: ['client', 'text', 'env', 'proto'],
-  services: ['sales', 'fares', 'client', 'edge', 'text', 'env', 'proto'],
-  timetable: ['client', 'text', 'env', 'proto'],
-  fares: ['timetable', 'client', 'text', 'env', 'proto'],
+  'railway/sales': ['client', 'text', 'env', 'proto'],
+  'railway/services': ['railway/sales', 'railway/fares', 'client', 'edge', 'text', 'env', 'proto'],
+  'railway/timetable': ['client', 'text', 'env', 'proto'],
+  'railway/fares': ['railway/timetable', 'client', 'text', 'env', 'proto'],
   health: ['client', 'text', 'env', 'proto'],
-  web: ['sales', 'health', 'client', 'edge', 'text', 'env', 'proto'],
-  'local-cluster': ['health', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
-  deploy: ['local-cluster', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
-  recovery: ['local-cluster', 'client', 'server', 'store', 'raft', 'text', 'env', 'proto'],
-  backup: ['local-cluster', 'services', 'client', 'server', 'shard', 'store', 'raft', 'text', 'env', 'proto'],
-  launch: [
-    'deploy',
-    'local-cluster',
-    'web',
+  'railway/web': ['railway/sales', 'health', 'client', 'edge', 'text', 'env', 'proto'],
+  'ops/local-cluster': ['health', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
+  'ops/deploy': ['ops/local-cluster', 'client', 'server', 'store', 'edge', 'text', 'env', 'proto'],
+  'ops/recovery': ['ops/local-cluster', 'client', 'server', 'store', 'raft', 'text', 'env', 'proto'],
+  'ops/backup': [
+    'ops/local-cluster',
+    'railway/services',
+    'client',
+    'server',
+    'shard',
+    'store',
+    'raft',
+    'text',
+    'env',
+    'proto',
+  ],
+  'ops/launch': [
+    'ops/deploy',
+    'ops/local-cluster',
+    'railway/web',
     'health',
-    'services',
-    'sales',
-    'fares',
+    'railway/services',
+    'railway/sales',
+    'railway/fares',
     'client',
     'server',
     'store',
@@ -41,15 +52,15 @@ const ARROWS = {
     'proto',
   ],
   cli: [
-    'launch',
-    'backup',
-    'recovery',
-    'sales',
-    'deploy',
-    'local-cluster',
+    'ops/launch',
+    'ops/backup',
+    'ops/recovery',
+    'railway/sales',
+    'ops/deploy',
+    'ops/local-cluster',
     'health',
-    'fares',
-    'timetable',
+    'railway/fares',
+    'railway/timetable',
     'client',
     'text',
     'env',
@@ -57,8 +68,11 @@ const ARROWS = {
   ],
 };
 
-/** Returns the folder of src that contains a file. */
-const folderOf = (path) => relative(resolve(import.meta.dirname, 'src'), path).split(sep)[0];
+/** Returns the folder of ARROWS that contains a file. railway/ and ops/ only group such folders. */
+function folderOf(path) {
+  const [first, second] = relative(resolve(import.meta.dirname, 'src'), path).split(sep);
+  return first === 'railway' || first === 'ops' ? `${first}/${second}` : first;
+}
 
 /** Enforces ARROWS on resolved paths, because a subfolder such as launch/web may have the name of a folder of src. */
 const importsDownward = {
@@ -71,7 +85,7 @@ const importsDownward = {
       // Only the typed calls of a node use the SDK.
       if (folder === 'server' && target === 'client' && !context.filename.includes(`${sep}typed${sep}`))
         context.report({ node: source, message: 'In src/server, only typed/ may import client.' });
-      if (target === folder || !(target in ARROWS) || allowed.includes(target)) return;
+      if (target === folder || target === '..' || allowed.includes(target)) return;
       const message = `src/${folder} may import only: ${allowed.join(', ') || 'no other folder of src'}.`;
       context.report({ node: source, message });
     };
@@ -82,7 +96,7 @@ const importsDownward = {
 const arrows = {
   files: ['src/**/*.ts'],
   // The tests of these folders may use the fakes of the folders above them, and check their output.
-  ignores: ['src/{timetable,health,local-cluster,launch,sales}/**/*.test.ts'],
+  ignores: ['src/{railway/timetable,railway/sales,health,ops/local-cluster,ops/launch}/**/*.test.ts'],
   plugins: { railkv: { rules: { 'imports-downward': importsDownward } } },
   rules: { 'railkv/imports-downward': 'error' },
 };
@@ -123,13 +137,13 @@ const purity = {
     'src/raft/**/*.ts',
     'src/store/**/*.ts',
     'src/shard/**/*.ts',
-    'src/recovery/{carry-out,loss,offline,plan,survey}.ts', // the simulator runs these
+    'src/ops/recovery/{carry-out,loss,offline,plan,survey}.ts', // the simulator runs these
     'src/edge/**/*.ts',
     'src/server/**/*.ts',
     'src/client/**/*.ts',
-    'src/sales/**/*.ts',
-    'src/services/**/*.ts',
-    'src/web/**/*.ts',
+    'src/railway/sales/**/*.ts',
+    'src/railway/services/**/*.ts',
+    'src/railway/web/**/*.ts',
   ],
   ignores: [
     '**/*.test.ts',
@@ -141,10 +155,10 @@ const purity = {
     'src/server/http/**',
     'src/server/main/**',
     'src/client/grpc/**', // the channel adapter of the SDK
-    'src/services/{grpc,http,nats,smtp,main}/**',
-    'src/services/payments/sandbox/main/**',
-    'src/web/{identity,main}/**', // the listeners, and the adapters for cookies, tokens and the identity provider
-    'src/services/payments/{stripe,alipay,testing/fakes}/**', // the adapters of the providers' SDKs, and the servers that imitate the providers
+    'src/railway/services/{grpc,http,nats,smtp,main}/**',
+    'src/railway/services/payments/sandbox/main/**',
+    'src/railway/web/{identity,main}/**', // the listeners, and the adapters for cookies, tokens and the identity provider
+    'src/railway/services/payments/{stripe,alipay,testing/fakes}/**', // the adapters of the providers' SDKs, and the servers that imitate the providers
   ],
   rules: {
     'no-restricted-globals': ['error', ...AMBIENT],

@@ -103,7 +103,7 @@ async function bundleClient({ build }) {
 
 /** `railkv/testing` imports only modules of Node.js and has no classes, so a translation of its one file is enough. */
 async function translateTesting({ build }) {
-  const entry = join(compiled, 'launch/throwaway/index');
+  const entry = join(compiled, 'ops/launch/throwaway/index');
   await build({
     entryPoints: [`${entry}.js`],
     outfile: `${entry}.cjs`,

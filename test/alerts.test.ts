@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runWith } from '../src/cli/testing/fakes.js';
 import { PROBLEM_KINDS } from '../src/health/problem.js';
-import { FAULT_KINDS } from '../src/services/services.js';
+import { FAULT_KINDS } from '../src/railway/services/services.js';
 import { splitCommands } from '../src/text/suggested-commands.js';
 import { projectRoot } from './cluster/project-root.js';
 import { ALERTS, lacksPromtool, namesIn, PANELS, promtool, readDeployed } from './web/prometheus.js';

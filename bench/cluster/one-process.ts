@@ -33,14 +33,16 @@ const linesMax = Number(process.argv[3]);
 /** The exports that are loaded from the build under test. Future builds must keep them at the same module paths. */
 interface Build {
   readonly connect: typeof connect;
-  readonly readClusterFile: typeof import('../../src/local-cluster/cluster-file.js').readClusterFile;
-  readonly createNodes: typeof import('../../src/local-cluster/create-nodes.js').createNodes;
+  readonly readClusterFile: typeof import('../../src/ops/local-cluster/cluster-file.js').readClusterFile;
+  readonly createNodes: typeof import('../../src/ops/local-cluster/create-nodes.js').createNodes;
   readonly runNode: typeof import('../../src/server/main/run-node.js').runNode;
   readonly RailNode: typeof import('../../src/server/node.js').RailNode;
 }
 
-/** A build of commit 1eea501, which can be measured for comparison, has these modules in the CLI. */
-const LOCAL_CLUSTER = existsSync(join(dist, 'src/local-cluster')) ? 'local-cluster' : 'cli/commands/start';
+/** The builds of earlier releases, which can be measured for comparison, have these modules in other folders. */
+const LOCAL_CLUSTER =
+  ['ops/local-cluster', 'local-cluster'].find((folder) => existsSync(join(dist, 'src', folder))) ??
+  'cli/commands/start';
 
 const PLACES = [
   'client/index.js',

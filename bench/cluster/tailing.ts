@@ -1,6 +1,6 @@
 /** Follows a cluster's logs once a second as a continuous backup does, discards the entries, and counts the exact points. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LogTail } from '../../src/backup/log/log-tail.js';
+import { LogTail } from '../../src/ops/backup/log/log-tail.js';
 import { realEnv } from '../../src/server/main/real-env.js';
 import type { BenchCluster } from './bench-cluster.js';
 

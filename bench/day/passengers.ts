@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, type Trip } from '../../src/client/index.js';
-import { offerIdOf } from '../../src/sales/ids.js';
+import { offerIdOf } from '../../src/railway/sales/ids.js';
 import type { Open } from '../load/load-process.js';
 import { buyers, checkOutOverHttp, payByCard } from '../load/paid-orders.js';
 import { HttpClient } from '../web/http-client.js';

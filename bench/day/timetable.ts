@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import type { RunPlan, Trip } from '../../src/client/index.js';
 import { seededRandom } from '../../src/env/seeded-random.js';
-import { readSource } from '../../src/timetable/publish/source.js';
+import { readSource } from '../../src/railway/timetable/publish/source.js';
 import { count } from '../../test/command-line.js';
 import { scratchDirectory } from '../cluster/scratch.js';
 import { whole } from '../markdown.js';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { RailkvClient, RunKey, Trip } from '../../src/client/index.js';
 import { inParallel } from '../../src/env/in-parallel.js';
-import { offerIdOf } from '../../src/sales/ids.js';
+import { offerIdOf } from '../../src/railway/sales/ids.js';
 import { newWebhookSecret } from '../cluster/paid-cluster.js';
 import { purchase } from '../cluster/trains.js';
 import { HttpClient } from '../web/http-client.js';

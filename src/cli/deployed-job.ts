@@ -2,8 +2,9 @@
  * Reports for a command that runs as a deployment's job, which its unit states with RAILKV_JOB. A command that a person runs reports
  * nothing, because its success would hide a broken schedule. A report that fails is only a warning.
  */
-import { type ProcessState, writeJobState } from '../deploy/job-state.js';
+
 import { describe } from '../env/describe.js';
+import { type ProcessState, writeJobState } from '../ops/deploy/job-state.js';
 import { EXIT } from '../proto/exit-codes.js';
 import { JOB_EVERY_MS, JOB_KEYS, type JobSuccess, type PeriodicJob } from '../proto/jobs.js';
 import { parseDurationFlag } from './dates.js';

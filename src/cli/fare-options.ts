@@ -1,6 +1,6 @@
 /** The options with which a railway names the fares that it sells, if its GTFS feed offers several for one journey. */
 import { Option } from 'commander';
-import type { SoldFares } from '../fares/fare-table.js';
+import type { SoldFares } from '../railway/fares/fare-table.js';
 import { collect } from './options.js';
 
 /** Their values form a `SoldFares`. */

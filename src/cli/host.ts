@@ -1,5 +1,5 @@
 /** The CLI's dependencies: a terminal, a way to connect to a cluster, and a default identity. Tests replace them with fakes. */
-import type { Launcher } from '../launch/launcher.js';
+import type { Launcher } from '../ops/launch/launcher.js';
 import type { Terminal } from './terminal.js';
 
 export type Connect = Launcher['connect'];

@@ -4,8 +4,8 @@
  */
 import type { Command } from 'commander';
 import type { RailkvClient } from '../client/index.js';
-import { findSecurity } from '../launch/security.js';
-import { findSeeds } from '../launch/seeds.js';
+import { findSecurity } from '../ops/launch/security.js';
+import { findSeeds } from '../ops/launch/seeds.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { checkTimezone } from '../text/dates.js';
 import { escapeForTerminal } from '../text/escape.js';

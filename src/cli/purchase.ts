@@ -12,9 +12,9 @@ import {
   type SearchRequest,
   type SearchResult,
 } from '../client/index.js';
-import { type OrderView, type ReadOrder, viewOrder } from '../sales/order-view.js';
-import { cancelledTrains } from '../sales/search/cancelled-trains.js';
-import { departureTime } from '../sales/search/selection.js';
+import { type OrderView, type ReadOrder, viewOrder } from '../railway/sales/order-view.js';
+import { cancelledTrains } from '../railway/sales/search/cancelled-trains.js';
+import { departureTime } from '../railway/sales/search/selection.js';
 import { CommandFailed } from '../text/command-failed.js';
 import { shellWord } from '../text/shell-word.js';
 import { UsageError } from '../text/usage-error.js';

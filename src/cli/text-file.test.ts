@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import iconv from 'iconv-lite';
 import { describe, expect, it } from 'vitest';
-import { findSecurity } from '../launch/security.js';
-import { findSeeds } from '../launch/seeds.js';
-import { readClusterFile } from '../local-cluster/cluster-file.js';
+import { findSecurity } from '../ops/launch/security.js';
+import { findSeeds } from '../ops/launch/seeds.js';
+import { readClusterFile } from '../ops/local-cluster/cluster-file.js';
+import { readLayouts } from '../railway/timetable/layout/layout-file.js';
 import { readTextFile, TextFileError } from '../text/text-file.js';
-import { readLayouts } from '../timetable/layout/layout-file.js';
 
 function written(content: string | Buffer): string {
   const path = join(mkdtempSync(join(tmpdir(), 'railkv-text-')), 'file.yaml');

@@ -1,7 +1,7 @@
 /** Connects the CLI to the real process: its arguments, streams and exit code. */
 import { userInfo } from 'node:os';
 import { connect } from '../client/index.js';
-import { versionAt } from '../launch/package-root.js';
+import { versionAt } from '../ops/launch/package-root.js';
 import { EXIT, type ExitCode } from '../proto/exit-codes.js';
 import { garbledWord } from './arguments.js';
 import { runCli } from './program.js';

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { segmentName } from '../../src/backup/continuous/segments.js';
+import { segmentName } from '../../src/ops/backup/continuous/segments.js';
 import { until } from '../until.js';
 import { startBackup } from './backup-process.js';
 import { TicketCluster } from './faults/ticket-cluster.js';

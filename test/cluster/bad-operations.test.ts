@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type JoinedNode, storeOf, writeJoinedNode } from '../../src/local-cluster/joined-node.js';
+import { type JoinedNode, storeOf, writeJoinedNode } from '../../src/ops/local-cluster/joined-node.js';
 import { MANIFEST_FORMAT } from '../../src/proto/versions.js';
 import { TicketCluster } from './faults/ticket-cluster.js';
 import { freePorts } from './node-processes.js';

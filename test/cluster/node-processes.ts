@@ -3,8 +3,8 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PARENT_PIPE_ENV } from '../../src/local-cluster/parent-pipe.js';
-import { freePort } from '../../src/local-cluster/ports.js';
+import { PARENT_PIPE_ENV } from '../../src/ops/local-cluster/parent-pipe.js';
+import { freePort } from '../../src/ops/local-cluster/ports.js';
 import { projectRoot } from './project-root.js';
 
 export interface ClusterOptions {

@@ -3,8 +3,8 @@ import { appendFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
-import { balanceOf } from '../../src/services/payments/sandbox/book.js';
-import { readLedgerFile } from '../../src/services/payments/sandbox/main/ledger-file.js';
+import { balanceOf } from '../../src/railway/services/payments/sandbox/book.js';
+import { readLedgerFile } from '../../src/railway/services/payments/sandbox/main/ledger-file.js';
 import { START_MS_MAX } from './node-processes.js';
 import {
   OlderFixture,

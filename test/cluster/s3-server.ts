@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadS3Client, type S3Settings } from '../../src/backup/continuous/s3-target.js';
+import { loadS3Client, type S3Settings } from '../../src/ops/backup/continuous/s3-target.js';
 import { freePorts } from './node-processes.js';
 import { Beside } from './orders/beside.js';
 

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { nodeEnv } from '../../src/client/grpc/node-env.js';
-import { httpSend } from '../../src/services/http/http-client.js';
-import { SandboxProvider } from '../../src/services/payments/sandbox/sandbox-provider.js';
-import { termsOf } from '../../src/services/payments/testing/terms.js';
+import { httpSend } from '../../src/railway/services/http/http-client.js';
+import { SandboxProvider } from '../../src/railway/services/payments/sandbox/sandbox-provider.js';
+import { termsOf } from '../../src/railway/services/payments/testing/terms.js';
 import { railkv, type Watched } from './faults/command-line.js';
 
 let folder: string;

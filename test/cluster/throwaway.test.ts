@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { startCluster, type TestCluster, type TestClusterOptions } from 'railkv/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { isFree } from '../../src/local-cluster/ports.js';
+import { isFree } from '../../src/ops/local-cluster/ports.js';
 import { until } from '../until.js';
 import { watch } from './faults/command-line.js';
 import { projectRoot } from './project-root.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { publishScratchRuns } from '../../src/launch/warm-up/scratch-trains.js';
+import { publishScratchRuns } from '../../src/ops/launch/warm-up/scratch-trains.js';
 import { NodeProcesses, START_MS_MAX } from './node-processes.js';
 
 it('railkv serve loads no service code, even when it rehearses paid orders', async () => {
@@ -36,6 +36,8 @@ it('railkv serve loads no service code, even when it rehearses paid orders', asy
 
   expect(log().match(/^.*warm-up failed.*$/m)?.[0]).toBeUndefined();
   const modules = [...new Set(log().match(/(?<=\/dist\/src\/|\/node_modules\/)[\w@/.-]+\.m?js/g))];
-  expect(modules).toContain('launch/warm-up/scratch-orders.js');
-  expect(modules.filter((path) => /^(launch\/)?(services|web|hono|nodemailer)\//.test(path))).toEqual([]);
+  expect(modules).toContain('ops/launch/warm-up/scratch-orders.js');
+  expect(
+    modules.filter((path) => /^(ops\/launch\/|railway\/)?(services|web|hono|nodemailer)\//.test(path)),
+  ).toEqual([]);
 });

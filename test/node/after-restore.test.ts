@@ -1,17 +1,17 @@
 /** Tests what a restored cluster holds back: its sales, the erasures that it must repeat, and the follower's cancellations. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { type Manifest, writeManifest } from '../../src/backup/manifest.js';
 import { liftSalesStop } from '../../src/client/admin/sales-stop.js';
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { silentLogger } from '../../src/env/env.js';
+import { type Manifest, writeManifest } from '../../src/ops/backup/manifest.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
-import { contactKey } from '../../src/services/contacts.js';
-import { lossNotices } from '../../src/services/loss-notices.js';
-import { PendingErasures } from '../../src/services/orders/pending-erasures.js';
-import { ProviderPayments } from '../../src/services/payments/payments-service.js';
-import { RIGS } from '../../src/services/payments/testing/fakes/provider-rigs.js';
-import { OPERATOR } from '../../src/services/payments/testing/restorable-shop.js';
-import { isHeldByRestore } from '../../src/timetable/follow/restore-hold.js';
+import { contactKey } from '../../src/railway/services/contacts.js';
+import { lossNotices } from '../../src/railway/services/loss-notices.js';
+import { PendingErasures } from '../../src/railway/services/orders/pending-erasures.js';
+import { ProviderPayments } from '../../src/railway/services/payments/payments-service.js';
+import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
+import { OPERATOR } from '../../src/railway/services/payments/testing/restorable-shop.js';
+import { isHeldByRestore } from '../../src/railway/timetable/follow/restore-hold.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';

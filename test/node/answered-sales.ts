@@ -2,8 +2,8 @@
  * Sells seats on a line and records each acknowledged sale, so that a test can look for the sales after it has destroyed disks.
  */
 import { expect } from 'vitest';
-import { verifyRecovery } from '../../src/recovery/carry-out.js';
-import type { RecoveryPlan } from '../../src/recovery/plan.js';
+import { verifyRecovery } from '../../src/ops/recovery/carry-out.js';
+import type { RecoveryPlan } from '../../src/ops/recovery/plan.js';
 import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { survey } from '../sim/recover.js';
 import { purchase, RUN } from '../sim/sample-commands.js';

@@ -3,9 +3,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../src/cli/program.js';
 import { FakeTerminal } from '../../src/cli/testing/fakes.js';
-import { offerIdOf } from '../../src/sales/ids.js';
-import { apiApp } from '../../src/web/api/app.js';
-import type { Json } from '../../src/web/api/resources.js';
+import { offerIdOf } from '../../src/railway/sales/ids.js';
+import { apiApp } from '../../src/railway/web/api/app.js';
+import type { Json } from '../../src/railway/web/api/resources.js';
 import { publish } from '../sim/sample-commands.js';
 import { checkedBody } from '../web/openapi-check.js';
 import { FARE, headerIdentity, type SimGateway, simGateway } from '../web/sim-gateway.js';

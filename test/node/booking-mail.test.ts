@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Order, RailkvError } from '../../src/client/index.js';
-import type { OrderSource } from '../../src/sales/booking/read.js';
-import { readTemplates } from '../../src/services/main/template-files.js';
-import { BookingMail } from '../../src/services/notifications/booking-mail.js';
-import { Delivery } from '../../src/services/notifications/delivery.js';
-import { type Mail, MailChannel } from '../../src/services/notifications/mail-channel.js';
-import { messagesOf } from '../../src/services/notifications/message.js';
+import type { OrderSource } from '../../src/railway/sales/booking/read.js';
+import { readTemplates } from '../../src/railway/services/main/template-files.js';
+import { BookingMail } from '../../src/railway/services/notifications/booking-mail.js';
+import { Delivery } from '../../src/railway/services/notifications/delivery.js';
+import { type Mail, MailChannel } from '../../src/railway/services/notifications/mail-channel.js';
+import { messagesOf } from '../../src/railway/services/notifications/message.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { type SimGateway, simGateway } from '../web/sim-gateway.js';
 import { ride, runOf } from './booking-office.js';

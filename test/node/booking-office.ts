@@ -11,7 +11,7 @@ import type {
 } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
-import { readRules } from '../../src/sales/rules/rules.js';
+import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { lineEntry, publish } from '../sim/sample-commands.js';

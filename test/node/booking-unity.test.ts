@@ -2,8 +2,8 @@
 
 import { expect, vi } from 'vitest';
 import type { SignedTicket } from '../../src/client/index.js';
-import { bookingIdOf } from '../../src/sales/booking/booking-id.js';
-import { claimOrder } from '../../src/services/rooms/order-claims.js';
+import { bookingIdOf } from '../../src/railway/sales/booking/booking-id.js';
+import { claimOrder } from '../../src/railway/services/rooms/order-claims.js';
 import { ALICE } from '../sim/order-services.js';
 import { change, FARE, refusalOf, ride, runOf, scene } from './booking-office.js';
 

@@ -2,8 +2,8 @@
 import { describe, expect, vi } from 'vitest';
 import { type PlacedOrder, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
-import { readTemplates } from '../../src/services/main/template-files.js';
-import { Notifications } from '../../src/services/notifications/notifications.js';
+import { readTemplates } from '../../src/railway/services/main/template-files.js';
+import { Notifications } from '../../src/railway/services/notifications/notifications.js';
 import { flatFares } from '../sim/order-services.js';
 import {
   type BookingOffice,

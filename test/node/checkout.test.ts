@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
-import { NEW_ORDER_MS, NEW_ORDERS_MAX } from '../../src/services/new-orders.js';
-import { signedWebhook } from '../../src/services/payments/sandbox/signature.js';
-import { SECRET } from '../../src/services/payments/testing/bank-in-memory.js';
+import { NEW_ORDER_MS, NEW_ORDERS_MAX } from '../../src/railway/services/new-orders.js';
+import { signedWebhook } from '../../src/railway/services/payments/sandbox/signature.js';
+import { SECRET } from '../../src/railway/services/payments/testing/bank-in-memory.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { trainOnSale } from '../sim/train-on-sale.js';

@@ -1,13 +1,13 @@
 /** Tests that `snapshot save` takes all groups at one cut, and what it does if it cannot. */
 import { readdirSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { isSnapshotFile } from '../../src/backup/manifest.js';
-import { verifyDirectory } from '../../src/backup/verify.js';
+import { isSnapshotFile } from '../../src/ops/backup/manifest.js';
+import { verifyDirectory } from '../../src/ops/backup/verify.js';
 import { pb } from '../../src/proto/index.js';
 import { trainKey } from '../../src/proto/keys.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
-import { findOrphans } from '../../src/services/payments/orphans.js';
-import { RIGS } from '../../src/services/payments/testing/fakes/provider-rigs.js';
+import { findOrphans } from '../../src/railway/services/payments/orphans.js';
+import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
 import { changeGroup } from '../sim/change-group.js';
 import { connect } from '../sim/split-world.js';
 import { trainOnSale } from '../sim/train-on-sale.js';

@@ -1,11 +1,11 @@
 /** Tests notifications for a hot train, with two notification services and a leader that dies during the sale. */
 import { expect, it } from 'vitest';
 import { silentLogger } from '../../src/env/env.js';
-import { Contacts } from '../../src/services/contacts.js';
-import type { Channel } from '../../src/services/notifications/channel.js';
-import type { Message } from '../../src/services/notifications/message.js';
-import { Notifications } from '../../src/services/notifications/notifications.js';
-import { WebhookAddresses } from '../../src/services/webhook-addresses.js';
+import { Contacts } from '../../src/railway/services/contacts.js';
+import type { Channel } from '../../src/railway/services/notifications/channel.js';
+import type { Message } from '../../src/railway/services/notifications/message.js';
+import { Notifications } from '../../src/railway/services/notifications/notifications.js';
+import { WebhookAddresses } from '../../src/railway/services/webhook-addresses.js';
 import { connect, onSale, runOf } from '../sim/split-world.js';
 import { NodeClock } from '../sim/virtual-clock.js';
 

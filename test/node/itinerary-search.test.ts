@@ -2,10 +2,10 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type ItinerarySearchRequest, RailkvError, type RunKey } from '../../src/client/index.js';
 import { runKey } from '../../src/proto/keys.js';
-import { readRules } from '../../src/sales/rules/rules.js';
-import { apiApp } from '../../src/web/api/app.js';
-import { shopApp } from '../../src/web/shop/app.js';
-import { Visitor } from '../../src/web/shop/testing/visitor.js';
+import { readRules } from '../../src/railway/sales/rules/rules.js';
+import { apiApp } from '../../src/railway/web/api/app.js';
+import { shopApp } from '../../src/railway/web/shop/app.js';
+import { Visitor } from '../../src/railway/web/shop/testing/visitor.js';
 import { runOf } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
 import { checkedBody } from '../web/openapi-check.js';

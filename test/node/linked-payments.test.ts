@@ -1,7 +1,7 @@
 /** Tests itineraries, changes and waitlist requests against the real store and every payment provider, through each failure. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { RailkvError } from '../../src/proto/errors.js';
-import { RIGS } from '../../src/services/payments/testing/fakes/provider-rigs.js';
+import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
 import { FARES, type Line, MINUTE_MS, PAY_MS, type Sale, World } from './linked-sale.js';
 
 /** A title, the final states of the orders on the lines a, b and c with the money that the bank keeps, and the steps. */

@@ -1,7 +1,7 @@
 /** Tests linked and waiting orders through the SDK's ledger: their place in reports and archives, and their protection from older programs. */
 import { afterEach, expect, it } from 'vitest';
-import { withoutPassengers } from '../../src/backup/archiver.js';
 import type { LinkOptions, Order, RailkvClient } from '../../src/client/index.js';
+import { withoutPassengers } from '../../src/ops/backup/archiver.js';
 import { pb } from '../../src/proto/index.js';
 import { formatOrderReference } from '../../src/proto/order-reference.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';

@@ -1,8 +1,8 @@
 /** The cut and the pins on simulated nodes. The tests of C1 to C5 arrange the race that each rule exists for. */
 import { afterEach, expect, it, vi } from 'vitest';
-import { LogGap, LogTail, type Positions, type Round } from '../../src/backup/log/log-tail.js';
 import { type RailkvClient, RailkvError } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { LogGap, LogTail, type Positions, type Round } from '../../src/ops/backup/log/log-tail.js';
 import { pb } from '../../src/proto/index.js';
 import { LEVEL_OF, VERSIONS } from '../../src/proto/versions.js';
 import { changeGroup } from '../sim/change-group.js';

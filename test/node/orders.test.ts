@@ -3,10 +3,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RailkvError, type RunKey } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
-import { DEFAULT_RULES } from '../../src/sales/rules/rules.js';
-import { pageKey } from '../../src/services/orders/list-page.js';
-import { CrashInjector } from '../../src/services/payments/testing/crashing-service.js';
-import { termsOf } from '../../src/services/payments/testing/terms.js';
+import { DEFAULT_RULES } from '../../src/railway/sales/rules/rules.js';
+import { pageKey } from '../../src/railway/services/orders/list-page.js';
+import { CrashInjector } from '../../src/railway/services/payments/testing/crashing-service.js';
+import { termsOf } from '../../src/railway/services/payments/testing/terms.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OPERATOR } from '../sim/operators.js';
 import { ALICE, flatFares, OrderServices } from '../sim/order-services.js';

@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
-import { readRules } from '../../src/sales/rules/rules.js';
+import { readRules } from '../../src/railway/sales/rules/rules.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { servedOtherwise } from '../sim/served-rows.js';

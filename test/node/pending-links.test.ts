@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { runCli } from '../../src/cli/program.js';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
-import { RIGS } from '../../src/services/payments/testing/fakes/provider-rigs.js';
+import { RIGS } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
 import { MINUTE_MS, World } from './linked-sale.js';
 
 it('railkv status and railkv payments report an old pending link', async () => {

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { pb } from '../../src/proto/index.js';
 import type { CallerRole } from '../../src/proto/principal.js';
-import { DEFAULT_RULES } from '../../src/sales/rules/rules.js';
+import { DEFAULT_RULES } from '../../src/railway/sales/rules/rules.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { purchase, RUN } from '../sim/sample-commands.js';

@@ -3,9 +3,9 @@
  * guarantee of their ack quorum.
  */
 import { afterEach, describe, expect, it } from 'vitest';
+import { applyToStores, surveyStores } from '../../src/ops/recovery/offline.js';
+import { planRecovery } from '../../src/ops/recovery/plan.js';
 import { replicaId } from '../../src/raft/ids.js';
-import { applyToStores, surveyStores } from '../../src/recovery/offline.js';
-import { planRecovery } from '../../src/recovery/plan.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { NodeStore } from '../../src/store/node-store.js';
 import { testEnv } from '../../src/store/testing/world.js';

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { Order } from '../../src/client/index.js';
 import type { pb } from '../../src/proto/index.js';
 import { LEVEL_OF, VERSIONS, type Versions } from '../../src/proto/versions.js';
-import { readRules } from '../../src/sales/rules/rules.js';
+import { readRules } from '../../src/railway/sales/rules/rules.js';
 import type { Cluster } from '../sim/cluster.js';
 import { ALICE, OrderServices } from '../sim/order-services.js';
 import { servedOtherwise } from '../sim/served-rows.js';

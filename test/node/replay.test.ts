@@ -1,16 +1,16 @@
 /** Replays the logs of a simulated cluster on a base, and compares the result with the live groups. */
 import { beforeAll, expect, it } from 'vitest';
-import { type Chunk, encodeGroupFile, type GroupWriter } from '../../src/backup/group-file.js';
-import { LogTail, type Positions } from '../../src/backup/log/log-tail.js';
-import type { Manifest, SavedGroup } from '../../src/backup/manifest.js';
-import { changesOf } from '../../src/backup/replay/changes.js';
-import { type ReplayParts, replay } from '../../src/backup/replay/replay.js';
-import { saveGroups } from '../../src/backup/save-groups.js';
 import type { RunKey } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
+import { type Chunk, encodeGroupFile, type GroupWriter } from '../../src/ops/backup/group-file.js';
+import { LogTail, type Positions } from '../../src/ops/backup/log/log-tail.js';
+import type { Manifest, SavedGroup } from '../../src/ops/backup/manifest.js';
+import { changesOf } from '../../src/ops/backup/replay/changes.js';
+import { type ReplayParts, replay } from '../../src/ops/backup/replay/replay.js';
+import { saveGroups } from '../../src/ops/backup/save-groups.js';
 import { pb } from '../../src/proto/index.js';
 import { lineKey, plainKey, trainKey } from '../../src/proto/keys.js';
-import { savedPassengersKey } from '../../src/services/orders/saved-passengers.js';
+import { savedPassengersKey } from '../../src/railway/services/orders/saved-passengers.js';
 import { MemoryDisk } from '../../src/store/memory/memory-disk.js';
 import { testEnv } from '../../src/store/testing/world.js';
 import { changeGroup } from '../sim/change-group.js';

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RailkvClient, RailkvError } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { salesToWire } from '../../src/proto/placement-names.js';
-import { LISTED_MS } from '../../src/services/rooms/waitlist.js';
+import { LISTED_MS } from '../../src/railway/services/rooms/waitlist.js';
 import type { Cluster } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
 import { connect, runOf, soldOf } from '../sim/split-world.js';

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { passStanding, RailkvError, type Room, type RoomSettings } from '../../src/client/index.js';
 import { silentLogger } from '../../src/env/env.js';
 import { roomFromWire } from '../../src/proto/room-pass.js';
-import { memoryKv } from '../../src/services/orders/testing/memory-kv.js';
-import { CLEAN_UP_AFTER_MS, Rooms, type RoomsStore } from '../../src/services/rooms/rooms.js';
-import { orUnavailable } from '../../src/services/rooms/unavailable.js';
+import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
+import { CLEAN_UP_AFTER_MS, Rooms, type RoomsStore } from '../../src/railway/services/rooms/rooms.js';
+import { orUnavailable } from '../../src/railway/services/rooms/unavailable.js';
 import { SeededRandom } from '../sim/seeded-random.js';
 import { EPOCH_MS, NodeClock, VirtualTime } from '../sim/virtual-clock.js';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type RailkvClient, stationName } from '../../src/client/index.js';
 import { sampleJourneys } from '../../src/client/tickets/sample-journeys.js';
-import { readSource } from '../../src/timetable/publish/source.js';
+import { readSource } from '../../src/railway/timetable/publish/source.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';

@@ -1,10 +1,10 @@
 /** Checks the shop's budget of 50 KB for a first visit to a page, with the trains and coaches of the sample timetable. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readSource } from '../../src/timetable/publish/source.js';
-import { readAssets } from '../../src/web/main/asset-files.js';
-import { shopApp } from '../../src/web/shop/app.js';
-import { Visitor } from '../../src/web/shop/testing/visitor.js';
+import { readSource } from '../../src/railway/timetable/publish/source.js';
+import { readAssets } from '../../src/railway/web/main/asset-files.js';
+import { shopApp } from '../../src/railway/web/shop/app.js';
+import { Visitor } from '../../src/railway/web/shop/testing/visitor.js';
 import { projectRoot } from '../cluster/project-root.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';
 import { headerIdentity, JOURNEY, simGateway } from '../web/sim-gateway.js';

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, utimesSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { SCRATCH_FOLDER } from '../../src/backup/manifest.js';
 import { FakeTerminal, runWith } from '../../src/cli/testing/fakes.js';
 import { sampleCluster } from '../../src/cli/testing/samples.js';
 import { type ClusterApi, RailkvError, type Route } from '../../src/client/index.js';
+import { SCRATCH_FOLDER } from '../../src/ops/backup/manifest.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
 import { pb } from '../../src/proto/index.js';
 import { trainOnSale } from '../sim/train-on-sale.js';

@@ -8,11 +8,11 @@ import { RailkvError, type RunKey, type TicketsApi } from '../../src/client/inde
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
-import { keysInMemory } from '../../src/services/payments/testing/keys-in-memory.js';
-import { STABLE_FOR_MS } from '../../src/timetable/amend/cancellation-limit.js';
-import { type FollowOptions, TimetableFollower } from '../../src/timetable/follow/follower.js';
-import { releaseFollowers } from '../../src/timetable/follow/restore-hold.js';
-import { stopTimes, writeFeed } from '../../src/timetable/testing/feeds.js';
+import { keysInMemory } from '../../src/railway/services/payments/testing/keys-in-memory.js';
+import { STABLE_FOR_MS } from '../../src/railway/timetable/amend/cancellation-limit.js';
+import { type FollowOptions, TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
+import { releaseFollowers } from '../../src/railway/timetable/follow/restore-hold.js';
+import { stopTimes, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { Cluster } from '../sim/cluster.js';
 import { connect } from '../sim/split-world.js';
 import { EPOCH_MS } from '../sim/virtual-clock.js';

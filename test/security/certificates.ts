@@ -2,15 +2,15 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TlsMaterial } from '../../src/edge/identity/tls-source.js';
 import {
   makeAuthorities,
   makeCaller,
   makeNode,
   makeToken,
   type Validity,
-} from '../../src/deploy/pki/authority.js';
-import { writeNewFiles } from '../../src/deploy/pki/secret-files.js';
-import type { TlsMaterial } from '../../src/edge/identity/tls-source.js';
+} from '../../src/ops/deploy/pki/authority.js';
+import { writeNewFiles } from '../../src/ops/deploy/pki/secret-files.js';
 import type { CallerRole } from '../../src/proto/principal.js';
 
 const DAY_MS = 86_400_000;

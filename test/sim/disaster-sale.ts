@@ -4,8 +4,8 @@
  */
 import type { RailkvClient } from '../../src/client/api.js';
 import type { Order, RunPlan } from '../../src/client/types/ticket-types.js';
+import type { PlannedReplica, RecoveryPlan } from '../../src/ops/recovery/plan.js';
 import { RailkvError } from '../../src/proto/errors.js';
-import type { PlannedReplica, RecoveryPlan } from '../../src/recovery/plan.js';
 import { decodeEntry } from './checkers/canon.js';
 import { CLASS, LINES, planOf, SEGMENTS, stationOf } from './workload/timetable.js';
 import type { SimEvent, World } from './world.js';

@@ -7,10 +7,10 @@
  * survivor never had it. No seat has two owners, and the sale continues.
  */
 
+import { ordersOf, verifyRecovery } from '../../src/ops/recovery/carry-out.js';
+import type { RecoveryPlan } from '../../src/ops/recovery/plan.js';
 import { RailkvError } from '../../src/proto/errors.js';
 import { quorumSizes } from '../../src/raft/quorum-sizes.js';
-import { ordersOf, verifyRecovery } from '../../src/recovery/carry-out.js';
-import type { RecoveryPlan } from '../../src/recovery/plan.js';
 import type { Cluster } from './cluster.js';
 import { DisasterSale } from './disaster-sale.js';
 import { shuffled } from './faults/fault.js';

@@ -4,10 +4,10 @@
  */
 
 import { nodeStatusFrom } from '../../src/client/routing/cluster-results.js';
+import { ordersOf } from '../../src/ops/recovery/carry-out.js';
+import { planRecovery, type RecoveryPlan } from '../../src/ops/recovery/plan.js';
+import type { Survey } from '../../src/ops/recovery/survey.js';
 import { pb } from '../../src/proto/index.js';
-import { ordersOf } from '../../src/recovery/carry-out.js';
-import { planRecovery, type RecoveryPlan } from '../../src/recovery/plan.js';
-import type { Survey } from '../../src/recovery/survey.js';
 import type { Cluster } from './cluster.js';
 import { OPERATOR } from './operators.js';
 

@@ -15,8 +15,12 @@ import {
   PLACEMENT,
   ROOMS,
 } from '../../src/proto/services.js';
-import type { Rooms } from '../../src/services/rooms/rooms.js';
-import type { ItinerariesService, OrdersService, PaymentsService } from '../../src/services/services.js';
+import type { Rooms } from '../../src/railway/services/rooms/rooms.js';
+import type {
+  ItinerariesService,
+  OrdersService,
+  PaymentsService,
+} from '../../src/railway/services/services.js';
 import { SimClientTransport } from './client-transport.js';
 import type { Cluster } from './cluster.js';
 

@@ -1,11 +1,11 @@
 /** Tests that published journeys keep their fares when the feed changes, both before and after the new feed is imported. */
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { loadFares } from '../../src/fares/fare-folder.js';
-import { Fares } from '../../src/fares/fares.js';
-import { TimetableNames } from '../../src/fares/timetable-names.js';
-import { journeysOf } from '../../src/timetable/fares/fare-coverage.js';
-import { writeFeed } from '../../src/timetable/testing/feeds.js';
+import { loadFares } from '../../src/railway/fares/fare-folder.js';
+import { Fares } from '../../src/railway/fares/fares.js';
+import { TimetableNames } from '../../src/railway/fares/timetable-names.js';
+import { journeysOf } from '../../src/railway/timetable/fares/fare-coverage.js';
+import { writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { type Feed, filesOf, RailwayInMemory } from './railway-in-memory.js';
 
 /** @param rules Each has an amount in euros and a route, which may be empty. */

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { addDays } from '../../src/proto/dates.js';
-import { DEFAULTS } from '../../src/timetable/testing/feeds.js';
+import { DEFAULTS } from '../../src/railway/timetable/testing/feeds.js';
 import { type Feed, RailwayInMemory } from './railway-in-memory.js';
 
 const [TRAINS, STATIONS, ROUTES] = [10, 6, 2];

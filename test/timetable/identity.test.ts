@@ -7,9 +7,9 @@ import { runWith } from '../../src/cli/testing/fakes.js';
 import { ambiguousProblems, findAmbiguous, unamendedProblems } from '../../src/health/ambiguous-trains.js';
 import { UNAMENDED_KEYS } from '../../src/proto/ambiguous-trains.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
-import { recordUnamended } from '../../src/timetable/amend/unamended-record.js';
-import type { Tally } from '../../src/timetable/publish/tally.js';
-import { DEFAULTS, writeFeed } from '../../src/timetable/testing/feeds.js';
+import { recordUnamended } from '../../src/railway/timetable/amend/unamended-record.js';
+import type { Tally } from '../../src/railway/timetable/publish/tally.js';
+import { DEFAULTS, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { type Feed, filesOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
 const NEXT_WEEK = '2026-12-08';

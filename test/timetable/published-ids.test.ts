@@ -2,10 +2,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { TimetableFollower } from '../../src/timetable/follow/follower.js';
-import { parseLayouts } from '../../src/timetable/layout/layout-file.js';
-import type { Tally } from '../../src/timetable/publish/tally.js';
-import { DEFAULTS, writeFeed } from '../../src/timetable/testing/feeds.js';
+import { TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
+import { parseLayouts } from '../../src/railway/timetable/layout/layout-file.js';
+import type { Tally } from '../../src/railway/timetable/publish/tally.js';
+import { DEFAULTS, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { type Feed, filesOf, RailwayInMemory } from './railway-in-memory.js';
 
 interface Ids {

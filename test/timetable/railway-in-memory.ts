@@ -9,14 +9,14 @@ import {
   type RunPlan,
   type RunSummary,
 } from '../../src/client/index.js';
+import { type PublishValues, publishPlan } from '../../src/railway/timetable/publish/publish-plan.js';
+import { nameOf } from '../../src/railway/timetable/publish/published-runs.js';
+import type { Tally } from '../../src/railway/timetable/publish/tally.js';
+import { readTimetable } from '../../src/railway/timetable/read-timetable.js';
+import { timeOf } from '../../src/railway/timetable/run-names.js';
+import { DEFAULTS, type FeedFiles, stopTimes, writeFeed } from '../../src/railway/timetable/testing/feeds.js';
+import type { TimetableOptions, TimetablePlan } from '../../src/railway/timetable/timetable-plan.js';
 import { Catalogue } from '../../src/shard/catalogue.js';
-import { type PublishValues, publishPlan } from '../../src/timetable/publish/publish-plan.js';
-import { nameOf } from '../../src/timetable/publish/published-runs.js';
-import type { Tally } from '../../src/timetable/publish/tally.js';
-import { readTimetable } from '../../src/timetable/read-timetable.js';
-import { timeOf } from '../../src/timetable/run-names.js';
-import { DEFAULTS, type FeedFiles, stopTimes, writeFeed } from '../../src/timetable/testing/feeds.js';
-import type { TimetableOptions, TimetablePlan } from '../../src/timetable/timetable-plan.js';
 
 export interface Trip {
   readonly id: string;

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { fakeClient } from '../../src/cli/testing/fakes.js';
 import type { TicketsApi } from '../../src/client/index.js';
-import { matchFeed } from '../../src/timetable/match/match-feed.js';
-import { RealtimePoller } from '../../src/timetable/realtime/realtime-poller.js';
-import { TripIndex } from '../../src/timetable/realtime/run-states.js';
-import type { TripUpdate } from '../../src/timetable/realtime/trip-updates.js';
-import { writeFeed } from '../../src/timetable/testing/feeds.js';
+import { matchFeed } from '../../src/railway/timetable/match/match-feed.js';
+import { RealtimePoller } from '../../src/railway/timetable/realtime/realtime-poller.js';
+import { TripIndex } from '../../src/railway/timetable/realtime/run-states.js';
+import type { TripUpdate } from '../../src/railway/timetable/realtime/trip-updates.js';
+import { writeFeed } from '../../src/railway/timetable/testing/feeds.js';
 import { type Feed, filesOf, planOf, RailwayInMemory } from './railway-in-memory.js';
 
 const NOW_MS = Date.parse('2026-12-01T06:00:00+01:00');

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { outlineJson, renderOutline } from '../../src/cli/commands/timetable/outline.js';
 import { TRANSFER_BYTES_MAX, transferBytes } from '../../src/proto/station-transfers.js';
-import { readRules } from '../../src/sales/rules/rules.js';
-import { transferMs } from '../../src/sales/rules/transfer-rules.js';
-import { withinLimit } from '../../src/timetable/match/match-transfers.js';
+import { readRules } from '../../src/railway/sales/rules/rules.js';
+import { transferMs } from '../../src/railway/sales/rules/transfer-rules.js';
+import { withinLimit } from '../../src/railway/timetable/match/match-transfers.js';
 import { type Feed, planOf, RailwayInMemory, type Trip } from './railway-in-memory.js';
 
 const trip = (number: string, calls: string, route = 'main'): Trip => ({

@@ -2,10 +2,10 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { nodeEnv } from '../../src/client/grpc/node-env.js';
+import { assetsApp } from '../../src/railway/web/http/assets.js';
+import { readAssets } from '../../src/railway/web/main/asset-files.js';
+import { WebListener } from '../../src/railway/web/main/web-listener.js';
 import { shellWord } from '../../src/text/shell-word.js';
-import { assetsApp } from '../../src/web/http/assets.js';
-import { readAssets } from '../../src/web/main/asset-files.js';
-import { WebListener } from '../../src/web/main/web-listener.js';
 import { lacksBrowser, launchBrowser, type Visit, type VisitOptions, visit } from './browser.js';
 import { FakeConsole, HOSTILE, SCREENS } from './fake-console.js';
 

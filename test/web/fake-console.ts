@@ -15,8 +15,8 @@ import { VirtualClock } from '../../src/client/testing/virtual-clock.js';
 import { silentLogger } from '../../src/env/env.js';
 import { pb } from '../../src/proto/index.js';
 import { lineKey, prefixEnd } from '../../src/proto/keys.js';
-import { consoleApp } from '../../src/web/console/app.js';
-import { ClusterPoller } from '../../src/web/console/poller.js';
+import { consoleApp } from '../../src/railway/web/console/app.js';
+import { ClusterPoller } from '../../src/railway/web/console/poller.js';
 
 /** Text that would be markup in a page, and a second command in a shell. */
 export const HOSTILE = `<img src=x onerror="alert(1)">'; touch $(id) \u202e`;

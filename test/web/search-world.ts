@@ -1,12 +1,12 @@
 /** A small random railway on three simulated nodes, with every kind of change that a gateway's searches must follow. */
 import { type Order, RailkvError, type RunKey } from '../../src/client/index.js';
 import { trainKey } from '../../src/proto/keys.js';
-import { readRules } from '../../src/sales/rules/rules.js';
-import { listOffers, type OfferQuery, pricedOffer } from '../../src/sales/search/search.js';
+import { readRules } from '../../src/railway/sales/rules/rules.js';
+import { listOffers, type OfferQuery, pricedOffer } from '../../src/railway/sales/search/search.js';
+import { itineraryListJson, offerListJson } from '../../src/railway/web/api/resources.js';
+import { itineraryListBytes, offerListBytes } from '../../src/railway/web/api/search-encoding.js';
+import { MemorySearch } from '../../src/railway/web/search/memory-search.js';
 import { dateIn } from '../../src/text/time-zones.js';
-import { itineraryListJson, offerListJson } from '../../src/web/api/resources.js';
-import { itineraryListBytes, offerListBytes } from '../../src/web/api/search-encoding.js';
-import { MemorySearch } from '../../src/web/search/memory-search.js';
 import type { ClusterOptions } from '../sim/cluster.js';
 import { SeededRandom } from '../sim/seeded-random.js';
 import { type SimGateway, simGateway } from './sim-gateway.js';

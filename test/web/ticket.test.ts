@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import { SMTPServer } from 'smtp-server';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { addDays } from '../../src/proto/dates.js';
-import { orderIdOf } from '../../src/sales/ids.js';
+import { orderIdOf } from '../../src/railway/sales/ids.js';
 import { freePorts } from '../cluster/node-processes.js';
 import { until } from '../until.js';
 import { lacksBrowser, launchBrowser, visit } from './browser.js';

@@ -10,7 +10,7 @@ import type {
   RailkvClient,
 } from '../../client/index.js';
 import { HOLD_MS_MAX } from '../../proto/run-limits.js';
-import { placeIfPriced, placeOrder } from '../../sales/purchase.js';
+import { placeIfPriced, placeOrder } from '../../railway/sales/purchase.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import { parseDurationFlag } from '../dates.js';

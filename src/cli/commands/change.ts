@@ -6,8 +6,8 @@ import {
   formatOrderReference,
   type PlacedOrder,
 } from '../../client/index.js';
-import { hasReason } from '../../sales/public-error.js';
-import { passesByRoom } from '../../sales/purchase.js';
+import { hasReason } from '../../railway/sales/public-error.js';
+import { passesByRoom } from '../../railway/sales/purchase.js';
 import { dateIn } from '../../text/time-zones.js';
 import { type Cli, examples } from '../cli.js';
 import { agree } from '../confirm.js';

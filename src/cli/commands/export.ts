@@ -15,9 +15,9 @@ import {
 } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { withoutPassengers } from '../../backup/archiver.js';
 import { type ChangedOrder, RailkvError } from '../../client/index.js';
-import { replaceFile } from '../../deploy/folder-files.js';
+import { withoutPassengers } from '../../ops/backup/archiver.js';
+import { replaceFile } from '../../ops/deploy/folder-files.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';

@@ -1,7 +1,7 @@
 /** `railkv init`: creates a new cluster's id and the data directories of its nodes. It starts no node. */
 import type { Command } from 'commander';
-import { readClusterFile } from '../../local-cluster/cluster-file.js';
-import { createNodes } from '../../local-cluster/create-nodes.js';
+import { readClusterFile } from '../../ops/local-cluster/cluster-file.js';
+import { createNodes } from '../../ops/local-cluster/create-nodes.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';
 import { outputOption } from '../options.js';

@@ -12,10 +12,10 @@ import {
   type ReadLevel,
   type Settlement,
 } from '../../client/index.js';
-import type { ReadOrder } from '../../sales/order-view.js';
-import { currentOrder } from '../../sales/payment.js';
-import { hasReason } from '../../sales/public-error.js';
-import { confirmHold } from '../../sales/purchase.js';
+import type { ReadOrder } from '../../railway/sales/order-view.js';
+import { currentOrder } from '../../railway/sales/payment.js';
+import { hasReason } from '../../railway/sales/public-error.js';
+import { confirmHold } from '../../railway/sales/purchase.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { type Cli, examples } from '../cli.js';

@@ -9,7 +9,7 @@ import {
   type RailkvClient,
 } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { departureTime, type Selection } from '../../sales/search/selection.js';
+import { departureTime, type Selection } from '../../railway/sales/search/selection.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { dateIn, isoIn } from '../../text/time-zones.js';
 import type { Invocation, Result } from '../invocation.js';

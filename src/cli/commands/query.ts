@@ -5,11 +5,16 @@ import type { Offer, ReadLevel, SearchResult, Station, TripFares } from '../../c
 import { EXIT } from '../../proto/exit-codes.js';
 import { CHANGES_MAX } from '../../proto/itinerary-limits.js';
 import { PASSENGERS_MAX } from '../../proto/passenger-choices.js';
-import type { CancelledTrain } from '../../sales/search/cancelled-trains.js';
-import type { NoTrains } from '../../sales/search/no-trains.js';
-import { otherPlaces } from '../../sales/search/places.js';
-import { listOffers, type OfferList, type SearchSources } from '../../sales/search/search.js';
-import { type Selection, SORT_ORDERS, type SortOrder, selectOffers } from '../../sales/search/selection.js';
+import type { CancelledTrain } from '../../railway/sales/search/cancelled-trains.js';
+import type { NoTrains } from '../../railway/sales/search/no-trains.js';
+import { otherPlaces } from '../../railway/sales/search/places.js';
+import { listOffers, type OfferList, type SearchSources } from '../../railway/sales/search/search.js';
+import {
+  type Selection,
+  SORT_ORDERS,
+  type SortOrder,
+  selectOffers,
+} from '../../railway/sales/search/selection.js';
 import { formatElapsed, formatJourney, plural } from '../../text/format.js';
 import { shellWord } from '../../text/shell-word.js';
 import { dateIn, isoIn, timeIn } from '../../text/time-zones.js';

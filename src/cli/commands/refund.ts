@@ -8,7 +8,7 @@ import {
   type RefundOptions,
   type RefundQuote,
 } from '../../client/index.js';
-import { refundOnce } from '../../sales/refund.js';
+import { refundOnce } from '../../railway/sales/refund.js';
 import { CommandFailed } from '../../text/command-failed.js';
 import { shellWord } from '../../text/shell-word.js';
 import { UsageError } from '../../text/usage-error.js';

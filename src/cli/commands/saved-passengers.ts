@@ -1,7 +1,7 @@
 /** `railkv saved-passengers`: lists, saves and removes the passengers that a buyer keeps for later orders. */
 import type { Command } from 'commander';
 import { documentEnding, type SavedPassenger } from '../../client/index.js';
-import { SAVED_PASSENGERS_MAX } from '../../sales/rules/passenger-rules.js';
+import { SAVED_PASSENGERS_MAX } from '../../railway/sales/rules/passenger-rules.js';
 import { UsageError } from '../../text/usage-error.js';
 import { type Cli, examples } from '../cli.js';
 import type { Invocation, Result } from '../invocation.js';

@@ -1,8 +1,8 @@
 /** `railkv serve`: runs one node until it is stopped. `railkv start` and service managers run it once per node. */
 
 import { type Command, Option } from 'commander';
-import { LOG_LEVELS } from '../../launch/node/join-request.js';
-import { type ServeValues, serveNode } from '../../launch/node/serve.js';
+import { LOG_LEVELS } from '../../ops/launch/node/join-request.js';
+import { type ServeValues, serveNode } from '../../ops/launch/node/serve.js';
 import { type Cli, examples } from '../cli.js';
 import { collect, securityOptions } from '../options.js';
 

@@ -1,8 +1,8 @@
 /** `railkv services`: runs the order, payment and notification services until the process is stopped. */
 
 import { type Command, Option } from 'commander';
-import { serveServices } from '../../launch/services/serve-services.js';
-import type { ServicesValues } from '../../launch/services/settings.js';
+import { serveServices } from '../../ops/launch/services/serve-services.js';
+import type { ServicesValues } from '../../ops/launch/services/settings.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { type Cli, examples } from '../cli.js';
 import { soldFareOptions } from '../fare-options.js';

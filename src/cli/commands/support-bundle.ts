@@ -7,7 +7,7 @@ import { diagnose } from '../../health/doctor/diagnosis.js';
 import { examine } from '../../health/doctor/examination.js';
 import { withoutBuyers } from '../../health/outbox.js';
 import { askStatus, statusOf } from '../../health/status.js';
-import { readClusterFile, withoutSecretSources } from '../../local-cluster/cluster-file.js';
+import { readClusterFile, withoutSecretSources } from '../../ops/local-cluster/cluster-file.js';
 import { plural } from '../../text/format.js';
 import { UsageError } from '../../text/usage-error.js';
 import type { Invocation, Result } from '../invocation.js';

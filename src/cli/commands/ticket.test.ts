@@ -2,7 +2,7 @@ import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Order } from '../../client/index.js';
 import { EXIT } from '../../proto/exit-codes.js';
-import { bookingCode } from '../../sales/booking-code.js';
+import { bookingCode } from '../../railway/sales/booking-code.js';
 import { sampleOrder } from '../testing/samples.js';
 import { TrialSite } from '../testing/trial-site.js';
 

@@ -1,6 +1,6 @@
 /** `railkv web`: runs the web gateway until the process is stopped. */
 import { type Command, Option } from 'commander';
-import type { WebValues } from '../../launch/web/settings.js';
+import type { WebValues } from '../../ops/launch/web/settings.js';
 import { EXIT } from '../../proto/exit-codes.js';
 import { type Cli, examples } from '../cli.js';
 
@@ -56,7 +56,7 @@ export function addWeb(parent: Command, cli: Cli): void {
     .action((values: WebValues) =>
       cli.run(command, 'reads', async ({ host, caller }) => {
         // The help and shell completion load every command, so the gateway's libraries are imported only here.
-        const { serveWeb } = await import('../../launch/web/serve-web.js');
+        const { serveWeb } = await import('../../ops/launch/web/serve-web.js');
         await serveWeb(values, host, caller);
         return { human: '', json: {}, exitCode: EXIT.ok };
       }),

@@ -1,7 +1,7 @@
 /** The options with which `railkv buy` and `railkv hold` order an itinerary or a return trip, or join the waitlist. */
 import { type Command, Option } from 'commander';
 import type { Offer, PlacedOrder, RailkvClient } from '../../client/index.js';
-import { type Purchase, passesByRoom } from '../../sales/purchase.js';
+import { type Purchase, passesByRoom } from '../../railway/sales/purchase.js';
 import { dateIn } from '../../text/time-zones.js';
 import { UsageError } from '../../text/usage-error.js';
 import { parseInstant } from '../dates.js';

@@ -1,7 +1,7 @@
 /** The option `--no-price`, without which a line that has fares sells only at its price. */
 import type { Command } from 'commander';
 import type { NoPriceOption, Reason } from '../../client/index.js';
-import { PriceRequired } from '../../sales/purchase.js';
+import { PriceRequired } from '../../railway/sales/purchase.js';
 import { CommandFailed } from '../../text/command-failed.js';
 
 export interface NoPriceValues {

@@ -2,7 +2,7 @@
 
 import { Option } from 'commander';
 import type { PassStanding, RailkvClient, Room } from '../../client/index.js';
-import { hasReason } from '../../sales/public-error.js';
+import { hasReason } from '../../railway/sales/public-error.js';
 import type { Invocation } from '../invocation.js';
 import { collect } from '../options.js';
 import { dateAndTime } from '../output/order.js';

@@ -1,6 +1,6 @@
 /** Formats an order's history: its changes, payments and notifications, with their times. */
 import { formatAmount, type OrderMessage } from '../../client/index.js';
-import type { OrderView } from '../../sales/order-view.js';
+import type { OrderView } from '../../railway/sales/order-view.js';
 import { isoIn } from '../../text/time-zones.js';
 import type { Colours } from './colour.js';
 import type { Json } from './json.js';

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { filesIn } from '../../deploy/folder-files.js';
+import { filesIn } from '../../ops/deploy/folder-files.js';
 import { type FakeApis, FakeTerminal, type Ran, runWith } from './fakes.js';
 
 interface DeployJson {

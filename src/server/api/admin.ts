@@ -140,7 +140,7 @@ export class NodeAdminService implements AdminService {
    * compared with the recovery plan.
    */
   /**
-   * Performs this node's part of a recovery from lost quorum. It is idempotent. See src/recovery.
+   * Performs this node's part of a recovery from lost quorum. It is idempotent. See src/ops/recovery.
    * @throws RailkvError PLAN_STALE, INVALID_REQUEST, WRONG_CLUSTER, CHANGE_PENDING
    */
   async recover(_: Caller, request: pb.RecoverRequest.$Properties): Promise<pb.RecoverResponse.$Properties> {

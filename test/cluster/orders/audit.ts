@@ -3,8 +3,8 @@
  * messages that buyers received. It does not trust the services' own reports. Exits with 1 on any difference.
  */
 import { connect, formatOrderReference } from '../../../src/client/index.js';
-import { readLedgerFile } from '../../../src/services/payments/sandbox/main/ledger-file.js';
-import { accountsIn } from '../../../src/services/payments/testing/fakes/fake-provider.js';
+import { readLedgerFile } from '../../../src/railway/services/payments/sandbox/main/ledger-file.js';
+import { accountsIn } from '../../../src/railway/services/payments/testing/fakes/fake-provider.js';
 import { operatorTls } from '../operations/certificates.js';
 import type { FoundOrder } from '../sale/replica-rows.js';
 import { groupsOf, readAtOneIndex } from '../sale/replicas.js';

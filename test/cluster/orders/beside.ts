@@ -1,7 +1,7 @@
 /** A sidecar process, such as the bank, the services, the receivers or a queue. It can be killed with kill -9 and restarted. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { PARENT_PIPE_ENV } from '../../../src/local-cluster/parent-pipe.js';
+import { PARENT_PIPE_ENV } from '../../../src/ops/local-cluster/parent-pipe.js';
 import { START_MS_MAX } from '../node-processes.js';
 
 export class Beside {

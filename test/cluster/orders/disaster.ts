@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type RailkvClient, RailkvError } from '../../../src/client/index.js';
 import { inParallel } from '../../../src/env/in-parallel.js';
-import { readLedgerFile } from '../../../src/services/payments/sandbox/main/ledger-file.js';
+import { readLedgerFile } from '../../../src/railway/services/payments/sandbox/main/ledger-file.js';
 import { type BackupProcess, startBackup } from '../backup-process.js';
 import { startS3 } from '../s3-server.js';
 import { journeyOf, publishConnections } from './booking-scene.js';

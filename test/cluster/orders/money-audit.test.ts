@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Account } from '../../../src/services/payments/sandbox/book.js';
+import type { Account } from '../../../src/railway/services/payments/sandbox/book.js';
 import { BACK, OWED, PAID } from '../../../src/store/tickets/orders/money.js';
 import { CHANGES } from '../../../src/store/tickets/orders/order-history.js';
 import type { FoundOrder } from '../sale/replica-rows.js';

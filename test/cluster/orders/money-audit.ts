@@ -3,8 +3,8 @@
  * received with the orders. They take rows, accounts and messages, and return the differences.
  */
 import type { pb } from '../../../src/proto/index.js';
-import { messageId } from '../../../src/services/notifications/message.js';
-import type { ProviderPayment } from '../../../src/services/payments/provider.js';
+import { messageId } from '../../../src/railway/services/notifications/message.js';
+import type { ProviderPayment } from '../../../src/railway/services/payments/provider.js';
 import { BACK, CLOSING, OPEN, OWED, PAID } from '../../../src/store/tickets/orders/money.js';
 import { changeKind } from '../../../src/store/tickets/orders/order-history.js';
 import type { FoundOrder } from '../sale/replica-rows.js';

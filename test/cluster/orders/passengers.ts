@@ -5,7 +5,7 @@
 import { appendFileSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlacedOrder, RailkvClient, TrainChoice } from '../../../src/client/index.js';
-import { httpSend } from '../../../src/services/http/http-client.js';
+import { httpSend } from '../../../src/railway/services/http/http-client.js';
 import { sdkOf } from '../sdk-of-build.js';
 import type { Seen } from './received.js';
 import type { SoldJourney, Wish } from './wishes.js';

@@ -6,11 +6,11 @@ import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeEnv } from '../../../src/client/grpc/node-env.js';
-import { onParentGone } from '../../../src/local-cluster/parent-pipe.js';
-import { httpSend } from '../../../src/services/http/http-client.js';
-import { FakeAlipay } from '../../../src/services/payments/testing/fakes/fake-alipay.js';
-import type { InjectedFault } from '../../../src/services/payments/testing/fakes/fake-provider.js';
-import { FakeStripe } from '../../../src/services/payments/testing/fakes/fake-stripe.js';
+import { onParentGone } from '../../../src/ops/local-cluster/parent-pipe.js';
+import { httpSend } from '../../../src/railway/services/http/http-client.js';
+import { FakeAlipay } from '../../../src/railway/services/payments/testing/fakes/fake-alipay.js';
+import type { InjectedFault } from '../../../src/railway/services/payments/testing/fakes/fake-provider.js';
+import { FakeStripe } from '../../../src/railway/services/payments/testing/fakes/fake-stripe.js';
 import type { FakeSetup } from './provider-setup.js';
 
 const { provider, directory, port, webhooks, trouble } = JSON.parse(process.argv[2]!) as FakeSetup;

@@ -2,8 +2,8 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ALIPAY_APP_ID } from '../../../src/services/payments/testing/fakes/fake-alipay.js';
-import { STRIPE_SECRETS } from '../../../src/services/payments/testing/fakes/fake-stripe.js';
+import { ALIPAY_APP_ID } from '../../../src/railway/services/payments/testing/fakes/fake-alipay.js';
+import { STRIPE_SECRETS } from '../../../src/railway/services/payments/testing/fakes/fake-stripe.js';
 
 export interface FakeSetup {
   readonly provider: 'stripe' | 'alipay';

@@ -5,7 +5,7 @@
 import { createServer } from 'node:http';
 import { SMTPServer } from 'smtp-server';
 import { Webhook } from 'standardwebhooks';
-import { onParentGone } from '../../../src/local-cluster/parent-pipe.js';
+import { onParentGone } from '../../../src/ops/local-cluster/parent-pipe.js';
 import { noteReceived } from './received.js';
 
 export interface ReceiverOrders {

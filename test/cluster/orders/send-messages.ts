@@ -2,9 +2,9 @@
  * A process that uses the services' clients to send one e-mail to each given mail server and one POST to each given webhook, and
  * prints the reason for each failure. It is a separate process because NODE_EXTRA_CA_CERTS is read only at startup.
  */
-import { webhookSend } from '../../../src/services/http/webhook-client.js';
-import { MailClient } from '../../../src/services/smtp/mail-client.js';
-import { WebhookAddresses } from '../../../src/services/webhook-addresses.js';
+import { webhookSend } from '../../../src/railway/services/http/webhook-client.js';
+import { MailClient } from '../../../src/railway/services/smtp/mail-client.js';
+import { WebhookAddresses } from '../../../src/railway/services/webhook-addresses.js';
 
 export interface Receivers {
   readonly mailServers: readonly string[];

@@ -1,7 +1,7 @@
 /** Generates what each passenger of the demonstration orders and then does with the order. The result is deterministic. */
 import type { Trip } from '../../../src/client/index.js';
 import { seededRandom } from '../../../src/env/seeded-random.js';
-import type { CardName } from '../../../src/services/payments/sandbox/cards.js';
+import type { CardName } from '../../../src/railway/services/payments/sandbox/cards.js';
 
 /** A journey that is for sale at a price. */
 export interface SoldJourney {

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { Agent } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ConnectionPool, exchange, IDLE_MS_MAX } from '../../../src/services/http/exchange.js';
+import { type ConnectionPool, exchange, IDLE_MS_MAX } from '../../../src/railway/services/http/exchange.js';
 import { freePorts, mainOf } from '../node-processes.js';
 import { Beside } from '../orders/beside.js';
 import type { Stage } from '../orders/stage.js';

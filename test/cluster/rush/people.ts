@@ -3,7 +3,7 @@
  * intervals, and submits the prepared order at its turn. One early person in 40 cancels the order instead of paying.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RENEW_MS } from '../../../src/services/rooms/waitlist.js';
+import { RENEW_MS } from '../../../src/railway/services/rooms/waitlist.js';
 import { type Buyer, CLASS, type Crowd, ROOM } from './crowd.js';
 import { type Gateways, payAtBank, Refusal } from './gateways.js';
 

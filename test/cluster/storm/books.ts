@@ -4,7 +4,7 @@
  */
 import { type AmendmentPreview, formatAmount, type Order } from '../../../src/client/index.js';
 import type { SalesTotals } from '../../../src/client/staff/staff-api.js';
-import type { ProviderPayment } from '../../../src/services/payments/provider.js';
+import type { ProviderPayment } from '../../../src/railway/services/payments/provider.js';
 import type { Received } from '../orders/received.js';
 
 export interface Books {

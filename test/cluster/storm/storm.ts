@@ -1,7 +1,7 @@
 /** The scenes of the storm demo: sell the trains, change them while processes are killed, and audit the result. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Order, RunDetail } from '../../../src/client/index.js';
-import { readLedgerFile } from '../../../src/services/payments/sandbox/main/ledger-file.js';
+import { readLedgerFile } from '../../../src/railway/services/payments/sandbox/main/ledger-file.js';
 import { readReceived } from '../orders/received.js';
 import { Sale, type Target, targetsOf } from '../orders/sale.js';
 import type { Stage } from '../orders/stage.js';

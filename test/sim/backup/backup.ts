@@ -1,15 +1,15 @@
 /** A continuous backup during a simulation, and its audit. docs/testing.md lists the properties. */
-import { readContents } from '../../../src/backup/continuous/backup-contents.js';
-import type { BackupStore } from '../../../src/backup/continuous/backup-store.js';
-import { baseFolder } from '../../../src/backup/continuous/bases.js';
-import { replayInputOf, verifyBackup } from '../../../src/backup/continuous/point-snapshot.js';
-import type { Usable } from '../../../src/backup/continuous/restore-point.js';
-import { positionsAt, readSegment, segmentName } from '../../../src/backup/continuous/segments.js';
-import { MemoryTarget, seededStore } from '../../../src/backup/continuous/testing/memory-target.js';
-import { encodeGroupFile, type GroupWriter } from '../../../src/backup/group-file.js';
-import type { Positions } from '../../../src/backup/log/log-tail.js';
-import type { SavedGroup } from '../../../src/backup/manifest.js';
-import { replay } from '../../../src/backup/replay/replay.js';
+import { readContents } from '../../../src/ops/backup/continuous/backup-contents.js';
+import type { BackupStore } from '../../../src/ops/backup/continuous/backup-store.js';
+import { baseFolder } from '../../../src/ops/backup/continuous/bases.js';
+import { replayInputOf, verifyBackup } from '../../../src/ops/backup/continuous/point-snapshot.js';
+import type { Usable } from '../../../src/ops/backup/continuous/restore-point.js';
+import { positionsAt, readSegment, segmentName } from '../../../src/ops/backup/continuous/segments.js';
+import { MemoryTarget, seededStore } from '../../../src/ops/backup/continuous/testing/memory-target.js';
+import { encodeGroupFile, type GroupWriter } from '../../../src/ops/backup/group-file.js';
+import type { Positions } from '../../../src/ops/backup/log/log-tail.js';
+import type { SavedGroup } from '../../../src/ops/backup/manifest.js';
+import { replay } from '../../../src/ops/backup/replay/replay.js';
 import { LEVEL_OF } from '../../../src/proto/versions.js';
 import { MemoryDisk } from '../../../src/store/memory/memory-disk.js';
 import { testEnv } from '../../../src/store/testing/world.js';

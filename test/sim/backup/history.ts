@@ -1,12 +1,13 @@
 /** The simulator's own record of when each entry was proposed and applied, and of its results. Restore points are checked against it. */
-import type { Positions } from '../../../src/backup/log/log-tail.js';
-import type { SavedGroup } from '../../../src/backup/manifest.js';
+
 import type { Order } from '../../../src/client/index.js';
 import { orderFrom } from '../../../src/client/tickets/ticket-results.js';
 import { partitionPoint } from '../../../src/env/sorted.js';
+import type { Positions } from '../../../src/ops/backup/log/log-tail.js';
+import type { SavedGroup } from '../../../src/ops/backup/manifest.js';
 import { pb } from '../../../src/proto/index.js';
 import { isSecondarySoldSince, payerLink } from '../../../src/proto/order-links.js';
-import { linkTo } from '../../../src/sales/booking/money.js';
+import { linkTo } from '../../../src/railway/sales/booking/money.js';
 import { formatDigest } from '../../../src/store/state/digest.js';
 import type { Checker, SimEvent, Stepped, World } from '../world.js';
 

@@ -1,10 +1,11 @@
 /** Runs the production backup process in a simulation, and crashes it before and after its writes. */
-import { Shipper } from '../../../src/backup/continuous/shipper.js';
-import { MemoryTarget, seededStore } from '../../../src/backup/continuous/testing/memory-target.js';
-import { LogGap, LogTail, type Round } from '../../../src/backup/log/log-tail.js';
+
 import { connectOver } from '../../../src/client/connect.js';
 import { type RailkvClient, RailkvError } from '../../../src/client/index.js';
 import { type Clock, silentLogger } from '../../../src/env/env.js';
+import { Shipper } from '../../../src/ops/backup/continuous/shipper.js';
+import { MemoryTarget, seededStore } from '../../../src/ops/backup/continuous/testing/memory-target.js';
+import { LogGap, LogTail, type Round } from '../../../src/ops/backup/log/log-tail.js';
 import { DAY_MS } from '../../../src/proto/dates.js';
 import { CLUSTER_NAME } from '../client-transport.js';
 import type { Cluster } from '../cluster.js';

@@ -2,9 +2,10 @@
  * Checks the promise from outside: a passenger who can travel has one seat on the physical train and has paid once, and a passenger
  * whom the railway cannot carry has the money back. The expected results come from the true trains and the bank, never from the store.
  */
-import { findArchived } from '../../../src/backup/archive-files.js';
+
 import { type Order, parseOrderReference, RailkvError } from '../../../src/client/index.js';
-import { balanceOf } from '../../../src/services/payments/sandbox/book.js';
+import { findArchived } from '../../../src/ops/backup/archive-files.js';
+import { balanceOf } from '../../../src/railway/services/payments/sandbox/book.js';
 import { type Diary, ensure } from './diary.js';
 import type { Installation } from './installation.js';
 import { keptTickets, mayHaveEnded, type Purchase } from './passengers.js';

@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { followOptions } from '../../../src/cli/commands/timetable/follow.js';
 
-import { type Round, TimetableFollower } from '../../../src/timetable/follow/follower.js';
-import type { RealtimeRound } from '../../../src/timetable/realtime/realtime-follower.js';
-import { RealtimePoller } from '../../../src/timetable/realtime/realtime-poller.js';
-import { decodeFeed } from '../../../src/timetable/realtime/trip-updates.js';
+import { type Round, TimetableFollower } from '../../../src/railway/timetable/follow/follower.js';
+import type { RealtimeRound } from '../../../src/railway/timetable/realtime/realtime-follower.js';
+import { RealtimePoller } from '../../../src/railway/timetable/realtime/realtime-poller.js';
+import { decodeFeed } from '../../../src/railway/timetable/realtime/trip-updates.js';
 import type { Installation } from './installation.js';
 import { COACH_SEATS } from './trains.js';
 

@@ -1,7 +1,7 @@
 /** The passengers. They search by station names, choose a train by its time, pay, return tickets and show them, all through the SDK. */
 
 import { formatOrderReference, type Offer, type Order, RailkvError } from '../../../src/client/index.js';
-import type { CardName } from '../../../src/services/payments/sandbox/cards.js';
+import type { CardName } from '../../../src/railway/services/payments/sandbox/cards.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { type Diary, ensure } from './diary.js';
 import { checkMessages, isDisrupted, whyFree } from './entitlements.js';

@@ -1,6 +1,6 @@
 /** Encodes the railway's GTFS-Realtime feed, with the kinds of noise that real feeds have. */
 import type { transit_realtime as rt } from 'gtfs-realtime-bindings';
-import { loadBindings } from '../../../src/timetable/realtime/trip-updates.js';
+import { loadBindings } from '../../../src/railway/timetable/realtime/trip-updates.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { FeedTrip, StaticFeed } from './static-feed.js';
 import { dateOf, type Journey, MINUTE_MS } from './trains.js';

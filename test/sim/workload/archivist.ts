@@ -7,10 +7,11 @@
  * - RetiredIsRemembered: an acknowledged order is either found or reported as RUN_RETIRED, and never as one that did not happen.
  * - RetiredIsArchived: an order that is reported as RUN_RETIRED by a read is in the archive.
  */
-import type { ArchiveWriter } from '../../../src/backup/archive-files.js';
-import { archiveRuns, departedRuns } from '../../../src/backup/archiver.js';
+
 import type { RailkvClient } from '../../../src/client/api.js';
 import type { RunKey, RunPlan } from '../../../src/client/types/ticket-types.js';
+import type { ArchiveWriter } from '../../../src/ops/backup/archive-files.js';
+import { archiveRuns, departedRuns } from '../../../src/ops/backup/archiver.js';
 import { addDays, DAY_MS } from '../../../src/proto/dates.js';
 import { SEAL_AFTER_MS } from '../../../src/proto/run-limits.js';
 import type { SeededRandom } from '../seeded-random.js';

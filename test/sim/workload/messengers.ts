@@ -1,8 +1,8 @@
 /** The notification service for a simulated cluster, and buyers who register their contacts. */
-import { Contacts } from '../../../src/services/contacts.js';
-import { Notifications } from '../../../src/services/notifications/notifications.js';
-import { WebhookChannel } from '../../../src/services/notifications/webhook-channel.js';
-import { WebhookAddresses } from '../../../src/services/webhook-addresses.js';
+import { Contacts } from '../../../src/railway/services/contacts.js';
+import { Notifications } from '../../../src/railway/services/notifications/notifications.js';
+import { WebhookChannel } from '../../../src/railway/services/notifications/webhook-channel.js';
+import { WebhookAddresses } from '../../../src/railway/services/webhook-addresses.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { ServiceProcesses } from './service-processes.js';

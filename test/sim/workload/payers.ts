@@ -9,16 +9,16 @@ import type { Order } from '../../../src/client/types/ticket-types.js';
 import type { Clock } from '../../../src/env/env.js';
 import { RailkvError } from '../../../src/proto/errors.js';
 import type { Caller } from '../../../src/proto/principal.js';
-import type { HttpSend } from '../../../src/services/http-exchange.js';
-import { ProviderPayments } from '../../../src/services/payments/payments-service.js';
+import type { HttpSend } from '../../../src/railway/services/http-exchange.js';
+import { ProviderPayments } from '../../../src/railway/services/payments/payments-service.js';
 import {
   type FaultProfile,
   noFaults,
   seededFaults,
-} from '../../../src/services/payments/sandbox/fault-profile.js';
-import { SandboxProvider } from '../../../src/services/payments/sandbox/sandbox-provider.js';
-import { BankInMemory, SECRET } from '../../../src/services/payments/testing/bank-in-memory.js';
-import { disagreements } from '../../../src/services/payments/testing/books-agree.js';
+} from '../../../src/railway/services/payments/sandbox/fault-profile.js';
+import { SandboxProvider } from '../../../src/railway/services/payments/sandbox/sandbox-provider.js';
+import { BankInMemory, SECRET } from '../../../src/railway/services/payments/testing/bank-in-memory.js';
+import { disagreements } from '../../../src/railway/services/payments/testing/books-agree.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { ServiceProcesses } from './service-processes.js';

@@ -4,8 +4,8 @@
  */
 import type { RailkvClient } from '../../../src/client/api.js';
 import { silentLogger } from '../../../src/env/env.js';
-import type { HttpSend } from '../../../src/services/http-exchange.js';
-import type { Worker } from '../../../src/services/services.js';
+import type { HttpSend } from '../../../src/railway/services/http-exchange.js';
+import type { Worker } from '../../../src/railway/services/services.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { NodeClock } from '../virtual-clock.js';
 import type { World } from '../world.js';

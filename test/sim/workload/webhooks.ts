@@ -2,7 +2,7 @@
  * The buyers' webhooks. During faults they are temporarily down, slow, overloaded or silent, or they accept a message and lose
  * the response. Every message that is sent to one is an event.
  */
-import type { HttpRequest, HttpResponse, HttpSend } from '../../../src/services/http-exchange.js';
+import type { HttpRequest, HttpResponse, HttpSend } from '../../../src/railway/services/http-exchange.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { pause } from './until-done.js';

@@ -1,8 +1,14 @@
 /** `railkv archive`: writes departed runs to files, removes them from the store, and drops them from the buyers' order lists. */
 
 import type { Command } from 'commander';
-import { ArchiveFolder } from '../../../backup/archive-files.js';
-import { archiveRuns, type Batch, departedRuns, type KeptRun, pruneLists } from '../../../backup/archiver.js';
+import { ArchiveFolder } from '../../../ops/backup/archive-files.js';
+import {
+  archiveRuns,
+  type Batch,
+  departedRuns,
+  type KeptRun,
+  pruneLists,
+} from '../../../ops/backup/archiver.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { SEAL_AFTER_MS } from '../../../proto/run-limits.js';
 import { formatBytes, plural } from '../../../text/format.js';

@@ -1,8 +1,8 @@
 /** `railkv order --archive`: shows an order of an archived train from the archive's files, without connecting to a cluster. */
 import { statSync } from 'node:fs';
-import { findArchived } from '../../../backup/archive-files.js';
 import { parseOrderReference } from '../../../client/index.js';
 import { fail } from '../../../env/invariant.js';
+import { findArchived } from '../../../ops/backup/archive-files.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';

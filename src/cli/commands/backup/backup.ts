@@ -1,6 +1,6 @@
 /** `railkv backup`: copies the cluster's logs to a directory or to S3 every second, and restores the cluster to a point in time. */
 import { type Command, Option } from 'commander';
-import type { BackupValues } from '../../../backup/continuous/settings.js';
+import type { BackupValues } from '../../../ops/backup/continuous/settings.js';
 import { type Cli, examples } from '../../cli.js';
 import { clusterOptions, outputOption } from '../../options.js';
 import { type ListValues, list, prune, type VerifyValues, verify } from './inspect.js';

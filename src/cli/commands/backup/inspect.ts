@@ -6,13 +6,13 @@ import {
   type ListedChange,
   periodsOf,
   readContents,
-} from '../../../backup/continuous/backup-contents.js';
-import { asFault, type BackupStore } from '../../../backup/continuous/backup-store.js';
-import { verifyBackup } from '../../../backup/continuous/point-snapshot.js';
-import { pruneCluster } from '../../../backup/continuous/retention.js';
-import { readSegment } from '../../../backup/continuous/segments.js';
-import { IDLE_POINT_MS } from '../../../backup/continuous/shipper.js';
-import { drill } from '../../../backup/continuous/work-folder.js';
+} from '../../../ops/backup/continuous/backup-contents.js';
+import { asFault, type BackupStore } from '../../../ops/backup/continuous/backup-store.js';
+import { verifyBackup } from '../../../ops/backup/continuous/point-snapshot.js';
+import { pruneCluster } from '../../../ops/backup/continuous/retention.js';
+import { readSegment } from '../../../ops/backup/continuous/segments.js';
+import { IDLE_POINT_MS } from '../../../ops/backup/continuous/shipper.js';
+import { drill } from '../../../ops/backup/continuous/work-folder.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';

@@ -1,10 +1,10 @@
 /** Opens the backup that a command names, and presents its points. */
 import { resolve } from 'node:path';
-import { type Contents, readContents } from '../../../backup/continuous/backup-contents.js';
-import { BackupStore, clustersAt } from '../../../backup/continuous/backup-store.js';
-import type { Point } from '../../../backup/continuous/segments.js';
-import { type BackupValues, type OpenBackup, openBackup } from '../../../backup/continuous/settings.js';
-import { readSecret } from '../../../launch/secret-source.js';
+import { type Contents, readContents } from '../../../ops/backup/continuous/backup-contents.js';
+import { BackupStore, clustersAt } from '../../../ops/backup/continuous/backup-store.js';
+import type { Point } from '../../../ops/backup/continuous/segments.js';
+import { type BackupValues, type OpenBackup, openBackup } from '../../../ops/backup/continuous/settings.js';
+import { readSecret } from '../../../ops/launch/secret-source.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { Invocation, Result } from '../../invocation.js';

@@ -1,11 +1,11 @@
 /** `railkv backup restore`. Nothing is created in the nodes' directories until the whole point has been replayed and checked. */
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { describePoint } from '../../../backup/continuous/backup-contents.js';
-import { snapshotOfPoint } from '../../../backup/continuous/point-snapshot.js';
-import { changesAfter, choosePoint } from '../../../backup/continuous/restore-point.js';
-import { inWorkFolder, moveSnapshot } from '../../../backup/continuous/work-folder.js';
-import { FOLDER_MODE } from '../../../backup/manifest.js';
-import { type RestoreValues, restorePlace } from '../../../backup/restore.js';
+import { describePoint } from '../../../ops/backup/continuous/backup-contents.js';
+import { snapshotOfPoint } from '../../../ops/backup/continuous/point-snapshot.js';
+import { changesAfter, choosePoint } from '../../../ops/backup/continuous/restore-point.js';
+import { inWorkFolder, moveSnapshot } from '../../../ops/backup/continuous/work-folder.js';
+import { FOLDER_MODE } from '../../../ops/backup/manifest.js';
+import { type RestoreValues, restorePlace } from '../../../ops/backup/restore.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { isCalendarDate } from '../../../text/dates.js';
 import { plural } from '../../../text/format.js';

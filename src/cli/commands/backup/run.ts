@@ -1,15 +1,15 @@
 /** `railkv backup run` and `railkv backup off`. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BackupStore } from '../../../backup/continuous/backup-store.js';
-import type { BackupValues } from '../../../backup/continuous/settings.js';
-import { Shipper } from '../../../backup/continuous/shipper.js';
-import { testTarget } from '../../../backup/continuous/target.js';
 import { RailkvError } from '../../../client/index.js';
 import type { Logger } from '../../../env/env.js';
 import { listenForStop } from '../../../env/stop-signals.js';
-import { jobEnv } from '../../../launch/job-env.js';
-import { onParentGone } from '../../../local-cluster/parent-pipe.js';
+import { BackupStore } from '../../../ops/backup/continuous/backup-store.js';
+import type { BackupValues } from '../../../ops/backup/continuous/settings.js';
+import { Shipper } from '../../../ops/backup/continuous/shipper.js';
+import { testTarget } from '../../../ops/backup/continuous/target.js';
+import { jobEnv } from '../../../ops/launch/job-env.js';
+import { onParentGone } from '../../../ops/local-cluster/parent-pipe.js';
 import { reportState } from '../../deployed-job.js';
 import type { Invocation, Result } from '../../invocation.js';
 import { withBackup } from './opened-backup.js';

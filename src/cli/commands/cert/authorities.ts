@@ -1,6 +1,6 @@
 /** `railkv cert ca`: creates a cluster's two certificate authorities (CAs) and the key pair that signs its tokens. */
 import type { Command } from 'commander';
-import { makeAuthorities } from '../../../deploy/pki/authority.js';
+import { makeAuthorities } from '../../../ops/deploy/pki/authority.js';
 import { NAME_SHAPE } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';

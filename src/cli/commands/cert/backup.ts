@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { newBackupKey, parseKeys } from '../../../backup/continuous/encryption.js';
-import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
-import { readSecret } from '../../../launch/secret-source.js';
+import { newBackupKey, parseKeys } from '../../../ops/backup/continuous/encryption.js';
+import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
+import { readSecret } from '../../../ops/launch/secret-source.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';

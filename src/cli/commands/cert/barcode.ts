@@ -1,14 +1,14 @@
 /** `railkv cert barcode`: creates the key pair that signs and verifies the barcodes of tickets. */
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { DEFAULT_DIRECTORY } from '../../../deploy/pki/authority.js';
-import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
+import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
+import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import {
   BARCODE_KEY_FILE,
   BARCODE_PUBLIC_FILE,
   newBarcodeKey,
   publicPemOf,
-} from '../../../local-cluster/barcode-key.js';
+} from '../../../ops/local-cluster/barcode-key.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { type Cli, examples } from '../../cli.js';
 import { outputOption } from '../../options.js';

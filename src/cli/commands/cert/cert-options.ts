@@ -1,7 +1,7 @@
 /** The options and the output that the `cert` subcommands share. */
 import { type Command, Option } from 'commander';
-import { DEFAULT_DIRECTORY, fingerprint, type Validity } from '../../../deploy/pki/authority.js';
-import { type NewFile, writeNewFiles } from '../../../deploy/pki/secret-files.js';
+import { DEFAULT_DIRECTORY, fingerprint, type Validity } from '../../../ops/deploy/pki/authority.js';
+import { type NewFile, writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { type CallerRole, ROLES } from '../../../proto/principal.js';
 import { parseDurationFlag } from '../../dates.js';

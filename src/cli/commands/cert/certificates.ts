@@ -2,8 +2,8 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { makeCaller, makeNode } from '../../../deploy/pki/authority.js';
-import { hostsToKeep } from '../../../deploy/pki/renewal.js';
+import { makeCaller, makeNode } from '../../../ops/deploy/pki/authority.js';
+import { hostsToKeep } from '../../../ops/deploy/pki/renewal.js';
 import { CALLER_SHAPE, type CallerRole, NAME_SHAPE } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';

@@ -1,8 +1,8 @@
 /** `railkv cert show`: describes a certificate, key or token file. It never prints a secret. */
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import type { Command } from 'commander';
-import { fingerprint } from '../../../deploy/pki/authority.js';
-import { readPem } from '../../../deploy/pki/secret-files.js';
+import { fingerprint } from '../../../ops/deploy/pki/authority.js';
+import { readPem } from '../../../ops/deploy/pki/secret-files.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { describePrincipal, principalOfNames } from '../../../proto/principal.js';

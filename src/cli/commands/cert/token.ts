@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { DEFAULT_DIRECTORY, makeToken } from '../../../deploy/pki/authority.js';
-import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
+import { DEFAULT_DIRECTORY, makeToken } from '../../../ops/deploy/pki/authority.js';
+import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { prefixesProblem, TOKEN_LENGTH_MAX } from '../../../proto/principal.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';

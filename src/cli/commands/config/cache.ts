@@ -1,7 +1,7 @@
 /** `railkv config cache`: the cache size that each node of the cluster file would choose on this machine, and why. */
 
 import type { Command } from 'commander';
-import { cacheSizesOf, readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { cacheSizesOf, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { formatBytes } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';

@@ -1,7 +1,7 @@
 /** `railkv config`, and its subcommand `diff`, which compares the cluster file with the cluster's replicated state. */
 import type { Command } from 'commander';
-import { differencesOf } from '../../../launch/node/config-differences.js';
-import { readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { differencesOf } from '../../../ops/launch/node/config-differences.js';
+import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';

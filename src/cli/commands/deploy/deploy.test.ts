@@ -2,9 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { filesIn } from '../../../deploy/folder-files.js';
-import { brandOf, shopUrlOf } from '../../../launch/brand.js';
-import { readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { filesIn } from '../../../ops/deploy/folder-files.js';
+import { brandOf, shopUrlOf } from '../../../ops/launch/brand.js';
+import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { sampleCluster } from '../../testing/samples.js';

@@ -7,11 +7,11 @@ import {
   type InstallOptions,
   type InstallReport,
   installMachine,
-} from '../../../deploy/install/install-machine.js';
-import type { MachineManifest, ManifestNode } from '../../../deploy/machine-manifest.js';
-import { readFileJoin } from '../../../launch/node/file-node.js';
-import { joinNode } from '../../../launch/node/join-node.js';
-import { nodeOf, readClusterFile } from '../../../local-cluster/cluster-file.js';
+} from '../../../ops/deploy/install/install-machine.js';
+import type { MachineManifest, ManifestNode } from '../../../ops/deploy/machine-manifest.js';
+import { readFileJoin } from '../../../ops/launch/node/file-node.js';
+import { joinNode } from '../../../ops/launch/node/join-node.js';
+import { nodeOf, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import type { CliHost } from '../../host.js';

@@ -1,9 +1,9 @@
 /** `railkv fares check`: lists the fare rows that match nothing in the timetable, and the journeys that have no fare. */
 import type { Command } from 'commander';
-import { checkFares, describeUnpriced, type FareReport } from '../../../fares/check-fares.js';
-import { Fares } from '../../../fares/fares.js';
-import { TimetableNames } from '../../../fares/timetable-names.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { checkFares, describeUnpriced, type FareReport } from '../../../railway/fares/check-fares.js';
+import { Fares } from '../../../railway/fares/fares.js';
+import { TimetableNames } from '../../../railway/fares/timetable-names.js';
 import { escapeControls } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';

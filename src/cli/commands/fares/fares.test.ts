@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { FakeTimetable, folderWith } from '../../../fares/testing/fare-fixtures.js';
 import { EXIT } from '../../../proto/exit-codes.js';
+import { FakeTimetable, folderWith } from '../../../railway/fares/testing/fare-fixtures.js';
 import { runWith } from '../../testing/fakes.js';
 
 const fares = (row: string): string =>

@@ -1,11 +1,11 @@
 /** Loads the fares that a command line or the cluster file names. */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { type FareOrigin, loadOrigin } from '../../../fares/fare-origin.js';
-import type { FareTable, SoldFares } from '../../../fares/fare-table.js';
-import { TRIAL_FARES_TEXT } from '../../../fares/trial-fares.js';
-import { readClusterFile } from '../../../local-cluster/cluster-file.js';
-import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
+import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
+import { type FareOrigin, loadOrigin } from '../../../railway/fares/fare-origin.js';
+import type { FareTable, SoldFares } from '../../../railway/fares/fare-table.js';
+import { TRIAL_FARES_TEXT } from '../../../railway/fares/trial-fares.js';
 import { escapeControls } from '../../../text/escape.js';
 import { FileError } from '../../../text/file-error.js';
 import { UsageError } from '../../../text/usage-error.js';

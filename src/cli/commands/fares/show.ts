@@ -1,7 +1,7 @@
 /** `railkv fares show`: prints fare files as railkv reads them. It needs no cluster. */
 import type { Command } from 'commander';
 import { formatAmount } from '../../../client/currency.js';
-import type { FareTable } from '../../../fares/fare-table.js';
+import type { FareTable } from '../../../railway/fares/fare-table.js';
 import { escapeControls } from '../../../text/escape.js';
 import { type Cli, examples } from '../../cli.js';
 import { soldFareOptions } from '../../fare-options.js';

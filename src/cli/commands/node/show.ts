@@ -5,7 +5,7 @@ import { certificateDaysLeft, NODE_TIMEOUT_MS } from '../../../health/cluster-vi
 import { formatLabels, healthOf, labelsOf, stateOf } from '../../../health/node-state.js';
 import { describeProgress, subjectOf } from '../../../health/operators.js';
 import { OPERATORS_COUNTED } from '../../../health/placement.js';
-import { labelOf } from '../../../launch/node/join-request.js';
+import { labelOf } from '../../../ops/launch/node/join-request.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatBytes, formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';

@@ -8,10 +8,10 @@ import {
   type RailkvClient,
   RailkvError,
 } from '../../../client/index.js';
-import { CARDS, isSandboxPayment } from '../../../launch/services/sandbox-bank.js';
+import { CARDS, isSandboxPayment } from '../../../ops/launch/services/sandbox-bank.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { type OrderView, viewOrder } from '../../../sales/order-view.js';
-import { paymentOutcomeOf } from '../../../sales/payment.js';
+import { type OrderView, viewOrder } from '../../../railway/sales/order-view.js';
+import { paymentOutcomeOf } from '../../../railway/sales/payment.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';

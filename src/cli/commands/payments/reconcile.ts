@@ -1,13 +1,13 @@
 /** `railkv payments reconcile`: compares the provider's payments with the orders, and repairs the differences. */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { findArchived, findArchivedShares, hasArchiveFiles } from '../../../backup/archive-files.js';
 import {
   type PaymentDifference,
   parseOrderReference,
   type ReconcileOptions,
   type ReconcileProgress,
 } from '../../../client/index.js';
+import { findArchived, findArchivedShares, hasArchiveFiles } from '../../../ops/backup/archive-files.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { escapeControls } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';

@@ -9,7 +9,7 @@ import {
   CARDS,
   readAccounts,
   serveBank,
-} from '../../../launch/services/sandbox-bank.js';
+} from '../../../ops/launch/services/sandbox-bank.js';
 import { plural } from '../../../text/format.js';
 import { isoIn } from '../../../text/time-zones.js';
 import { type Cli, examples } from '../../cli.js';

@@ -4,14 +4,14 @@
  */
 
 import type { RailkvClient } from '../../../client/index.js';
+import { ordersOf, type Verified, verifyRecovery } from '../../../ops/recovery/carry-out.js';
+import { compareReplicaDigests } from '../../../ops/recovery/compare-digests.js';
+import { differences, type RecoveryPlan } from '../../../ops/recovery/plan.js';
+import { readPlan } from '../../../ops/recovery/plan-file.js';
+import type { Surveyed } from '../../../ops/recovery/survey.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { ordersOf, type Verified, verifyRecovery } from '../../../recovery/carry-out.js';
-import { compareReplicaDigests } from '../../../recovery/compare-digests.js';
-import { differences, type RecoveryPlan } from '../../../recovery/plan.js';
-import { readPlan } from '../../../recovery/plan-file.js';
-import type { Surveyed } from '../../../recovery/survey.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';

@@ -3,11 +3,11 @@
  * and applies in one step, because no node is running that could invalidate the plan in between.
  */
 
+import { applyToStores, surveyStores } from '../../../ops/recovery/offline.js';
+import { planOrFail } from '../../../ops/recovery/plan-file.js';
+import { withStores } from '../../../ops/recovery/stopped-node.js';
+import { storeDirectories } from '../../../ops/recovery/store-directories.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
-import { applyToStores, surveyStores } from '../../../recovery/offline.js';
-import { planOrFail } from '../../../recovery/plan-file.js';
-import { withStores } from '../../../recovery/stopped-node.js';
-import { storeDirectories } from '../../../recovery/store-directories.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation, Result } from '../../invocation.js';

@@ -3,9 +3,9 @@
  * cluster.
  */
 
+import { planOrFail, writePlan } from '../../../ops/recovery/plan-file.js';
+import type { Surveyed } from '../../../ops/recovery/survey.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { planOrFail, writePlan } from '../../../recovery/plan-file.js';
-import type { Surveyed } from '../../../recovery/survey.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Invocation, Result } from '../../invocation.js';

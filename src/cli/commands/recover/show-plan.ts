@@ -1,8 +1,8 @@
 /** Renders a recovery plan as text and as JSON: which replicas survive, which are discarded, and which sales may be lost. */
 
 import { contentOf } from '../../../health/group-content.js';
-import type { PlannedGroup, RecoveryPlan } from '../../../recovery/plan.js';
-import type { Survey } from '../../../recovery/survey.js';
+import type { PlannedGroup, RecoveryPlan } from '../../../ops/recovery/plan.js';
+import type { Survey } from '../../../ops/recovery/survey.js';
 import { plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Colours } from '../../output/colour.js';

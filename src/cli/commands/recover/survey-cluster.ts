@@ -5,8 +5,8 @@
 
 import { RailkvError } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
-import { findSeeds } from '../../../launch/seeds.js';
-import type { Surveyed, SurveyedNode } from '../../../recovery/survey.js';
+import { findSeeds } from '../../../ops/launch/seeds.js';
+import type { Surveyed, SurveyedNode } from '../../../ops/recovery/survey.js';
 import type { Invocation } from '../../invocation.js';
 
 export interface ClusterValues {

@@ -1,10 +1,10 @@
 /** Runs the work of the `railkv snapshot` commands with progress bars, and presents its results. */
 
-import type { SaveJob } from '../../../backup/backup-job.js';
-import { type Restored, type RestoreValues, restoreSnapshot } from '../../../backup/restore.js';
-import { type Saved, saveAndRotate, saveSnapshot } from '../../../backup/save.js';
-import { verifyDirectory } from '../../../backup/verify.js';
 import type { Clock } from '../../../env/env.js';
+import type { SaveJob } from '../../../ops/backup/backup-job.js';
+import { type Restored, type RestoreValues, restoreSnapshot } from '../../../ops/backup/restore.js';
+import { type Saved, saveAndRotate, saveSnapshot } from '../../../ops/backup/save.js';
+import { verifyDirectory } from '../../../ops/backup/verify.js';
 import { formatBytes, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
 import type { Invocation, Result } from '../../invocation.js';

@@ -1,7 +1,7 @@
 /** `railkv snapshot`: backs up a whole cluster into a folder, verifies the backup, and restores it as a new cluster. */
 
 import type { Command } from 'commander';
-import type { RestoreValues } from '../../../backup/restore.js';
+import type { RestoreValues } from '../../../ops/backup/restore.js';
 import { type Cli, examples } from '../../cli.js';
 import { recordSuccess } from '../../deployed-job.js';
 import { clusterOptions, outputOption, parseCount } from '../../options.js';

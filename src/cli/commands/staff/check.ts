@@ -13,9 +13,9 @@ import {
   RailkvError,
   type SignedTicket,
 } from '../../../client/index.js';
-import { DEFAULT_DIRECTORY } from '../../../deploy/pki/authority.js';
-import { readPem } from '../../../deploy/pki/secret-files.js';
-import { BARCODE_PUBLIC_FILE } from '../../../local-cluster/barcode-key.js';
+import { DEFAULT_DIRECTORY } from '../../../ops/deploy/pki/authority.js';
+import { readPem } from '../../../ops/deploy/pki/secret-files.js';
+import { BARCODE_PUBLIC_FILE } from '../../../ops/local-cluster/barcode-key.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { matchesTrainLoosely } from '../../../proto/train-names.js';
 import { parseDate } from '../../../text/dates.js';

@@ -1,8 +1,8 @@
 /** The part of `railkv order` with which staff find the order of any buyer, by its reference or its booking code. */
 import type { ListedOrder } from '../../../client/index.js';
-import { parseBookingCode } from '../../../sales/booking-code.js';
-import { ordersOfReference, searchOrders } from '../../../sales/order-lookup.js';
-import { hasReason } from '../../../sales/public-error.js';
+import { parseBookingCode } from '../../../railway/sales/booking-code.js';
+import { ordersOfReference, searchOrders } from '../../../railway/sales/order-lookup.js';
+import { hasReason } from '../../../railway/sales/public-error.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
 import { UsageError } from '../../../text/usage-error.js';

@@ -5,7 +5,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { ListedOrder, RunKey, SignedTicket } from '../../../client/index.js';
-import { writeNewFiles } from '../../../deploy/pki/secret-files.js';
+import { writeNewFiles } from '../../../ops/deploy/pki/secret-files.js';
 import { TICKET_LIST_FORMAT } from '../../../proto/versions.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';

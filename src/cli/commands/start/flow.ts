@@ -9,22 +9,22 @@ import type { Problem } from '../../../health/problem.js';
 import { problemsAtStart } from '../../../health/problems.js';
 import { viewSales } from '../../../health/sales.js';
 import { watchServices } from '../../../health/watch.js';
-import { newInFile, othersOf } from '../../../launch/node/file-node.js';
-import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
+import { newInFile, othersOf } from '../../../ops/launch/node/file-node.js';
+import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import {
   markSamplePending,
   pendingSample,
   unmarkSamplePending,
-} from '../../../local-cluster/data-directory.js';
-import { unfinishedIn } from '../../../local-cluster/init-marker.js';
-import { lastLogLine } from '../../../local-cluster/last-log-line.js';
-import { holdsAnything, inspectDirectories } from '../../../local-cluster/node-directories.js';
-import { describeExit, type Spawner } from '../../../local-cluster/node-process.js';
-import { type Address, addressesOf } from '../../../local-cluster/ports.js';
-import { type Readiness, waitUntilReady } from '../../../local-cluster/readiness.js';
-import type { SidecarRunner } from '../../../local-cluster/sidecars.js';
-import { type Death, Supervisor } from '../../../local-cluster/supervisor.js';
-import type { WebSidecar } from '../../../local-cluster/web-sidecar.js';
+} from '../../../ops/local-cluster/data-directory.js';
+import { unfinishedIn } from '../../../ops/local-cluster/init-marker.js';
+import { lastLogLine } from '../../../ops/local-cluster/last-log-line.js';
+import { holdsAnything, inspectDirectories } from '../../../ops/local-cluster/node-directories.js';
+import { describeExit, type Spawner } from '../../../ops/local-cluster/node-process.js';
+import { type Address, addressesOf } from '../../../ops/local-cluster/ports.js';
+import { type Readiness, waitUntilReady } from '../../../ops/local-cluster/readiness.js';
+import type { SidecarRunner } from '../../../ops/local-cluster/sidecars.js';
+import { type Death, Supervisor } from '../../../ops/local-cluster/supervisor.js';
+import type { WebSidecar } from '../../../ops/local-cluster/web-sidecar.js';
 import { addDays } from '../../../proto/dates.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
 import { CommandFailed } from '../../../text/command-failed.js';

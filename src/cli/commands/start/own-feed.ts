@@ -4,21 +4,25 @@
  */
 import { resolve } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
-import type { SoldFares } from '../../../fares/fare-table.js';
 import { addDays, DAY_MS } from '../../../proto/dates.js';
-import { plural } from '../../../text/format.js';
-import { dateIn } from '../../../text/time-zones.js';
-import { UsageError } from '../../../text/usage-error.js';
-import { checkFeedFares, type FareCoverage, journeysOf } from '../../../timetable/fares/fare-coverage.js';
-import { publishedIds } from '../../../timetable/match/match-feed.js';
+import type { SoldFares } from '../../../railway/fares/fare-table.js';
+import {
+  checkFeedFares,
+  type FareCoverage,
+  journeysOf,
+} from '../../../railway/timetable/fares/fare-coverage.js';
+import { publishedIds } from '../../../railway/timetable/match/match-feed.js';
 import {
   exceededLimits,
   refuseIfExceeded,
   sharingAdvice,
   suggestTrainLines,
-} from '../../../timetable/publish/line-limits.js';
-import { readSource, type SourceOptions } from '../../../timetable/publish/source.js';
-import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
+} from '../../../railway/timetable/publish/line-limits.js';
+import { readSource, type SourceOptions } from '../../../railway/timetable/publish/source.js';
+import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
+import { plural } from '../../../text/format.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { startProgress } from '../../output/progress.js';
 import type { Terminal } from '../../terminal.js';
 import { describeFares } from '../timetable/fares-report.js';

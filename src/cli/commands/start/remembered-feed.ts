@@ -5,9 +5,9 @@
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
+import { MODES } from '../../../railway/timetable/transport-mode.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { parseYaml } from '../../../text/yaml-file.js';
-import { MODES } from '../../../timetable/transport-mode.js';
 
 const FILE = '.feed.json';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { DAY_MS } from '../../../proto/dates.js';
-import { writeFeed } from '../../../timetable/testing/feeds.js';
+import { writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
 import { readOwnFeed } from './own-feed.js';
 import { RollingWindow } from './rolling-window.js';

@@ -1,11 +1,11 @@
 /** Publishes the sample timetable on a cluster's first start: two weeks of trains from tomorrow, through the normal import path. */
 import { join } from 'node:path';
 import type { RailkvClient } from '../../../client/index.js';
-import { packageRoot } from '../../../launch/package-root.js';
+import { packageRoot } from '../../../ops/launch/package-root.js';
+import { readSource, type SourceOptions } from '../../../railway/timetable/publish/source.js';
+import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { formatElapsed, plural } from '../../../text/format.js';
-import { readSource, type SourceOptions } from '../../../timetable/publish/source.js';
-import { refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import { startProgress } from '../../output/progress.js';
 import type { Terminal } from '../../terminal.js';
 import { publishWithProgress } from '../timetable/publish-with-progress.js';

@@ -5,8 +5,8 @@
 
 import type { ClusterView } from '../../../health/cluster-view.js';
 import type { Problem } from '../../../health/problem.js';
-import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
-import type { WebReport } from '../../../local-cluster/web-sidecar.js';
+import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import type { WebReport } from '../../../ops/local-cluster/web-sidecar.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import type { Colours } from '../../output/colour.js';
 import { renderTable, right } from '../../output/table.js';

@@ -1,8 +1,8 @@
 /** Decides which fares `railkv start` charges, from its options and from those that earlier starts remembered. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { FareOrigin } from '../../../fares/fare-origin.js';
-import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
+import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import type { FareOrigin } from '../../../railway/fares/fare-origin.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { soldFareArguments } from '../../fare-options.js';
 import type { RememberedFeed } from './remembered-feed.js';

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { RunPlan } from '../../../client/index.js';
-import { readClusterFile } from '../../../local-cluster/cluster-file.js';
-import { routeForEachTrain, writeFeed } from '../../../timetable/testing/feeds.js';
+import { readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import { routeForEachTrain, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { each, FakeTerminal, fakeClient } from '../../testing/fakes.js';
 import { startTimetable, type TimetableValues } from './start-timetable.js';
 

@@ -1,9 +1,9 @@
 /** Decides which timetable `railkv start` publishes and which fares it charges: the sample's, or the user's own. */
 import { join } from 'node:path';
 import { type Command, Option } from 'commander';
-import type { SoldFares } from '../../../fares/fare-table.js';
-import { TRIAL_FARES_TEXT } from '../../../fares/trial-fares.js';
-import type { ClusterFile } from '../../../local-cluster/cluster-file.js';
+import type { ClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import type { SoldFares } from '../../../railway/fares/fare-table.js';
+import { TRIAL_FARES_TEXT } from '../../../railway/fares/trial-fares.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { soldFareOptions } from '../../fare-options.js';
 import type { Terminal } from '../../terminal.js';

@@ -5,15 +5,19 @@ import { delimiter, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { listenForStop } from '../../../env/stop-signals.js';
-import { operatorCertificate, operatorSecurity, secureCluster } from '../../../launch/node/secure-cluster.js';
-import { packageRoot } from '../../../launch/package-root.js';
-import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
-import { createNodes } from '../../../local-cluster/create-nodes.js';
-import { DEFAULT_CONFIG } from '../../../local-cluster/data-directory.js';
-import { spawnServe } from '../../../local-cluster/node-process.js';
-import { checkPortsFree, freePort, isFree } from '../../../local-cluster/ports.js';
-import { Sidecars } from '../../../local-cluster/sidecars.js';
-import { WebSidecar } from '../../../local-cluster/web-sidecar.js';
+import {
+  operatorCertificate,
+  operatorSecurity,
+  secureCluster,
+} from '../../../ops/launch/node/secure-cluster.js';
+import { packageRoot } from '../../../ops/launch/package-root.js';
+import { type ClusterFile, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
+import { createNodes } from '../../../ops/local-cluster/create-nodes.js';
+import { DEFAULT_CONFIG } from '../../../ops/local-cluster/data-directory.js';
+import { spawnServe } from '../../../ops/local-cluster/node-process.js';
+import { checkPortsFree, freePort, isFree } from '../../../ops/local-cluster/ports.js';
+import { Sidecars } from '../../../ops/local-cluster/sidecars.js';
+import { WebSidecar } from '../../../ops/local-cluster/web-sidecar.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import type { CliHost } from '../../host.js';

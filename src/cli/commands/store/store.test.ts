@@ -2,7 +2,7 @@ import { chmodSync, chownSync, cpSync, mkdtempSync, readdirSync, statSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { writeJoinedNode } from '../../../local-cluster/joined-node.js';
+import { writeJoinedNode } from '../../../ops/local-cluster/joined-node.js';
 import { EXIT } from '../../../proto/exit-codes.js';
 import { runWith } from '../../testing/fakes.js';
 

@@ -1,8 +1,7 @@
 /** `railkv store audit` and `railkv store dump`: inspect the directories of stopped nodes. Neither changes the stored data. */
 
 import type { Command } from 'commander';
-import { EXIT } from '../../../proto/exit-codes.js';
-import { compareReplicas, type Disagreement } from '../../../recovery/compare-replicas.js';
+import { compareReplicas, type Disagreement } from '../../../ops/recovery/compare-replicas.js';
 import {
   type AuditedGroup,
   type AuditedNode,
@@ -10,8 +9,9 @@ import {
   auditNode,
   type DumpedRow,
   dumpNode,
-} from '../../../recovery/stopped-node.js';
-import { storeDirectories, storeDirectory } from '../../../recovery/store-directories.js';
+} from '../../../ops/recovery/stopped-node.js';
+import { storeDirectories, storeDirectory } from '../../../ops/recovery/store-directories.js';
+import { EXIT } from '../../../proto/exit-codes.js';
 import { plural } from '../../../text/format.js';
 import { type Cli, examples } from '../../cli.js';
 import type { Invocation, Result } from '../../invocation.js';

@@ -1,16 +1,20 @@
 /** `railkv timetable import --amend`: shows what the feed's changes do to passengers, asks for confirmation, and applies them. */
 
-import { CommandFailed } from '../../../text/command-failed.js';
-import { plural } from '../../../text/format.js';
-import { type DayLosses, exceededDays, isIrreversible } from '../../../timetable/amend/cancellation-limit.js';
+import {
+  type DayLosses,
+  exceededDays,
+  isIrreversible,
+} from '../../../railway/timetable/amend/cancellation-limit.js';
 import {
   applyChanges,
   previewChanges,
   type RunChange,
   type RunChanges,
-} from '../../../timetable/amend/run-changes.js';
-import { recordUnamended } from '../../../timetable/amend/unamended-record.js';
-import type { Tally } from '../../../timetable/publish/tally.js';
+} from '../../../railway/timetable/amend/run-changes.js';
+import { recordUnamended } from '../../../railway/timetable/amend/unamended-record.js';
+import type { Tally } from '../../../railway/timetable/publish/tally.js';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { plural } from '../../../text/format.js';
 import { confirm } from '../../confirm.js';
 import type { Invocation } from '../../invocation.js';
 import { describeExceeded, renderChanges } from './changes-report.js';

@@ -1,9 +1,9 @@
 /** Formats the amendments and cancellations of an import, with their effects on passengers, as text and JSON. */
 import { type AmendmentEffects, formatAmount } from '../../../client/index.js';
+import { CANCELLED_SHARE_MAX, type DayLosses } from '../../../railway/timetable/amend/cancellation-limit.js';
+import type { RunChange, RunChanges, SkippedChange } from '../../../railway/timetable/amend/run-changes.js';
+import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
 import { plural } from '../../../text/format.js';
-import { CANCELLED_SHARE_MAX, type DayLosses } from '../../../timetable/amend/cancellation-limit.js';
-import type { RunChange, RunChanges, SkippedChange } from '../../../timetable/amend/run-changes.js';
-import { nameOf } from '../../../timetable/publish/published-runs.js';
 import type { Json } from '../../output/json.js';
 import { renderRuns } from './import-report.js';
 

@@ -2,9 +2,9 @@
 
 import { Option } from 'commander';
 import { LINES_PER_GROUP_MAX } from '../../../proto/placement-limits.js';
-import type { SourceOptions } from '../../../timetable/publish/source.js';
-import { DAYS_MAX } from '../../../timetable/read-timetable.js';
-import { MODES, type Mode } from '../../../timetable/transport-mode.js';
+import type { SourceOptions } from '../../../railway/timetable/publish/source.js';
+import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
+import { MODES, type Mode } from '../../../railway/timetable/transport-mode.js';
 import { parseCount } from '../../options.js';
 
 export interface FeedValues {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import bindings from 'gtfs-realtime-bindings';
 import { expect, it } from 'vitest';
 import type { DelayReport, RunKey } from '../../../client/index.js';
-import { planOf, writeFeed } from '../../../timetable/testing/feeds.js';
+import { planOf, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import type { Invocation } from '../../invocation.js';
 import { followRealtime } from './follow-realtime.js';
 

@@ -1,16 +1,16 @@
 /** `railkv timetable follow --realtime`: polls a GTFS-Realtime feed, and prints what each snapshot changed. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunKey } from '../../../client/index.js';
+import { CANCELLED_SHARE_MAX } from '../../../railway/timetable/amend/cancellation-limit.js';
+import { TimetableError } from '../../../railway/timetable/finding.js';
+import { RELEASE_ADVICE } from '../../../railway/timetable/follow/restore-hold.js';
+import { type FeedHeaders, readFeedBytes } from '../../../railway/timetable/realtime/feed-bytes.js';
+import type { RealtimeRound } from '../../../railway/timetable/realtime/realtime-follower.js';
+import { type PollerOptions, RealtimePoller } from '../../../railway/timetable/realtime/realtime-poller.js';
+import { nameOf } from '../../../railway/timetable/realtime/run-states.js';
+import { decodeFeed, type FeedSnapshot } from '../../../railway/timetable/realtime/trip-updates.js';
 import { escapeForTerminal } from '../../../text/escape.js';
 import { plural } from '../../../text/format.js';
-import { CANCELLED_SHARE_MAX } from '../../../timetable/amend/cancellation-limit.js';
-import { TimetableError } from '../../../timetable/finding.js';
-import { RELEASE_ADVICE } from '../../../timetable/follow/restore-hold.js';
-import { type FeedHeaders, readFeedBytes } from '../../../timetable/realtime/feed-bytes.js';
-import type { RealtimeRound } from '../../../timetable/realtime/realtime-follower.js';
-import { type PollerOptions, RealtimePoller } from '../../../timetable/realtime/realtime-poller.js';
-import { nameOf } from '../../../timetable/realtime/run-states.js';
-import { decodeFeed, type FeedSnapshot } from '../../../timetable/realtime/trip-updates.js';
 import type { Invocation } from '../../invocation.js';
 import { errorReportOf } from '../../output/errors.js';
 

@@ -3,16 +3,16 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import { listenForStop } from '../../../env/stop-signals.js';
-import { escapeForTerminal } from '../../../text/escape.js';
-import { formatDuration } from '../../../text/quantities.js';
-import { UsageError } from '../../../text/usage-error.js';
 import {
   type FollowOptions,
   type RunOptions,
   TimetableFollower,
-} from '../../../timetable/follow/follower.js';
-import { DAYS_MAX } from '../../../timetable/read-timetable.js';
-import { loadBindings } from '../../../timetable/realtime/trip-updates.js';
+} from '../../../railway/timetable/follow/follower.js';
+import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
+import { loadBindings } from '../../../railway/timetable/realtime/trip-updates.js';
+import { escapeForTerminal } from '../../../text/escape.js';
+import { formatDuration } from '../../../text/quantities.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { parseDurationFlag } from '../../dates.js';
 import { recordSuccess, reportFailure, reportState } from '../../deployed-job.js';

@@ -2,12 +2,12 @@
 
 import type { RunKey } from '../../../client/index.js';
 import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
+import { describeAmbiguity } from '../../../railway/timetable/match/ambiguity-record.js';
+import { IMPORT_REASON } from '../../../railway/timetable/publish/plan-difference.js';
+import { nameOf } from '../../../railway/timetable/publish/published-runs.js';
+import { refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
 import { formatElapsed, plural } from '../../../text/format.js';
 import { shellWord } from '../../../text/shell-word.js';
-import { describeAmbiguity } from '../../../timetable/match/ambiguity-record.js';
-import { IMPORT_REASON } from '../../../timetable/publish/plan-difference.js';
-import { nameOf } from '../../../timetable/publish/published-runs.js';
-import { refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
 import type { Json } from '../../output/json.js';
 
 export function tallyJson(tally: Tally) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RailkvError, type RunPlan } from '../../../client/index.js';
 import { EXIT } from '../../../proto/exit-codes.js';
-import { routeForEachTrain, writeFeed } from '../../../timetable/testing/feeds.js';
+import { routeForEachTrain, writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { each, runWith } from '../../testing/fakes.js';
 
 const FEED = {

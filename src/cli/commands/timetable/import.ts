@@ -1,29 +1,29 @@
 /** `railkv timetable import`: registers the rail lines of a GTFS feed and puts its runs (one for each train and date) on sale. */
 import type { Command } from 'commander';
 import { RailkvError } from '../../../client/index.js';
-import type { SoldFares } from '../../../fares/fare-table.js';
 import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
 import { EXIT, type ExitCode } from '../../../proto/exit-codes.js';
-import { escapeForTerminal } from '../../../text/escape.js';
-import { plural } from '../../../text/format.js';
-import { shellWord } from '../../../text/shell-word.js';
-import { dateIn } from '../../../text/time-zones.js';
-import { UsageError } from '../../../text/usage-error.js';
-import { exceededDays } from '../../../timetable/amend/cancellation-limit.js';
-import { previewChanges, type RunChanges } from '../../../timetable/amend/run-changes.js';
-import { checkFeedFares, type FareCoverage } from '../../../timetable/fares/fare-coverage.js';
-import { matchFeed, publishedIds } from '../../../timetable/match/match-feed.js';
+import type { SoldFares } from '../../../railway/fares/fare-table.js';
+import { exceededDays } from '../../../railway/timetable/amend/cancellation-limit.js';
+import { previewChanges, type RunChanges } from '../../../railway/timetable/amend/run-changes.js';
+import { checkFeedFares, type FareCoverage } from '../../../railway/timetable/fares/fare-coverage.js';
+import { matchFeed, publishedIds } from '../../../railway/timetable/match/match-feed.js';
 import {
   type ExceededLimit,
   exceededInCluster,
   exceededLimits,
   sharingAdvice,
-} from '../../../timetable/publish/line-limits.js';
-import type { PublishValues } from '../../../timetable/publish/publish-plan.js';
-import { saleSchedule } from '../../../timetable/publish/sale-rules.js';
-import { readSource } from '../../../timetable/publish/source.js';
-import { newTally, refusedRuns, type Tally } from '../../../timetable/publish/tally.js';
-import type { FindPublishedIds, TimetablePlan } from '../../../timetable/timetable-plan.js';
+} from '../../../railway/timetable/publish/line-limits.js';
+import type { PublishValues } from '../../../railway/timetable/publish/publish-plan.js';
+import { saleSchedule } from '../../../railway/timetable/publish/sale-rules.js';
+import { readSource } from '../../../railway/timetable/publish/source.js';
+import { newTally, refusedRuns, type Tally } from '../../../railway/timetable/publish/tally.js';
+import type { FindPublishedIds, TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
+import { escapeForTerminal } from '../../../text/escape.js';
+import { plural } from '../../../text/format.js';
+import { shellWord } from '../../../text/shell-word.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { UsageError } from '../../../text/usage-error.js';
 import { type Cli, examples } from '../../cli.js';
 import { soldFareArguments, soldFareOptions } from '../../fare-options.js';
 import type { Invocation, Result } from '../../invocation.js';

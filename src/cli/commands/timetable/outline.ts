@@ -1,9 +1,9 @@
 /** Summarises what an import would publish. The summary is the output of --dry-run, and is also printed before a real import. */
 
+import { formatFinding } from '../../../railway/timetable/finding.js';
+import { groupBy } from '../../../railway/timetable/group-by.js';
+import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
 import { plural } from '../../../text/format.js';
-import { formatFinding } from '../../../timetable/finding.js';
-import { groupBy } from '../../../timetable/group-by.js';
-import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
 import type { Result } from '../../invocation.js';
 import type { Json } from '../../output/json.js';
 

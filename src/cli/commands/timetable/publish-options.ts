@@ -1,11 +1,11 @@
 /** The options that say which trains of a feed go on sale and when, which `timetable import` and `timetable follow` share. */
 
 import type { Command } from 'commander';
+import type { PublishValues } from '../../../railway/timetable/publish/publish-plan.js';
+import type { SaleRules } from '../../../railway/timetable/publish/sale-rules.js';
+import { DAYS_MAX } from '../../../railway/timetable/read-timetable.js';
+import { gtfsTime } from '../../../railway/timetable/service-day.js';
 import { UsageError } from '../../../text/usage-error.js';
-import type { PublishValues } from '../../../timetable/publish/publish-plan.js';
-import type { SaleRules } from '../../../timetable/publish/sale-rules.js';
-import { DAYS_MAX } from '../../../timetable/read-timetable.js';
-import { gtfsTime } from '../../../timetable/service-day.js';
 import { parseDurationFlag, parseTime } from '../../dates.js';
 import { parseCount } from '../../options.js';
 import { linesPerGroupOf } from './feed-options.js';

@@ -1,9 +1,9 @@
 /** Publishes the plan of a GTFS feed with a progress display, for `timetable import` and `start`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RailkvClient } from '../../../client/index.js';
-import { type PublishValues, publishPlan } from '../../../timetable/publish/publish-plan.js';
-import type { Tally } from '../../../timetable/publish/tally.js';
-import type { TimetablePlan } from '../../../timetable/timetable-plan.js';
+import { type PublishValues, publishPlan } from '../../../railway/timetable/publish/publish-plan.js';
+import type { Tally } from '../../../railway/timetable/publish/tally.js';
+import type { TimetablePlan } from '../../../railway/timetable/timetable-plan.js';
 import type { ProgressMeter } from '../../output/progress.js';
 import type { Terminal } from '../../terminal.js';
 

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { writeFeed } from '../../../timetable/testing/feeds.js';
+import { writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { realtimeHeaders } from './realtime-headers.js';
 
 const URL = 'http://127.0.0.1/updates.pb';

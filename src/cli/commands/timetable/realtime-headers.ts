@@ -1,8 +1,8 @@
 /** Reads the HTTP headers of `timetable follow --realtime-header`. Their values are secrets, so no message contains one. */
 
-import { readSecret, type SecretSources } from '../../../launch/secret-source.js';
+import { readSecret, type SecretSources } from '../../../ops/launch/secret-source.js';
+import { type FeedHeaders, isFeedUrl } from '../../../railway/timetable/realtime/feed-bytes.js';
 import { UsageError } from '../../../text/usage-error.js';
-import { type FeedHeaders, isFeedUrl } from '../../../timetable/realtime/feed-bytes.js';
 
 const OPTION = '--realtime-header';
 /** The name is a token as in RFC 9110, section 5.6.2. */

@@ -1,9 +1,9 @@
 /** Formats the result of one periodic import of a feed, for `timetable follow` and `start`. */
 
 import { RESOLVE_AMBIGUITY } from '../../../proto/ambiguous-trains.js';
+import { STABLE_FOR_MS } from '../../../railway/timetable/amend/cancellation-limit.js';
+import type { Round } from '../../../railway/timetable/follow/follower.js';
 import { plural } from '../../../text/format.js';
-import { STABLE_FOR_MS } from '../../../timetable/amend/cancellation-limit.js';
-import type { Round } from '../../../timetable/follow/follower.js';
 import type { Json } from '../../output/json.js';
 import { changesJson, describeExceeded, renderChanges, renderSkipped } from './changes-report.js';
 import { renderAmbiguous, renderDifferences, renderRefusals, tallyJson } from './import-report.js';

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { writeFeed } from '../../../timetable/testing/feeds.js';
+import { writeFeed } from '../../../railway/timetable/testing/feeds.js';
 import { FakeTerminal } from '../../testing/fakes.js';
 import { type FeedWindow, RollingWindow } from '../start/rolling-window.js';
 import { type LayoutValues, layoutFor } from './saved-layout.js';

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { findSeeds } from '../../../launch/seeds.js';
-import { type ClusterFile, readClusterFile } from '../../../local-cluster/cluster-file.js';
+import { findSeeds } from '../../../ops/launch/seeds.js';
+import { type ClusterFile, readClusterFile } from '../../../ops/local-cluster/cluster-file.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { parseYaml } from '../../../text/yaml-file.js';

@@ -1,0 +1,260 @@
+/**
+ * Reads and writes the files of an archive: `DIR/CLUSTER/DATE/LINE.SHA256.jsonl.gz`. Each file holds some of the runs (trains) of
+ * one railway line and date, in the JSON Lines format.
+ *
+ * A file is named after the hash of its bytes, so a file never replaces one with other content, even after the cluster was
+ * restored from a snapshot. A file gets its final name only after it has been synced and read back.
+ */
+import { createHash, randomUUID } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip, createGzip } from 'node:zlib';
+import type { ArchivedShare, ListedOrder, RunDetail, RunKey } from '../../client/index.js';
+import { describe } from '../../env/describe.js';
+import { DAY_MS } from '../../proto/dates.js';
+import { isSecondarySoldSince } from '../../proto/order-links.js';
+import { STOP_TIME_S_MAX } from '../../proto/run-limits.js';
+import { ARCHIVE_FORMAT } from '../../proto/versions.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { formatBytes } from '../../text/format.js';
+import { UsageError } from '../../text/usage-error.js';
+import { whyUnreadable } from '../../text/why-unreadable.js';
+
+/** The record of a run comes before those of its orders. */
+export type ArchiveRecord = { readonly run: Omit<RunDetail, 'asOf'> } | { readonly order: ListedOrder };
+export type LineDay = Pick<RunKey, 'line' | 'date'>;
+
+export interface ArchiveWriter {
+  /** Checks that a file for these runs can be written. It is called before the runs are sealed (made permanently read-only). */
+  prepare(day: LineDay): Promise<void>;
+  /** Resolves once the records are durable and verified. If it rejects, no file was added. @returns the size of the file */
+  write(day: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number>;
+}
+
+/** Archiving stops before the next batch if less disk space than this is free. An archived order takes about 100 bytes. */
+const FREE_BYTES_MIN = 64 * 2 ** 20;
+/** How long after its date a run may still be on sale at its later stops, with a margin for delays and time zones. */
+const ON_SALE_MS_MAX = 1000 * STOP_TIME_S_MAX + 2 * DAY_MS;
+const FILE_NAME = /^(.*)\.([0-9a-f]{64})\.jsonl\.gz$/;
+
+/** Makes a name safe for any file system. Two names may give the same result, which is harmless because records name their run. */
+const slugOf = (name: string): string => name.replace(/[^\w-]/gu, '_');
+
+export class ArchiveFolder implements ArchiveWriter {
+  readonly #root: string;
+
+  constructor(
+    private readonly directory: string,
+    private readonly clusterId: string,
+    private readonly freeBytesMin = FREE_BYTES_MIN,
+  ) {
+    this.#root = join(resolve(directory), slugOf(clusterId));
+  }
+
+  prepare({ date }: LineDay): Promise<void> {
+    return this.#explaining(async () => {
+      const folder = join(this.#root, slugOf(date));
+      const first = await mkdir(folder, { recursive: true, mode: 0o700 });
+      // A new folder survives a power cut only once its parent is synced.
+      if (first !== undefined)
+        for (let made = folder; made.startsWith(first); made = dirname(made)) await syncFolder(dirname(made));
+      const { bavail, bsize } = await statfs(folder);
+      if (bavail * bsize < this.freeBytesMin)
+        throw unwritable(
+          this.directory,
+          `${formatBytes(bavail * bsize)} are free, and ${formatBytes(this.freeBytesMin)} are needed`,
+        );
+      await withTemporary(folder, async (path) => (await open(path, 'wx')).close());
+    });
+  }
+
+  write({ line, date }: LineDay, records: AsyncIterable<ArchiveRecord>): Promise<number> {
+    const folder = join(this.#root, slugOf(date));
+    const header = { format: ARCHIVE_FORMAT, cluster: this.clusterId, line, date };
+    return this.#explaining(() =>
+      withTemporary(folder, async (path) => {
+        const { bytes, hash } = await writeSynced(path, linesOf(header, records));
+        await verify(path, hash);
+        await rename(path, join(folder, `${slugOf(line)}.${hash}.jsonl.gz`));
+        await syncFolder(folder);
+        return bytes;
+      }),
+    );
+  }
+
+  async #explaining<T>(work: () => Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      throw error instanceof Error && 'syscall' in error ? unwritable(this.directory, error.message) : error;
+    }
+  }
+}
+
+const unwritable = (directory: string, why: string): CommandFailed =>
+  new CommandFailed('ARCHIVE_UNWRITABLE', `cannot write to the archive ${directory}: ${why}`, {
+    next: 'free some space or correct the path, and run the command again; runs that are not in the archive are still in the store',
+  });
+
+const corrupt = (path: string, why: string): CommandFailed =>
+  new CommandFailed('ARCHIVE_CORRUPT', `the archive file ${path} is corrupt: ${why}`, {
+    next: 'check the disk, and restore the file from a copy of the archive',
+  });
+
+async function withTemporary<T>(folder: string, use: (path: string) => Promise<T>): Promise<T> {
+  const path = join(folder, `${randomUUID()}.partial`);
+  try {
+    return await use(path);
+  } finally {
+    await rm(path, { force: true });
+  }
+}
+
+async function syncFolder(path: string): Promise<void> {
+  if (process.platform === 'win32') return; // Windows cannot open a folder.
+  const folder = await open(path, 'r');
+  await folder.sync().finally(() => folder.close());
+}
+
+async function* linesOf(header: object, records: AsyncIterable<ArchiveRecord>): AsyncGenerator<string> {
+  yield `${JSON.stringify(header)}\n`;
+  for await (const record of records) yield `${JSON.stringify(record)}\n`;
+}
+
+async function writeSynced(
+  path: string,
+  lines: AsyncIterable<string>,
+): Promise<{ bytes: number; hash: string }> {
+  const hash = createHash('sha256');
+  const file = await open(path, 'wx', 0o600);
+  try {
+    await pipeline(lines, createGzip(), async (chunks: AsyncIterable<Buffer>) => {
+      for await (const chunk of chunks) {
+        hash.update(chunk);
+        await file.appendFile(chunk);
+      }
+    });
+    await file.sync();
+    return { bytes: (await file.stat()).size, hash: hash.digest('hex') };
+  } finally {
+    await file.close();
+  }
+}
+
+/** Checks the hash of a file, and then passes each of its records to `take`. @throws CommandFailed ARCHIVE_CORRUPT, NEWER_FORMAT */
+async function verify(path: string, expected: string, take?: (record: ArchiveRecord) => void): Promise<void> {
+  const hash = createHash('sha256');
+  for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
+  if (hash.digest('hex') !== expected) throw corrupt(path, 'checksum mismatch');
+  let rest = '';
+  const parse = async (chunks: AsyncIterable<string>): Promise<void> => {
+    for await (const chunk of chunks) {
+      const lines = (rest + chunk).split('\n');
+      rest = lines.pop() ?? '';
+      for (const line of lines) {
+        const record = JSON.parse(line) as ArchiveRecord | { readonly format: number };
+        if (!('format' in record)) take?.(record);
+        else if (record.format > ARCHIVE_FORMAT)
+          throw new CommandFailed('NEWER_FORMAT', `${path} has format ${record.format}`, {
+            next: 'read it with a newer railkv',
+          });
+      }
+    }
+  };
+  await pipeline(createReadStream(path), createGunzip().setEncoding('utf8'), parse).catch(
+    (error: unknown) => {
+      throw error instanceof CommandFailed ? error : corrupt(path, describe(error));
+    },
+  );
+}
+
+export interface ArchivedOrder {
+  readonly cluster: string;
+  readonly file: string;
+  readonly order: ListedOrder;
+}
+
+/**
+ * Finds the orders with this id. There are several if buyers chose the same id, or if the run was archived more than once.
+ * @throws CommandFailed ARCHIVE_CORRUPT, or UsageError if a folder or file cannot be read, because either may have the order
+ */
+export async function findArchived(
+  directory: string,
+  { line, train, date, orderId }: RunKey & { readonly orderId: string },
+): Promise<ArchivedOrder[]> {
+  const found: ArchivedOrder[] = [];
+  for await (const { cluster, file, slug, hash } of filesIn(directory, (each) => each === slugOf(date)))
+    if (slug === slugOf(line))
+      await readOrders(file, hash, (order) => {
+        if (order.orderId === orderId && order.run.train === train && order.run.line === line)
+          found.push({ cluster, file, order });
+      });
+  return found;
+}
+
+/**
+ * Finds the orders that were paid through a link since a time, and have kept some of the money. If a run was archived more than once,
+ * the smallest amount counts, because a refund is never undone.
+ * @throws the errors of `findArchived`
+ */
+export async function findArchivedShares(directory: string, sinceMs: number): Promise<ArchivedShare[]> {
+  const shares = new Map<string, ArchivedShare>();
+  for await (const { file, hash } of filesIn(
+    directory,
+    (date) => Date.parse(date) + ON_SALE_MS_MAX >= sinceMs,
+  ))
+    await readOrders(file, hash, (order) => {
+      const { reference, money } = order;
+      if (money?.payment === undefined || !isSecondarySoldSince(order, sinceMs)) return;
+      const { payment, paid, debts } = money;
+      const amount = debts.reduce((left, debt) => left - debt.amount, paid);
+      const name = `${payment} ${reference}`;
+      if (amount < (shares.get(name)?.amount ?? Infinity)) shares.set(name, { payment, reference, amount });
+    });
+  return [...shares.values()].filter(({ amount }) => amount > 0);
+}
+
+/** Whether the folder is the root of an archive that has at least one file. */
+export async function hasArchiveFiles(directory: string): Promise<boolean> {
+  return (await filesIn(directory, () => true).next()).done !== true;
+}
+
+async function* filesIn(
+  directory: string,
+  isWanted: (date: string) => boolean,
+): AsyncGenerator<{ cluster: string; file: string; slug: string; hash: string }> {
+  // Skip names that cannot be a cluster's folder, such as `lost+found` at the root of a file system, which only root can read.
+  for (const cluster of (await namesIn(directory)).filter((name) => name === slugOf(name)))
+    for (const date of (await namesIn(join(directory, cluster))).filter(isWanted))
+      for (const name of await namesIn(join(directory, cluster, date))) {
+        const [, slug, hash = ''] = FILE_NAME.exec(name) ?? [];
+        if (slug !== undefined) yield { cluster, file: join(directory, cluster, date, name), slug, hash };
+      }
+}
+
+async function readOrders(file: string, hash: string, take: (order: ListedOrder) => void): Promise<void> {
+  await verify(file, hash, (record) => {
+    if ('order' in record) take(record.order);
+  }).catch((error: unknown) => {
+    throw error instanceof CommandFailed ? error : unreadable(file, error);
+  });
+}
+
+/** Lists a folder, which need not exist. */
+async function namesIn(folder: string): Promise<string[]> {
+  try {
+    return (await readdir(folder)).sort();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
+    throw unreadable(folder, error);
+  }
+}
+
+const unreadable = (path: string, error: unknown): UsageError =>
+  new UsageError(
+    `cannot read ${path}, which may contain the order: ${whyUnreadable(error)}`,
+    'run the command as the user who wrote the archive',
+  );

@@ -1,0 +1,181 @@
+/**
+ * Moves departed runs (trains on a date) from the store to an archive. Each batch of runs is sealed (made permanently read-only),
+ * written to a file and verified. Only then is it retired (deleted from the store). Every step is idempotent, so no order is lost
+ * if the process is killed, and the next attempt continues with the runs that are still in the store.
+ */
+
+import {
+  type CallOptions,
+  type ListedOrder,
+  type RailkvClient,
+  RailkvError,
+  type RunDetail,
+  type RunKey,
+} from '../../client/index.js';
+import { DAY_MS } from '../../proto/dates.js';
+import { pruneBuyerLists } from '../../railway/services/orders/list-pruning.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { dateIn } from '../../text/time-zones.js';
+import type { ArchiveRecord, ArchiveWriter, LineDay } from './archive-files.js';
+
+/** The most runs in one file. It also bounds how many runs stay sealed if a write fails. */
+const BATCH_RUNS_MAX = 64;
+
+export interface ArchiveClient {
+  readonly tickets: Pick<RailkvClient['tickets'], 'lines' | 'runs' | 'run' | 'seal' | 'retire'>;
+  readonly staff: Pick<RailkvClient['staff'], 'orders'>;
+}
+
+/** Runs of one line and date that share a file. */
+export interface Batch extends LineDay {
+  readonly runs: RunKey[];
+}
+
+/** A run that the store refused to seal. `cause` is the metadata of RUN_IN_USE. */
+export interface KeptRun extends RunKey {
+  readonly cause: string;
+  readonly message: string;
+}
+
+export interface Archived {
+  runs: number;
+  orders: number;
+  files: number;
+  bytes: number;
+  readonly kept: KeptRun[];
+}
+
+export interface ArchiveOptions {
+  readonly withPassengers: boolean;
+  readonly call: CallOptions;
+  /** Called after each batch. */
+  readonly onProgress?: (batch: Batch) => void;
+}
+
+/** Lists the runs that arrived before a time, oldest date first. */
+export async function departedRuns(
+  { tickets }: ArchiveClient,
+  beforeMs: number,
+  call: CallOptions,
+): Promise<Batch[]> {
+  const batches: Batch[] = [];
+  for (const { line } of await tickets.lines(call)) {
+    const filling = new Map<string, Batch>();
+    for await (const { run, arrivalMs } of tickets.runs(line, { ...call, read: 'linearizable' })) {
+      if (arrivalMs >= beforeMs) continue;
+      const batch = filling.get(run.date) ?? { line, date: run.date, runs: [] };
+      if (batch.runs.push(run) === 1) batches.push(batch);
+      if (batch.runs.length < BATCH_RUNS_MAX) filling.set(run.date, batch);
+      else filling.delete(run.date);
+    }
+  }
+  return batches.sort((a, b) => a.date.localeCompare(b.date));
+}
+
+export async function archiveRuns(
+  client: ArchiveClient,
+  writer: ArchiveWriter,
+  batches: readonly Batch[],
+  options: ArchiveOptions,
+): Promise<Archived> {
+  const result: Archived = { runs: 0, orders: 0, files: 0, bytes: 0, kept: [] };
+  const { call } = options;
+
+  const seal = async (run: RunKey): Promise<RunKey[]> => {
+    try {
+      await client.tickets.seal(run, call);
+      return [run];
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      if (error.reason === 'RUN_IN_USE')
+        result.kept.push({ ...run, cause: error.metadata['cause'] ?? '', message: error.message });
+      else if (error.reason !== 'RUN_RETIRED') throw error; // another process has archived the run
+      return [];
+    }
+  };
+
+  async function* recordsOf(runs: readonly RunKey[]): AsyncGenerator<ArchiveRecord> {
+    for (const key of runs) {
+      const { asOf: _, ...run } = await client.tickets.run(key, { ...call, read: 'linearizable' });
+      yield { run };
+      const check = new SoldSeats(run);
+      for await (const order of client.staff.orders(key, { ...call, read: 'linearizable' })) {
+        check.subtract(order);
+        result.orders += 1;
+        yield { order: options.withPassengers ? order : withoutPassengers(order) };
+      }
+      check.requireNoneLeft();
+    }
+  }
+
+  for (const batch of batches) {
+    await writer.prepare(batch);
+    const sealed = (await Promise.all(batch.runs.map(seal))).flat();
+    if (sealed.length > 0) {
+      result.bytes += await writer.write(batch, recordsOf(sealed));
+      await Promise.all(sealed.map((run) => client.tickets.retire(run, call)));
+      result.files += 1;
+      result.runs += sealed.length;
+    }
+    options.onProgress?.(batch);
+  }
+  return result;
+}
+
+/**
+ * Checks that the orders read from a run add up to the sold seats in its inventory, which the store keeps separately. This
+ * prevents a run from being deleted when some of its orders are missing from the archive.
+ */
+class SoldSeats {
+  #segments = 0;
+
+  constructor(private readonly detail: Pick<RunDetail, 'run' | 'inventory'>) {
+    for (const { sold } of detail.inventory) for (const count of sold) this.#segments += count;
+  }
+
+  subtract({ tickets, from, to }: ListedOrder): void {
+    this.#segments -= tickets.filter(({ state }) => state === 'sold').length * (to.stop - from.stop);
+  }
+
+  requireNoneLeft(): void {
+    if (this.#segments === 0) return;
+    const { line, train, date } = this.detail.run;
+    throw new CommandFailed(
+      'ARCHIVE_INCOMPLETE',
+      `the orders of ${line}/${train}/${date} do not match its sold seats, so it was not retired`,
+      {
+        next: 'verify the replicas: railkv scrub',
+      },
+    );
+  }
+}
+
+/**
+ * Removes personal data from an order. Each passenger id is replaced with the ticket's number. The error text of a failed
+ * notification is replaced too, because it may quote the buyer's address.
+ */
+export function withoutPassengers(order: ListedOrder): ListedOrder {
+  const { tickets, untold } = order;
+  const numberOf = (id: string): string =>
+    `#${tickets.findIndex(({ passengerId }) => passengerId === id) + 1}`;
+  // Ids are found by their field's name at any depth, so that a new part of an order cannot leak them.
+  const masked = JSON.stringify(order, (field, value: unknown) => {
+    if (field === 'passengerId') return numberOf(value as string);
+    return field === 'passengers' ? (value as string[]).map(numberOf) : value;
+  });
+  return {
+    ...(JSON.parse(masked) as ListedOrder),
+    ...(untold && { untold: untold.map(({ revision }) => ({ revision, failure: 'not delivered' })) }),
+  };
+}
+
+/** Drops the references to retired runs that arrived before `beforeMs` from the buyers' order lists. */
+export function pruneLists(
+  client: RailkvClient,
+  beforeMs: number,
+  nowMs: number,
+  call: CallOptions,
+): ReturnType<typeof pruneBuyerLists> {
+  // The date limit has a margin, because a run's date is local and can be a day later than the UTC date of its arrival.
+  return pruneBuyerLists(client, { before: dateIn('UTC', beforeMs + 2 * DAY_MS), nowMs, call });
+}

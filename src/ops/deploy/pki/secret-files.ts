@@ -1,0 +1,61 @@
+/** Reads and writes key and certificate files. Only the owner can read a key (mode 0600), and no file is overwritten by accident. */
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { CommandFailed } from '../../../text/command-failed.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { whyUnreadable } from '../../../text/why-unreadable.js';
+
+export interface NewFile {
+  readonly path: string;
+  readonly text: string;
+  /** True if only the owner may read the file. */
+  readonly secret: boolean;
+}
+
+/**
+ * Writes all the files, or none if one already exists and `force` is false. Each file is renamed into place, so a node that
+ * reloads its credentials never reads a partial file.
+ * @throws CommandFailed ALREADY_EXISTS
+ */
+export function writeNewFiles(files: readonly NewFile[], force: boolean): void {
+  const present = files.find(({ path }) => existsSync(path));
+  if (present !== undefined && !force) {
+    throw new CommandFailed('ALREADY_EXISTS', `${present.path} already exists, and nothing was written`, {
+      next: 'keep it, or replace it with --force; the old credential stays valid until it expires',
+    });
+  }
+  for (const { path, text, secret } of files) {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    const temporary = `${path}.new`;
+    rmSync(temporary, { force: true }); // Never reuse a leftover file: it may have wider permissions or be a symlink.
+    const file = openSync(temporary, 'wx', secret ? 0o600 : 0o644);
+    writeSync(file, text);
+    fsyncSync(file);
+    closeSync(file);
+    renameSync(temporary, path);
+  }
+}
+
+/**
+ * Reads a PEM file.
+ * @param what Describes the file in the error message.
+ * @param next The next step that the error suggests.
+ * @throws UsageError if the file cannot be read
+ */
+export function readPem(path: string, what: string, next: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new UsageError(`cannot read ${what} ${path}: ${whyUnreadable(error)}`, next);
+  }
+}

@@ -1,0 +1,58 @@
+/** The schema of the `deploy` section of a cluster file, which assigns every process other than a node to a machine. */
+import { z } from 'zod';
+import { address, file } from '../../../server/config/field-schemas.js';
+
+/** A machine's name is a part of its callers' names, which have at most 64 characters. */
+export const MACHINE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,49}$/;
+export const MACHINE_NAME_RULE =
+  'must be the name of a machine: letters, digits, ".", "_" and "-", at most 50';
+
+const host = z.string(MACHINE_NAME_RULE).regex(MACHINE_NAME, MACHINE_NAME_RULE);
+
+const entry = <Shape extends z.ZodRawShape>(shape: Shape) =>
+  z.strictObject(
+    { host, ...shape },
+    { error: ({ code }) => (code === 'invalid_type' ? 'must be a map with the key host' : undefined) },
+  );
+
+const DAYS = 'must be the number of days that are on sale, from 1 to 365';
+/** systemd splits OPTIONS at white space, and gives quotes and backslashes a meaning. */
+const WORD = 'must be one word of a command line in quotes, without spaces, quotes, "$" or "\\"';
+
+const deploySection = z.strictObject({
+  services: z
+    .array(entry({ client: address, http: address }), 'must be a list of service processes')
+    .default([]),
+  gateways: z
+    .array(
+      entry({
+        shop: address.optional(),
+        console: address.optional(),
+        staff: address.optional(),
+        http: address,
+      }),
+      'must be a list of gateways',
+    )
+    .default([]),
+  bank: entry({ listen: address }).optional(),
+  timetable: entry({
+    feed: file('a GTFS feed'),
+    days: z.int(DAYS).min(1, DAYS).max(365, DAYS),
+    layout: file('a seat layout').optional(),
+    options: z.array(z.string(WORD).regex(/^[^\s'"$\\]+$/, WORD), 'must be a list of words').default([]),
+  }).optional(),
+  backup: entry({}).optional(),
+  snapshots: entry({}).optional(),
+  archive: entry({}).optional(),
+  acceptDataLoss: z.boolean('must be true or false').default(false),
+});
+
+const section = z.looseObject({}, 'must be a map of settings').optional();
+
+/** Checks only what must be known before the rest of the file can be completed and validated. */
+export const deployFileSchema = z.looseObject(
+  { deploy: deploySection.prefault({}), services: section, web: section },
+  'the file must be a map with the keys cluster and nodes: see docs/deploy.md',
+);
+
+export type DeploySection = Readonly<z.output<typeof deploySection>>;

@@ -1,0 +1,117 @@
+/**
+ * `start --secure`: runs a cluster with TLS although its cluster file has no security section. It creates any missing CAs and
+ * certificates, and writes a derived cluster file (secure.yaml) beside the data directory. The original file is not changed.
+ */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { type Document, isMap, isScalar, parseDocument, visit } from 'yaml';
+import type { SecurityOptions } from '../../../client/index.js';
+import { parseAddress } from '../../../edge/address.js';
+import { DAY_MS } from '../../../proto/dates.js';
+import { ROLES } from '../../../proto/principal.js';
+import { readTextFile } from '../../../text/text-file.js';
+import { UsageError } from '../../../text/usage-error.js';
+import { makeAuthorities, makeCaller, makeNode, type Validity } from '../../deploy/pki/authority.js';
+import { writeNewFiles } from '../../deploy/pki/secret-files.js';
+import { type ClusterFile, readClusterFile } from '../../local-cluster/cluster-file.js';
+import { findSecurity, type SecuritySource } from '../security.js';
+
+const AUTHORITY_DAYS = 3_650;
+const CERTIFICATE_DAYS = 365;
+const LOOPBACK = ['127.0.0.1', '::1', 'localhost'];
+
+/**
+ * @returns the derived cluster file
+ * @throws UsageError if the given file already has a security section
+ */
+export function secureCluster(file: ClusterFile, nowMs: number): ClusterFile {
+  const { config, places, path } = file;
+  if (config.security !== undefined)
+    throw new UsageError(
+      `${config.file} has a security section, so it is secure already`,
+      'start it without --secure',
+    );
+  const base = dirname(places.data);
+  const certs = join(base, 'certs');
+  const valid = (days: number): Validity => ({ nowMs, lengthMs: days * DAY_MS });
+  const missing = (name: string): boolean => !existsSync(join(certs, `${name}.crt`));
+  if (missing('client-ca'))
+    writeNewFiles(makeAuthorities(certs, config.cluster.name, valid(AUTHORITY_DAYS)), false);
+  for (const { id, client } of config.nodes) {
+    const hosts = new Set([parseAddress(client)?.host ?? 'localhost', ...LOOPBACK]);
+    if (missing(`${id}.client`))
+      writeNewFiles(makeNode(certs, id, [...hosts], valid(CERTIFICATE_DAYS)), true);
+  }
+  for (const role of ROLES)
+    if (missing(role)) {
+      const hosts = role === 'service' ? LOOPBACK : [];
+      writeNewFiles(makeCaller(certs, role, role, valid(CERTIFICATE_DAYS), hosts), true);
+    }
+
+  const document = parseDocument(readTextFile(path));
+  document.commentBefore = ` Generated from ${path} by every railkv start --secure. Edit that file instead of this one.`;
+  resolvePaths(document, dirname(path));
+  document.delete('insecure');
+  document.set('dataDirectory', places.data);
+  document.set('security', {
+    peer: tls(certs, 'peer'),
+    client: tls(certs, 'client'),
+    tokens: join(certs, 'token.pub'),
+  });
+  mkdirSync(base, { recursive: true });
+  const secure = join(base, 'secure.yaml');
+  writeFileSync(secure, String(document));
+  return readClusterFile(secure);
+}
+
+/** The keys of the sections `services`, `web` and `brand` whose value is a path, or else `env:NAME`. */
+const PATH_KEY =
+  /^(cert|key|fares|rules|secret|messages|sessionKeys|nameKey|barcodeKeys|logo|\w+(From|Cert))$/;
+
+/** Makes relative paths absolute, because the derived file is in another folder than the original. */
+function resolvePaths(document: Document, folder: string): void {
+  for (const section of ['services', 'web', 'brand'].map((name) => document.get(name)).filter(isMap))
+    visit(section, {
+      Pair(_, { key, value }) {
+        if (!isScalar(key) || !PATH_KEY.test(String(key.value)) || !isScalar(value)) return;
+        const path = String(value.value);
+        if (!path.startsWith('env:')) value.value = resolve(folder, path);
+      },
+    });
+}
+
+function tls(certs: string, use: 'peer' | 'client'): Record<'ca' | 'cert' | 'key', string> {
+  const own = join(certs, `{node}.${use}`);
+  return { ca: join(certs, `${use}-ca.crt`), cert: `${own}.crt`, key: `${own}.key` };
+}
+
+/** Returns the path of operator.crt if it exists beside the client CA, where `cert client operator --role operator` writes it. */
+export function operatorCertificate({ config, path }: ClusterFile): string | undefined {
+  const ca = config.security?.client.ca;
+  if (ca === undefined) return undefined;
+  const certificate = resolve(dirname(path), dirname(ca), 'operator.crt');
+  return existsSync(certificate) ? certificate : undefined;
+}
+
+/**
+ * Returns the credentials for a command that works from a cluster file. It uses those given by options or environment variables,
+ * and falls back to operator.crt.
+ * @throws UsageError if the cluster requires credentials and none are found
+ */
+export function operatorSecurity(
+  file: ClusterFile,
+  { ca, cert, key, token }: Partial<Pick<SecuritySource, 'ca' | 'cert' | 'key' | 'token'>>,
+  env: Readonly<Record<string, string | undefined>>,
+): SecurityOptions {
+  if (file.config.security === undefined) return {};
+  const isGiven = (name: string): boolean => (env[name] ?? '') !== '';
+  const named =
+    cert !== undefined || token !== undefined || isGiven('RAILKV_CERT') || isGiven('RAILKV_TOKEN');
+  const own = named ? cert : operatorCertificate(file);
+  if (!named && own === undefined)
+    throw new UsageError(
+      'this cluster requires credentials, and there is no operator.crt beside its client CA',
+      "pass an operator's certificate with --cert, or create one: railkv cert client operator --role operator",
+    );
+  return findSecurity({ ca, cert: own, key, token, cluster: undefined, config: file.path, env });
+}

@@ -1,0 +1,78 @@
+/**
+ * Recovers a group directly in the data directories of stopped nodes. Group 0 (placement) is recovered this way, because an online recovery
+ * depends on group 0. The plan and the stored result are the same as in an online recovery.
+ */
+import type { GroupId } from '../../raft/ids.js';
+import { lostNodesOf, recoveryEpochOf } from '../../server/host/peers/lost-nodes.js';
+import { encodeRecoveryContext } from '../../server/host/replica/hosted-replica.js';
+import { encodeConfChange } from '../../server/host/replica/raft-codec.js';
+import type { NodeStore } from '../../store/node-store.js';
+import { NO_CONFIGURATION } from '../../store/state/group-meta.js';
+import type { RecoveryPlan } from './plan.js';
+import type { Survey, SurveyedNode, SurveyedReplica } from './survey.js';
+
+/** Reads the status of one group's replicas from the given stores, as the input for a recovery plan. */
+export function surveyStores(stores: readonly NodeStore[], group: GroupId): Survey {
+  return { nodes: stores.map((store) => surveyStore(store, group)), placed: [] };
+}
+
+function surveyStore(store: NodeStore, group: GroupId): SurveyedNode {
+  const replica = surveyReplica(store, group);
+  return {
+    nodeId: store.identity.node,
+    clusterId: store.identity.cluster,
+    recoveryEpoch: recoveryEpochOf(store.recoveries),
+    lostNodes: lostNodesOf(store.recoveries),
+    groups: replica === undefined ? [] : [replica],
+  };
+}
+
+function surveyReplica(store: NodeStore, group: GroupId): SurveyedReplica | undefined {
+  if (!store.state.has(group)) return undefined; // never hosted here, removed, corrupt or partly installed
+  const { meta } = store.state.openGroup(group);
+  // An earlier offline recovery appended its configuration change to the log, and the node has not run since to apply it.
+  const isRecoveryUnapplied =
+    store.recoveries.get(group)?.takeover?.to === meta.replica &&
+    !meta.configuration.voters.includes(meta.replica);
+  const { term: lastTerm, index: lastIndex } = store.logEnd(group);
+  return {
+    group,
+    replicaId: meta.replica,
+    role: 'follower',
+    lastTerm,
+    lastIndex,
+    recoveryEpoch: meta.recoveryEpoch,
+    epoch: meta.epoch,
+    range: meta.range,
+    configuration: isRecoveryUnapplied
+      ? { ...NO_CONFIGURATION, voters: [meta.replica], ackQuorum: 1 }
+      : meta.configuration,
+    replicas: meta.members.map(({ replica, node, learner }) => ({
+      replicaId: replica,
+      nodeId: node,
+      learner,
+    })),
+  };
+}
+
+/** Removes the discarded replicas first, and then promotes the survivor. After an interruption, plan and apply again. */
+export async function applyToStores(stores: readonly NodeStore[], plan: RecoveryPlan): Promise<void> {
+  const { recoveryEpoch: epoch, recoveryId: id, lostNodes: lost } = plan;
+  for (const { group, survivor, successor, confVersion } of plan.groups) {
+    const recovery = { epoch, id, lostNodes: lost, successor };
+    for (const store of stores)
+      if (store.identity.node !== survivor.node) await store.giveUp(group, recovery);
+    const kept = stores.find(({ identity }) => identity.node === survivor.node);
+    if (kept === undefined) continue;
+    const change = encodeConfChange({
+      transition: 'recover',
+      changes: [{ type: 'addVoter', replica: successor }],
+      ackQuorum: 1,
+      context: encodeRecoveryContext(
+        { replica: successor, node: survivor.node, learner: false },
+        confVersion,
+      ),
+    });
+    await kept.takeOver(group, { ...recovery, change });
+  }
+}

@@ -1,0 +1,70 @@
+/** Reads and writes the recovery plan file. It is JSON with a checksum, so that the applied plan is the one that was reviewed. */
+
+import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { EXIT } from '../../proto/exit-codes.js';
+import { RECOVERY_PLAN_FORMAT } from '../../proto/versions.js';
+import { cryptoRandom } from '../../server/main/real-env.js';
+import { CommandFailed } from '../../text/command-failed.js';
+import { UsageError } from '../../text/usage-error.js';
+import { whyUnreadable } from '../../text/why-unreadable.js';
+import type { RecoveryPlan } from './plan.js';
+import { planRecovery } from './plan.js';
+import type { Survey } from './survey.js';
+
+interface PlanFile {
+  readonly railkvRecoveryPlan: number;
+  readonly madeAt: string;
+  readonly plan: RecoveryPlan;
+  readonly sha256: string;
+}
+
+const checksum = (plan: RecoveryPlan): string =>
+  createHash('sha256').update(JSON.stringify(plan)).digest('hex');
+
+export function writePlan(path: string, plan: RecoveryPlan, nowMs: number): void {
+  const file: PlanFile = {
+    railkvRecoveryPlan: RECOVERY_PLAN_FORMAT,
+    madeAt: new Date(nowMs).toISOString(),
+    plan,
+    sha256: checksum(plan),
+  };
+  writeFileSync(path, `${JSON.stringify(file, undefined, 2)}\n`, { flush: true });
+}
+
+/** @throws UsageError if the file is unreadable, is not a plan, has a newer format, or fails its checksum */
+export function readPlan(path: string): RecoveryPlan {
+  let read: Partial<PlanFile>;
+  try {
+    read = JSON.parse(readFileSync(path, 'utf8')) as Partial<PlanFile>;
+  } catch (error) {
+    throw new UsageError(
+      `cannot read the plan ${path}: ${error instanceof SyntaxError ? 'it is not JSON' : whyUnreadable(error)}`,
+      'pass the file that railkv recover plan wrote',
+    );
+  }
+  const { railkvRecoveryPlan: format, plan, sha256 } = read;
+  if (typeof format !== 'number' || plan === undefined)
+    throw new UsageError(`${path} is not a recovery plan`, 'pass the file that railkv recover plan wrote');
+  if (format > RECOVERY_PLAN_FORMAT)
+    throw new UsageError(
+      `${path} has format ${format}, but this railkv supports only formats up to ${RECOVERY_PLAN_FORMAT}`,
+      'use the newer railkv that created it',
+    );
+  if (sha256 !== checksum(plan))
+    throw new UsageError(
+      `${path} is corrupt or was edited: checksum mismatch`,
+      'make a new plan with railkv recover plan; plans must not be edited',
+    );
+  return plan;
+}
+
+/** @throws CommandFailed PLAN_REFUSED */
+export function planOrFail(survey: Survey, lost: readonly string[]): RecoveryPlan {
+  const plan = planRecovery(survey, lost, cryptoRandom());
+  if (!('refused' in plan)) return plan;
+  throw new CommandFailed('PLAN_REFUSED', plan.refused.join('\n       '), {
+    exitCode: EXIT.refused,
+    next: 'railkv status shows which nodes respond; --lost must list every node whose disk is permanently lost, and no other',
+  });
+}

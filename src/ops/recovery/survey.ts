@@ -1,0 +1,93 @@
+/**
+ * A survey is the input of a recovery plan: the status of each node that responds, and the placement driver's last record of each
+ * group. The types match the response of Admin.NodeStatus.
+ */
+import type { KeyRange } from '../../proto/range-map.js';
+import type { GroupId, ReplicaId } from '../../raft/ids.js';
+
+export interface SurveyedReplica {
+  readonly group: GroupId;
+  readonly replicaId: ReplicaId;
+  /** One of leader, follower, candidate, pre-candidate, learner and damaged. */
+  readonly role: string;
+  readonly lastTerm: number;
+  readonly lastIndex: number;
+  readonly recoveryEpoch: number;
+  readonly epoch: { readonly confVersion: number };
+  readonly range: KeyRange;
+  readonly configuration: {
+    readonly voters: readonly ReplicaId[];
+    readonly ackQuorum: number;
+    readonly votersOutgoing: readonly ReplicaId[];
+    readonly ackQuorumOutgoing: number;
+  };
+  readonly replicas: readonly SurveyedMember[];
+}
+
+export interface SurveyedMember {
+  readonly replicaId: ReplicaId;
+  readonly nodeId: string;
+  readonly learner: boolean;
+}
+
+export interface SurveyedNode {
+  readonly nodeId: string;
+  readonly clusterId: string;
+  /** The epoch of the latest recovery that the node took part in. */
+  readonly recoveryEpoch: number;
+  readonly lostNodes: readonly string[];
+  readonly groups: readonly SurveyedReplica[];
+}
+
+/** The placement driver's last record of a group. */
+export interface PlacedGroupRecord {
+  readonly group: GroupId;
+  readonly epoch: { readonly confVersion: number };
+  readonly replicas: readonly SurveyedMember[];
+}
+
+export interface Survey {
+  readonly nodes: readonly SurveyedNode[];
+  /** Empty if no node could report the placement data. */
+  readonly placed: readonly PlacedGroupRecord[];
+}
+
+/** A running replica and its node. */
+export interface Survivor {
+  readonly node: string;
+  readonly replica: SurveyedReplica;
+}
+
+export const runs = ({ role }: SurveyedReplica): boolean => role !== 'damaged';
+
+/** Returns the running replicas of each group, with the most up-to-date log first. The groups are sorted by id. */
+export function survivorsOf({ nodes }: Survey): ReadonlyMap<GroupId, readonly Survivor[]> {
+  const found = new Map<GroupId, Survivor[]>();
+  for (const { nodeId: node, groups } of nodes)
+    for (const replica of groups) {
+      if (!runs(replica)) continue;
+      const list = found.get(replica.group) ?? [];
+      list.push({ node, replica });
+      found.set(replica.group, list);
+    }
+  for (const list of found.values()) list.sort(furthestFirst);
+  return new Map([...found].sort(([a], [b]) => a - b));
+}
+
+/** Orders replicas by recovery epoch (newest first), then by last term and index as Raft does, and then by node id. */
+function furthestFirst(a: Survivor, b: Survivor): number {
+  return (
+    b.replica.recoveryEpoch - a.replica.recoveryEpoch ||
+    b.replica.lastTerm - a.replica.lastTerm ||
+    b.replica.lastIndex - a.replica.lastIndex ||
+    (a.node < b.node ? -1 : 1)
+  );
+}
+
+/** A survey of running nodes. */
+export interface Surveyed extends Survey {
+  /** The client address of each node that responded, by node id. */
+  readonly addressOf: ReadonlyMap<string, string>;
+  /** The sorted ids of all nodes that the responding nodes know of. */
+  readonly known: readonly string[];
+}

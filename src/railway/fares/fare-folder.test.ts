@@ -1,0 +1,83 @@
+import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import iconv from 'iconv-lite';
+import { expect, it } from 'vitest';
+import { loadFares } from './fare-folder.js';
+import { type Files, folderWith } from './testing/fare-fixtures.js';
+
+const table = (to: string, fare = 5): string => `from,to,class,fare,currency\nA,${to},second,${fare},EUR\n`;
+const load = (files: Files) => loadFares(folderWith({ 'fares.csv': table('B'), ...files }));
+
+it('reads every table of a folder, whatever its extension or subfolder', async () => {
+  const { pairs, notes } = await load({
+    'MORE.CSV': table('C'),
+    'unicode.txt': iconv.encode(table('D').replaceAll(',', '\t'), 'utf-16'),
+    'north/fares.tsv': table('E').replaceAll(',', '\t'),
+    export: table('F'),
+  });
+  expect([pairs.map(({ to }) => to).sort(), notes]).toEqual([['B', 'C', 'D', 'E', 'F'], []]);
+});
+
+it('reads every sheet of a workbook, and names the sheet and row of each fare', async () => {
+  const { pairs, positions, notes } = await load({
+    'book.xlsx': readFileSync('src/railway/fares/testing/fares.xlsx'),
+  });
+  expect(pairs.map(({ at, to, amount }) => [basename(at), to, amount])).toEqual([
+    ['book.xlsx[Fares]:4', '8002', 30],
+    ['book.xlsx[Fares]:4', '8002', 174_800],
+    ['fares.csv:2', 'B', 500],
+  ]);
+  expect(positions.map(({ km }) => km)).toEqual([60, 100.125]);
+  expect(notes[0]).toContain('book.xlsx[Notes]: skipped, because it has no fares');
+});
+
+it('ignores hidden files and lock files without a note', async () => {
+  const junk = Buffer.from([0, 5, 22, 7, 0xff]);
+  const names = [
+    '._fares.csv',
+    '.DS_Store',
+    '~$fares.xlsx',
+    '.~lock.fares.csv#',
+    'Thumbs.db',
+    '.git/a.csv',
+    '__MACOSX/a.csv',
+  ];
+  expect(await load(Object.fromEntries(names.map((name) => [name, junk])))).toMatchObject({
+    pairs: [{ to: 'B' }],
+    notes: [],
+  });
+});
+
+it.each<[string, string | Buffer]>([
+  ['fares.csv.bak', table('B', 4)],
+  ['fares.csv~', table('B', 4)],
+  ['fares.csv.2025', table('B', 4)],
+  ['fares - Copy (2).csv', table('B', 4)],
+  ['fares_old.csv', table('B', 4)],
+  ['old/fares.csv', table('B', 4)],
+  ['fares.ods', 'the source of fares.csv'],
+  ['README.md', table('B', 4)],
+  ['notes.txt', 'The columns are: from, to, class, fare\nAsk "Ann, room 12\n'],
+  ['notes.csv', 'topic,who\nraise the fares,Ann\n'],
+  ['logo.bin', Buffer.from([0x89, 0x50, 0, 1, 0xff, 0x81, 0x0a])],
+])('skips %s and says so', async (name, content) => {
+  const { pairs, notes } = await load({ [name]: content });
+  expect(pairs).toMatchObject([{ amount: 500 }]);
+  expect(notes).toEqual([expect.stringContaining(`${name.split('/')[0]}: skipped, because`)]);
+});
+
+it.each<[string, string | Buffer, string]>([
+  ['summer.xls', 'x', 'summer.xls: this kind of workbook cannot be read'],
+  ['broken.xlsx', Buffer.from('PK\x03\x04 and no more'), 'broken.xlsx: is not a readable .xlsx workbook'],
+  ['tarifs.txt', 'de;vers;prix\nA;B;5\nA;C;6\n', 'tarifs.txt:1: no column from, to'],
+  ['quoted.txt', `${table('C')}"A,D,second,5,EUR\n`, 'quoted.txt:3: a quote is not closed'],
+  ['fares (1).csv', table('B', 6), 'a second, different fare'],
+  ['export.csv', '', 'export.csv:1: the file is empty'],
+])('rejects %s, because it may hold fares', async (name, content, message) => {
+  await expect(load({ [name]: content })).rejects.toThrow(message);
+});
+
+it('rejects a folder without fares and a path that does not exist', async () => {
+  await expect(loadFares(folderWith({ 'README.md': '' }))).rejects.toThrow('no fares are defined');
+  await expect(loadFares('no-such-fares')).rejects.toThrow('no-such-fares: there is no such file');
+});

@@ -1,0 +1,25 @@
+/** Names the links of one order by their meaning. */
+import type { Order, OrderLink } from '../../../client/index.js';
+
+/** The links with which an order was placed. A later change of its tickets adds others. */
+export const placedLinks = ({ links = [] }: Order): readonly OrderLink[] =>
+  links.filter(({ kind, role }) => kind !== 'change' || role === 'secondary');
+
+/** The link to the order whose tickets this order has replaced. */
+export const changedFrom = (order: Order): OrderLink | undefined =>
+  placedLinks(order).find(({ kind }) => kind === 'change');
+
+/** The link to the order that has replaced a passenger's ticket. */
+export const changedTo = ({ links }: Order, passenger: string): OrderLink | undefined =>
+  links?.find(({ kind, passengers }) => kind === 'change' && passengers?.includes(passenger));
+
+/** The links to the orders that have taken over tickets of this one, after a change or from the waitlist. */
+export const successorsOf = ({ links = [] }: Order): OrderLink[] =>
+  links.filter(
+    ({ kind, role, amount }) =>
+      role === 'primary' && (kind === 'change' || (kind === 'choice' && amount > 0)),
+  );
+
+/** The part of an order's payment that has paid for its successors. */
+export const movedAmount = (order: Order): number =>
+  successorsOf(order).reduce((total, { amount }) => total + amount, 0);

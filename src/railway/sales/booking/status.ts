@@ -1,0 +1,35 @@
+/** The status of an order, which the shop, the staff site, the CLI and the HTTP API all show. It refines the state of the tickets. */
+import type { Order } from '../../../client/index.js';
+import { payerLink } from '../../../proto/order-links.js';
+import { changedTo, successorsOf } from './links.js';
+
+/** docs/orders.md defines each status. */
+export const ORDER_STATUSES = [
+  'held',
+  'confirming',
+  'waiting',
+  'sold',
+  'changed',
+  'refunded',
+  'served',
+  'unserved',
+  'expired',
+  'cancelled',
+] as const;
+
+export type OrderStatus = (typeof ORDER_STATUSES)[number];
+
+export function statusOf(order: Order): OrderStatus {
+  const { state, tickets, money, waiting, waitUntilMs } = order;
+  const isPaidElsewhere = payerLink(order) !== undefined;
+  const needsNoPayment = money?.state === 'paid' || isPaidElsewhere;
+  if (state === 'held') {
+    if (waiting !== undefined && needsNoPayment) return 'waiting';
+    return isPaidElsewhere ? 'confirming' : state;
+  }
+  if (state === 'refunded')
+    return tickets.some(({ passengerId }) => changedTo(order, passengerId)) ? 'changed' : state;
+  if (state === 'sold' || waitUntilMs === undefined) return state;
+  if (successorsOf(order).length > 0) return 'served';
+  return needsNoPayment ? 'unserved' : state;
+}

@@ -1,0 +1,135 @@
+/**
+ * Parses the railway's order rules from YAML: payment deadlines, per-buyer limits, reduced fares and refund fees. The defaults are those of
+ * 12306, China Railway's booking system.
+ */
+
+import { z } from 'zod';
+import type { RefundTerms } from '../../../client/index.js';
+import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
+import { HOLD_MS_MAX } from '../../../proto/run-limits.js';
+import { FileError } from '../../../text/file-error.js';
+import { formatDuration } from '../../../text/quantities.js';
+import { isTimezone } from '../../../text/time-zones.js';
+import { parseYaml } from '../../../text/yaml-file.js';
+import { fareConditions, reducedFares } from './reduced-fares.js';
+import { count, duration, isOff, percent } from './rule-values.js';
+import { transferRules } from './transfer-rules.js';
+
+/** The store imposes this limit: an order has room for the refund fees of `ROWS_MAX` rows. */
+const ROWS_MAX = 50;
+
+const timeToPay = duration.refine(
+  (ms) => ms >= 60_000 && ms <= HOLD_MS_MAX,
+  `must be between 1m and ${formatDuration(HOLD_MS_MAX)}, the longest time that seats can be held`,
+);
+const NOT_A_TIMEZONE = 'is not a valid time zone: write a name such as Asia/Shanghai or Europe/Berlin';
+const timezone = z.string({ error: NOT_A_TIMEZONE }).refine(isTimezone, NOT_A_TIMEZONE);
+
+/** A table by time before departure. The first row whose `before` does not exceed the remaining time applies. */
+const byTimeLeft = <T extends z.ZodType<{ readonly before: number }>>(row: T, example: string) =>
+  z
+    .array(row, { error: `must be a list of rows: write, for example, [${example}]` })
+    .min(1, { error: `must have at least one row, such as ${example}`, abort: true })
+    .max(ROWS_MAX, `has more than ${ROWS_MAX} rows, the maximum: merge some of them`)
+    .refine(
+      (rows) => rows.every(({ before }, at) => before < (rows[at - 1]?.before ?? Number.POSITIVE_INFINITY)),
+      'is not in order: sort the rows by before, longest first and without duplicates',
+    )
+    .refine(
+      (rows) => rows.at(-1)?.before === 0,
+      'does not cover the time just before departure: end with before: 0m',
+    );
+
+const rulesSchema = z
+  .strictObject({
+    /** How long seats are held for payment. */
+    timeToPay: byTimeLeft(
+      z.strictObject({ before: duration, time: timeToPay }),
+      '{ before: 0m, time: 30m }',
+    ).default([
+      { before: 2 * 3_600_000, time: 30 * 60_000 },
+      { before: 0, time: 10 * 60_000 },
+    ]),
+    passengersAnOrder: count(1, PASSENGERS_MAX).default(PASSENGERS_MAX),
+    /** How many unpaid orders a buyer may have at the same time. */
+    unpaidOrders: count(1, 1_000).default(1),
+    /** A buyer with this many cancelled or expired orders in one calendar day cannot order again until the next day. */
+    droppedADay: count(1, 1_000).default(3),
+    /** The percentage of the fare that the railway keeps when a ticket is refunded. */
+    refundFee: byTimeLeft(
+      z.strictObject({ before: duration, percent }),
+      '{ before: 0m, percent: 10 }',
+    ).default([
+      { before: 8 * 86_400_000, percent: 0 },
+      { before: 48 * 3_600_000, percent: 5 },
+      { before: 24 * 3_600_000, percent: 10 },
+      { before: 0, percent: 20 },
+    ]),
+    /** The percentage of the old fare that the railway keeps when a ticket is changed. */
+    changeFee: percent.default(0),
+    /** A refund is free while the journey is at least this late, until the expected departure. 0 switches the rule off. */
+    freeRefundFromDelay: z
+      .preprocess((value) => (isOff(value) ? 0 : value), duration)
+      .refine((ms) => ms === 0 || ms >= 60_000, 'must be at least 1m, or off')
+      .default(3_600_000),
+    /** A refund is free within `afterPaying` of the payment and at least `before` ahead of departure, up to `aDay` times a day. */
+    freeRefund: z
+      .preprocess(
+        (value) => (isOff(value) ? { aDay: 0 } : value === true ? {} : value),
+        z.strictObject({
+          afterPaying: duration.default(30 * 60_000),
+          before: duration.default(4 * 3_600_000),
+          aDay: count(0, 1_000).default(1),
+        }),
+      )
+      .prefault({}),
+    /** The percentage of the full fare that each kind of passenger pays. */
+    reducedFares: reducedFares.prefault({}),
+    /** Who may use each reduced fare. Buyers read it before they pay, and staff check it on the train. */
+    fareConditions: fareConditions.prefault({}),
+    /** Whether every caller's order with a free passenger needs a paying one. The shop demands that even without this rule. */
+    freeNeedsPaying: z.boolean({ error: 'must be true or false' }).default(false),
+    ...transferRules,
+    /** The time zone in which the daily limits reset at midnight. */
+    timezone: timezone.default('Asia/Shanghai'),
+  })
+  .superRefine(({ fareConditions: conditions, reducedFares: shares }, context) => {
+    // A table with a fault of its own has not been converted, and is not compared.
+    if (!Array.isArray(conditions) || !(shares instanceof Map)) return;
+    for (const kind of new Set(conditions.map((each) => each.kind)))
+      if (!shares.has(kind))
+        context.addIssue({
+          code: 'custom',
+          path: ['fareConditions', kind],
+          message: 'is not a kind of passenger in reducedFares: add it there, or correct its name',
+        });
+  })
+  .nullish()
+  .transform((rules) => rules ?? undefined);
+
+export type Rules = Readonly<NonNullable<z.output<typeof rulesSchema>>>;
+
+export const DEFAULT_RULES: Rules = readRules('{}', 'defaults');
+
+/**
+ * @param path Used only in error messages.
+ * @throws FileError
+ */
+export function readRules(text: string, path: string): Rules {
+  // Reject an empty file, because an editor can leave it empty for a moment while saving. To get the defaults, configure no file.
+  if (text.trim() === '')
+    throw new FileError([`${path}:1:1: the file is empty: see examples/order-rules.yaml for an example`]);
+  return parseYaml(text, path, rulesSchema) ?? DEFAULT_RULES;
+}
+
+/** How long seats are held for payment when departure is `leftMs` away. A hold never lasts beyond departure. */
+export function timeToPayMs(rules: Rules, leftMs: number): number {
+  return Math.min(leftMs, rules.timeToPay.find(({ before }) => leftMs >= before)?.time ?? 0);
+}
+
+/** Returns the refund rules that are stored with an order when it is sold, so that later changes to the rules do not affect it. */
+export const refundTermsOf = ({ refundFee, freeRefund, freeRefundFromDelay }: Rules): RefundTerms => ({
+  fees: refundFee.map(({ before, percent }) => ({ beforeMs: before, percent })),
+  free: { afterPayingMs: freeRefund.afterPaying, beforeMs: freeRefund.before, perDay: freeRefund.aDay },
+  ...(freeRefundFromDelay > 0 && { freeFromDelayMs: freeRefundFromDelay }),
+});

@@ -1,0 +1,89 @@
+/** Explains why a search has no train left, and finds the nearest day that has one. */
+import type { Offer, RailkvClient, ReadCallOptions } from '../../../client/index.js';
+import { inParallel } from '../../../env/in-parallel.js';
+import { dateIn } from '../../../text/time-zones.js';
+
+export const NO_TRAINS_REASONS = [
+  'no-direct-train',
+  'past',
+  'departed',
+  'not-on-sale',
+  'not-that-day',
+  'filtered',
+] as const;
+
+export interface NoTrains {
+  readonly reason: (typeof NO_TRAINS_REASONS)[number];
+  /** The next date with a train. */
+  readonly nextDate?: string;
+  /** The last date with a train, if no later date has one. */
+  readonly lastDate?: string;
+}
+
+/** The local dates on which the published trains of a line depart or arrive. */
+export interface LineDates {
+  readonly dates: readonly string[];
+  readonly timezone: string | undefined;
+}
+
+/** The most other dates that are searched for one explanation. */
+const PROBES_MAX = 16;
+const CONCURRENCY = 8;
+
+export async function lineDates(
+  { tickets }: RailkvClient,
+  line: string,
+  options: ReadCallOptions,
+): Promise<LineDates> {
+  /** The latest arrival of each date of origin. */
+  const arrivals = new Map<string, number>();
+  let timezone: string | undefined;
+  for await (const { run, arrivalMs, fromTimezone } of tickets.runs(line, options)) {
+    arrivals.set(run.date, Math.max(arrivalMs, arrivals.get(run.date) ?? 0));
+    timezone ??= fromTimezone;
+  }
+  const dates = [...arrivals].flatMap(([date, arrivalMs]) => [date, dateIn(timezone ?? 'UTC', arrivalMs)]);
+  return { dates: [...new Set(dates)], timezone };
+}
+
+interface EmptySearch {
+  readonly date: string;
+  /** The lines that serve both places. */
+  readonly lines: readonly string[];
+  readonly departed: readonly Offer[];
+  readonly hasCancelled: boolean;
+  readonly datesOf: (line: string) => Promise<LineDates>;
+  readonly offersOn: (date: string) => Promise<readonly Offer[]>;
+}
+
+export async function explainNoTrains(
+  search: EmptySearch,
+  nowMs: number,
+  probesMax = PROBES_MAX,
+): Promise<NoTrains> {
+  const { date, lines, departed } = search;
+  if (lines.length === 0) return { reason: 'no-direct-train' };
+  const calendars: LineDates[] = [];
+  await inParallel(lines, CONCURRENCY, async (line) => {
+    calendars.push(await search.datesOf(line));
+  });
+  const today = dateIn(
+    departed[0]?.from.timezone ?? calendars.find(({ timezone }) => timezone)?.timezone ?? 'UTC',
+    nowMs,
+  );
+  const dates = [...new Set(calendars.flatMap((each) => each.dates))].filter((each) => each >= today).sort();
+  const later = dates.filter((each) => each > date);
+  const others = [...later, ...dates.filter((each) => each < date).reverse()];
+  let reason: NoTrains['reason'] = later.length > 0 || dates.includes(date) ? 'not-that-day' : 'not-on-sale';
+  if (departed.length > 0) reason = 'departed';
+  if (date < today) reason = 'past';
+  let isServed = departed.length > 0 || search.hasCancelled;
+  for (const other of others.slice(0, probesMax)) {
+    const offers = await search.offersOn(other);
+    if (offers.some(({ departureMs }) => departureMs > nowMs))
+      return other > date ? { reason, nextDate: other } : { reason, lastDate: other };
+    isServed ||= offers.length > 0;
+  }
+  const isNeverServed = !isServed && dates.length > 0 && others.length <= probesMax;
+  return { reason: isNeverServed ? 'no-direct-train' : reason };
+}

@@ -1,0 +1,99 @@
+/** Formats money, dates, durations, seat classes and kinds of passenger for one language. */
+import { LRUCache } from 'lru-cache';
+import { currencyDigits } from '../../../client/currency.js';
+import { documentEnding, type Offer } from '../../../client/index.js';
+import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { type Language, LOCALES, type Translated } from './language.js';
+import { CLASS_NAMES, KIND_NAMES, TICKET_TEXTS_IN } from './ticket-texts.js';
+
+const DATE_STYLES = {
+  full: { weekday: 'short', day: 'numeric', month: 'long', year: 'numeric' },
+  short: { day: 'numeric', month: 'short' },
+  weekday: { weekday: 'short' },
+} as const satisfies Record<string, Intl.DateTimeFormatOptions>;
+
+const TEXTS_MAX = 8_192;
+
+export class Format {
+  // Creating an `Intl` formatter costs more than rendering a page, so each one is kept.
+  readonly #currencies = new Map<string, Intl.NumberFormat>();
+  readonly #dates = new Map<string, Intl.DateTimeFormat>();
+  /** A list of trains has dozens of prices and dates, which recur on other pages. */
+  readonly #texts = new LRUCache<string, string>({ max: TEXTS_MAX });
+
+  constructor(private readonly language: Language) {}
+
+  /** @param amount In the currency's smallest unit. */
+  money(amount: number, currency: string): string {
+    return this.#kept(`${amount} ${currency}`, () => this.#money(amount, currency));
+  }
+
+  #kept(key: string, format: () => string): string {
+    const known = this.#texts.get(key);
+    if (known !== undefined) return known;
+    const text = format();
+    this.#texts.set(key, text);
+    return text;
+  }
+
+  #money(amount: number, currency: string): string {
+    const digits = currencyDigits(currency);
+    if (digits === undefined) return `${amount} ${currency}`.trim();
+    const format =
+      this.#currencies.get(currency) ??
+      new Intl.NumberFormat(LOCALES[this.language].tag, {
+        style: 'currency',
+        currency,
+        currencyDisplay: 'narrowSymbol',
+        minimumFractionDigits: digits,
+        maximumFractionDigits: digits,
+      });
+    this.#currencies.set(currency, format);
+    return format.format(amount / 10 ** digits);
+  }
+
+  /** @param date As `YYYY-MM-DD`. */
+  date(date: string, style: keyof typeof DATE_STYLES = 'full'): string {
+    const format =
+      this.#dates.get(style) ??
+      new Intl.DateTimeFormat(LOCALES[this.language].tag, { ...DATE_STYLES[style], timeZone: 'UTC' });
+    this.#dates.set(style, format);
+    return this.#kept(style + date, () => format.format(Date.parse(date)));
+  }
+
+  /** Returns a day and a time, such as `2 Dec 09:00`. */
+  moment(timezone: string, ms: number): string {
+    return `${this.date(dateIn(timezone, ms), 'short')} ${timeIn(timezone, ms)}`;
+  }
+
+  duration(ms: number): string {
+    const minutes = Math.ceil(ms / 60_000);
+    return TICKET_TEXTS_IN[this.language].duration(Math.floor(minutes / 60), minutes % 60);
+  }
+
+  /** Returns the text on a train's signs, such as `RE1 towards Cedar`. It is empty if the timetable has neither part. */
+  sign({ run, lineName, headsign }: Pick<Offer, 'run' | 'lineName' | 'headsign'>): string {
+    return [lineName !== run.train && lineName, headsign && TICKET_TEXTS_IN[this.language].towards(headsign)]
+      .filter(Boolean)
+      .join(' ');
+  }
+
+  seatClass(name: string): string {
+    return CLASS_NAMES.get(name)?.[this.language] ?? name;
+  }
+
+  /** @param kind A kind of passenger, or undefined for the full fare. */
+  fareKind(kind: string | undefined): string {
+    return kind === undefined
+      ? TICKET_TEXTS_IN[this.language].fullFare
+      : (KIND_NAMES.get(kind)?.[this.language] ?? kind);
+  }
+
+  /** Shows the end of the passenger's document number, or the whole id if a program chose it. */
+  passenger(id: string): string {
+    const ending = documentEnding(id);
+    return ending === undefined ? id : `•••• ${ending}`;
+  }
+}
+
+export const FORMAT_IN: Translated<Format> = { en: new Format('en'), zh: new Format('zh') };

@@ -1,0 +1,356 @@
+/**
+ * Finds the itineraries that are Pareto-optimal in departure, arrival and changes, with the profile variant of the Connection Scan
+ * Algorithm (Dibbelt, Pajor, Strasser and Wagner, 2018).
+ *
+ * Round k scans the hops from the latest to the earliest, and computes for each station its *profile*: the best ways from there to the
+ * destination with at most k changes. A passenger who alights continues with a profile of round k - 1.
+ */
+
+import type { RunKey } from '../../../client/index.js';
+import type { PlannedLeg } from '../../../client/itineraries/leg-check.js';
+import { addDays, daysAround } from '../../../proto/dates.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { msToReach, type TransferTimes, timesAfter } from '../rules/transfer-rules.js';
+import { CLOSED, type DayIndex } from './day-index.js';
+import { passedOver } from './end-stops.js';
+import { afterOneRide, hopsBetween } from './hop-selection.js';
+
+export interface ScanQuery {
+  /** Station codes. */
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  /** See `PlanItinerariesRequest.from_ranks`. */
+  readonly fromRanks?: readonly number[];
+  readonly toRanks?: readonly number[];
+  /** The stretches that no ride may include entirely. */
+  readonly full?: readonly Stretch[];
+  readonly changes: number;
+  /** The seconds to add to every change from a run. Infinity excludes the run. */
+  readonly obstacles: readonly { readonly run: RunKey; readonly lateS: number }[];
+}
+
+type Stretch = Pick<PlannedLeg, 'run' | 'fromStop' | 'toStop'>;
+
+export type Leg = PlannedLeg;
+
+/** The best continuation for a passenger on a run. */
+interface Exit {
+  /** The hop after which the passenger alights. */
+  readonly hop: number;
+  /** The arrival at the destination. */
+  readonly arrivalS: number;
+  /** The number of changes between different stations that follow. It decides between exits with the same arrival. */
+  readonly moves: number;
+  readonly transferS: number;
+  readonly next: Boarding | undefined;
+}
+
+interface Boarding {
+  readonly hop: number;
+  readonly departureS: number;
+  readonly exit: Exit;
+}
+
+/** Both the departures and the arrivals of a profile fall strictly. */
+type Profile = Boarding[];
+
+/** Later than any time of an index. It is an integer, because Infinity would slow the arithmetic of the scan. */
+const NEVER_S = 2 ** 29;
+
+/** Returns the legs of each itinerary that departs on the index's date, sorted by departure and then by changes. */
+export function findItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
+  const [from, to] = [exactOf(query.from, query.fromRanks), exactOf(query.to, query.toRanks)];
+  let found = optimalItineraries(index, query);
+  // A faster journey to another station of the city must not hide the journeys to the station that was asked for.
+  if (from !== undefined || to !== undefined) {
+    const exact = optimalItineraries(index, {
+      ...query,
+      ...(from && { from, fromRanks: [] }),
+      ...(to && { to, toRanks: [] }),
+    });
+    found = [
+      ...new Map(
+        [...found, ...exact].map((legs) => [JSON.stringify(legs.map(({ run }) => run)), legs]),
+      ).values(),
+    ];
+  }
+  return found.sort((a, b) => a[0]!.departureMs - b[0]!.departureMs || a.length - b.length);
+}
+
+/** Returns the stations that were asked for by name, if their end has others too. */
+function exactOf(codes: readonly string[], ranks: readonly number[] = []): string[] | undefined {
+  const exact = codes.filter((_, at) => !ranks[at]);
+  return exact.length > 0 && exact.length < codes.length ? exact : undefined;
+}
+
+function optimalItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
+  const scan = new Scan(index, query);
+  const found: Leg[][] = [];
+  let onward: readonly Profile[] = index.network.transfers.map(() => []);
+  let withFewerChanges: Profile = [];
+  for (let changes = 0; changes <= query.changes; changes += 1) {
+    const { origin, stations } = scan.round(onward, withFewerChanges, query.changes - changes);
+    for (const boarding of origin) {
+      const { departureS, exit } = boarding;
+      if (1_000 * (exit.arrivalS - departureS) > index.network.rules.longestJourney) continue;
+      if ((firstFrom(withFewerChanges, departureS)?.exit.arrivalS ?? Infinity) <= exit.arrivalS) continue;
+      const legs = legsOf(index, boarding, 0);
+      if (legs[0]!.date === index.date) found.push(legs);
+    }
+    onward = stations;
+    withFewerChanges = origin;
+  }
+  return found;
+}
+
+class Scan {
+  /** Flags by station number. */
+  readonly #isOrigin: Uint8Array;
+  readonly #isDestination: Uint8Array;
+  /** By run. */
+  readonly #lateS: Float64Array;
+  readonly #full: readonly (readonly Stretch[] | undefined)[];
+  /** Flags by hop. */
+  readonly #skipsOrigin: Uint8Array | undefined;
+  readonly #skipsDestination: Uint8Array | undefined;
+  /**
+   * All boardings of the previous round at the stations of `dependsOnTrain`, latest first. A profile is not enough there, because a
+   * passenger may be unable to change to its best train.
+   */
+  #boardings: readonly (readonly Boarding[] | undefined)[] = [];
+
+  constructor(
+    private readonly index: DayIndex,
+    query: ScanQuery,
+  ) {
+    const { network } = index;
+    const flags = (codes: readonly string[]): Uint8Array => {
+      const set = new Uint8Array(network.numbers.size);
+      for (const number of codes.map((code) => network.numbers.get(code)))
+        if (number !== undefined) set[number] = 1;
+      return set;
+    };
+    this.#isOrigin = flags(query.from);
+    this.#isDestination = flags(query.to);
+    this.#lateS = latenessOf(index, query);
+    this.#full = stretchesOf(index, query);
+    this.#skipsOrigin = passedOver(index, 'from', query.from, query.fromRanks);
+    this.#skipsDestination = passedOver(index, 'to', query.to, query.toRanks);
+  }
+
+  /**
+   * @param onward The profiles of the previous round, by station.
+   * @param known The origin's profile of the previous round. A passenger on a hop has left the origin before that hop, and on the index's
+   *   date. A change after the hop is therefore useless if it arrives later than the next known itinerary.
+   * @param ridesBefore The most rides before a boarding of this round. No later round reads the profile of a station beyond their reach.
+   * @returns The profile of each station, and the joint profile of the origin's stations.
+   */
+  round(
+    onward: readonly Profile[],
+    known: Profile,
+    ridesBefore: number,
+  ): { origin: Profile; stations: Profile[] } {
+    const { network, runs, departureS, arrivalS, from, to, run, dayEndS } = this.index;
+    const origin: Profile = [];
+    const stations = network.transfers.map((): Profile => []);
+    const exits = new Array<Exit | undefined>(runs.length).fill(undefined);
+    const boardings = stations.map((_, at): Boarding[] | undefined =>
+      network.dependsOnTrain[at] ? [] : undefined,
+    );
+    const allExits = new Map<number, Exit[]>();
+    const boards = this.#reachable(ridesBefore);
+    const { alights, leastS } = this.#leadingOn(onward);
+    let boundS = firstFrom(known, dayEndS)?.exit.arrivalS ?? NEVER_S;
+    let next = 0;
+    const hops = hopsBetween(this.index, boards, alights, boundS);
+    for (let at = 0; at < hops.length; at += 1) {
+      const hop = hops[at]!;
+      const train = run[hop]!;
+      if (this.#lateS[train] === Infinity) continue;
+      for (; next < known.length && known[next]!.departureS >= departureS[hop]!; next += 1)
+        boundS = Math.min(boundS, known[next]!.exit.arrivalS);
+      const end = to[hop]!;
+      const isPartlyFull = this.#full[train] !== undefined;
+      if (isPartlyFull) exits[train] = undefined;
+      if (end !== CLOSED && this.#isDestination[end] === 1 && this.#skipsDestination?.[hop] !== 1)
+        exits[train] = { hop, arrivalS: arrivalS[hop]!, moves: 0, transferS: 0, next: undefined };
+      else if (
+        end !== CLOSED &&
+        arrivalS[hop]! + leastS[end]! <= Math.min(boundS, exits[train]?.arrivalS ?? NEVER_S)
+      )
+        exits[train] = this.#bestExit(hop, exits[train], onward);
+      const exit = isPartlyFull ? this.#exitWithSeats(hop, exits[train], allExits) : exits[train];
+      const start = from[hop]!;
+      if (exit === undefined || exit.arrivalS > boundS || start === CLOSED || boards[start] === 0) continue;
+      extend(stations[start]!, hop, departureS[hop]!, exit);
+      boardings[start]?.push({ hop, departureS: departureS[hop]!, exit });
+      if (this.#isOrigin[start] === 1 && this.#skipsOrigin?.[hop] !== 1)
+        extend(origin, hop, departureS[hop]!, exit);
+    }
+    this.#boardings = boardings;
+    return { origin, stations };
+  }
+
+  /** Records the exit after a hop of a partly full run, and returns the best exit for which a passenger who boards that hop has a seat. */
+  #exitWithSeats(hop: number, own: Exit | undefined, allExits: Map<number, Exit[]>): Exit | undefined {
+    const { run, stop } = this.index;
+    const train = run[hop]!;
+    const hasSeat = (exit: Exit): boolean =>
+      !this.#full[train]!.some(
+        ({ fromStop, toStop }) => stop[hop]! <= fromStop && toStop <= stop[exit.hop]! + 1,
+      );
+    const exits = [...(own ? [own] : []), ...(allExits.get(train) ?? [])]
+      .filter(hasSeat)
+      .sort((a, b) => a.arrivalS - b.arrivalS || a.moves - b.moves);
+    allExits.set(train, exits);
+    return exits[0];
+  }
+
+  /** Two rides reach nearly every station, so those stations are not computed. */
+  #reachable(rides: number): Uint8Array {
+    if (rides === 0) return this.#isOrigin;
+    return rides === 1 ? afterOneRide(this.index, this.#isOrigin) : this.#isOrigin.slice().fill(1);
+  }
+
+  /** Returns the stations at which alighting is useful, and for each the least time to the destination after a change there. */
+  #leadingOn(onward: readonly Profile[]): { alights: Uint8Array; leastS: Int32Array } {
+    const { transfers } = this.index.network;
+    const alights = this.#isDestination.slice();
+    const fastestS = new Int32Array(alights.length).fill(NEVER_S);
+    const leastS = fastestS.slice();
+    for (let station = 0; station < alights.length; station += 1)
+      for (const { departureS, exit } of onward[station]!)
+        fastestS[station] = Math.min(fastestS[station]!, exit.arrivalS - departureS);
+    for (let station = 0; station < alights.length; station += 1) {
+      for (const { to, neededS } of transfers[station]!)
+        leastS[station] = Math.min(leastS[station]!, neededS + fastestS[to]!);
+      if (leastS[station]! < NEVER_S) alights[station] = 1;
+    }
+    return { alights, leastS };
+  }
+
+  /** Compares staying on the run with changing after this hop. A tie goes to the change, so that no passenger rides out and back. */
+  #bestExit(hop: number, staying: Exit | undefined, onward: readonly Profile[]): Exit | undefined {
+    const { network, to, run } = this.index;
+    const alightsS = this.index.arrivalS[hop]! + this.#lateS[run[hop]!]!;
+    let best = staying;
+    for (const transfer of network.transfers[to[hop]!]!) {
+      let transferS = transfer.neededS;
+      let next = firstFrom(onward[transfer.to]!, alightsS + transferS);
+      if (
+        next !== undefined &&
+        transfer.byTrain !== undefined &&
+        next.exit.arrivalS <= (best?.arrivalS ?? NEVER_S)
+      )
+        [next, transferS] = this.#changeByTrain(run[hop]!, alightsS, transfer.to, transfer.byTrain);
+      if (next === undefined) continue;
+      const { arrivalS } = next.exit;
+      const moves = next.exit.moves + (transfer.to === to[hop] ? 0 : 1);
+      if (
+        best === undefined ||
+        arrivalS < best.arrivalS ||
+        (arrivalS === best.arrivalS && moves <= best.moves)
+      )
+        best = { hop, arrivalS, moves, transferS, next };
+    }
+    return best;
+  }
+
+  /** Returns the best boarding at a station that the passengers of a run can reach, and the seconds that the change needs. */
+  #changeByTrain(
+    train: number,
+    alightsS: number,
+    station: number,
+    byTrain: TransferTimes,
+  ): [Boarding | undefined, number] {
+    const { runs, run } = this.index;
+    const { schedule, date } = runs[train]!;
+    const times = timesAfter(byTrain, { line: schedule.line, train: schedule.train, date });
+    const boardings = this.#boardings[station] ?? [];
+    let found: [Boarding | undefined, number] = [undefined, 0];
+    for (let at = positionFrom(boardings, alightsS); at >= 0; at -= 1) {
+      const next = boardings[at]!;
+      const bestS = found[0]?.exit.arrivalS ?? NEVER_S;
+      if (next.departureS >= bestS) break;
+      if (next.exit.arrivalS >= bestS || run[next.hop] === train) continue;
+      const neededS = Math.ceil((msToReach(times, runs[run[next.hop]!]!.schedule) ?? Infinity) / 1_000);
+      if (alightsS + neededS <= next.departureS) found = [next, neededS];
+    }
+    return found;
+  }
+}
+
+function stretchesOf({ runs }: DayIndex, { full = [] }: ScanQuery): (Stretch[] | undefined)[] {
+  const trains = new Set(full.map(({ run }) => run.train));
+  return runs.map(({ schedule: { line, train }, date }) =>
+    trains.size > 0 && trains.has(train)
+      ? full.filter(({ run }) => run.train === train && run.date === date && run.line === line)
+      : undefined,
+  );
+}
+
+function latenessOf({ runs }: DayIndex, { obstacles }: ScanQuery): Float64Array {
+  const lateness = new Float64Array(runs.length);
+  if (obstacles.length === 0) return lateness;
+  const trains = new Set(obstacles.map(({ run }) => run.train));
+  const byRun = new Map(
+    obstacles.map(({ run, lateS }) => [JSON.stringify([run.line, run.train, run.date]), lateS]),
+  );
+  for (const [at, { schedule, date }] of runs.entries())
+    if (trains.has(schedule.train))
+      lateness[at] = byRun.get(JSON.stringify([schedule.line, schedule.train, date])) ?? 0;
+  return lateness;
+}
+
+/** Adds a boarding that departs no later than all others of the profile, unless one of them arrives as early. */
+function extend(profile: Profile, hop: number, departureS: number, exit: Exit): void {
+  if (profile.length > 0) {
+    const earliest = profile[profile.length - 1]!;
+    if (earliest.exit.arrivalS <= exit.arrivalS) return;
+    if (earliest.departureS === departureS) profile.pop();
+  }
+  profile.push({ hop, departureS, exit });
+}
+
+/** Returns the first boarding at or after a time, which is also the one that arrives first. */
+function firstFrom(profile: Profile, timeS: number): Boarding | undefined {
+  const at = positionFrom(profile, timeS);
+  return at < 0 ? undefined : profile[at];
+}
+
+function positionFrom(profile: readonly Boarding[], timeS: number): number {
+  let found = -1;
+  for (let low = 0, high = profile.length - 1; low <= high; ) {
+    const middle = (low + high) >>> 1;
+    if (profile[middle]!.departureS < timeS) high = middle - 1;
+    else {
+      found = middle;
+      low = middle + 1;
+    }
+  }
+  return found;
+}
+
+const shifted = (date: string, days: number): string => (days === 0 ? date : addDays(date, days));
+
+function legsOf(index: DayIndex, { hop, exit }: Boarding, transferS: number): Leg[] {
+  const { schedule, date, dayStartMs } = index.runs[index.run[hop]!]!;
+  const [fromStop, toStop] = [index.stop[hop]!, index.stop[exit.hop]! + 1];
+  const [from, to] = [schedule.stops[fromStop]!, schedule.stops[toStop]!];
+  const departureMs = dayStartMs + 1_000 * from.departureS;
+  // The date is derived as the nodes derive it, because they are asked for the leg by this date.
+  const days = daysAround(from);
+  const leg = {
+    run: { line: schedule.line, train: schedule.train, date },
+    fromStop,
+    toStop,
+    fromStation: from.station,
+    toStation: to.station,
+    date:
+      days.length === 1 ? shifted(date, days[0]!) : dateIn(from.timezone ?? schedule.timezone, departureMs),
+    departureMs,
+    arrivalMs: dayStartMs + 1_000 * to.arrivalS,
+    transferMs: 1_000 * transferS,
+  };
+  return exit.next === undefined ? [leg] : [leg, ...legsOf(index, exit.next, exit.transferS)];
+}

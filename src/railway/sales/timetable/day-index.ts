@@ -1,0 +1,131 @@
+/**
+ * The index for the searches of one date. A *hop* is the ride of one run from a stop to the next. The index has every hop that an itinerary
+ * of the date can use, latest departure first, with one array for each field.
+ */
+import type { TrainSchedule } from '../../../client/index.js';
+import { DAY_MS } from '../../../proto/dates.js';
+import { isoIn } from '../../../text/time-zones.js';
+import type { Network } from './network.js';
+
+export interface IndexedRun {
+  readonly schedule: TrainSchedule;
+  readonly date: string;
+  readonly dayStartMs: number;
+}
+
+/** Replaces the station of a hop's end at which passengers cannot board or alight. */
+export const CLOSED = -1;
+
+export interface DayIndex {
+  readonly network: Network;
+  readonly date: string;
+  readonly runs: readonly IndexedRun[];
+  /** The times count from an arbitrary instant before the date. */
+  readonly departureS: Int32Array;
+  readonly arrivalS: Int32Array;
+  /** The time by which the date has ended in every time zone of the timetable. */
+  readonly dayEndS: number;
+  /** Station numbers, or CLOSED. */
+  readonly from: Int32Array;
+  readonly to: Int32Array;
+  /** The position in `runs`. */
+  readonly run: Int32Array;
+  /** The index of the hop's first stop in its run. */
+  readonly stop: Int32Array;
+  /** The hops again, run by run in order of travel. Those of run r begin at `starts[r]`, and `hops` has their positions above. */
+  readonly byRun: Readonly<Record<'starts' | 'from' | 'to' | 'hops', Int32Array>>;
+  /** The runs that call at each station. */
+  readonly calling: readonly Int32Array[];
+}
+
+/** The estimated size in memory. */
+export const bytesOf = ({ runs, run }: DayIndex): number => 2_048 + 80 * runs.length + 10 * run.byteLength;
+
+export function buildDayIndex(network: Network, date: string): DayIndex {
+  const { schedules } = network.timetable;
+  const [startMs, dayEndMs] = boundsOf(date, schedules);
+  const endMs = dayEndMs + network.rules.longestJourney;
+  const runs: IndexedRun[] = [];
+  const hops: Record<'departureS' | 'arrivalS' | 'from' | 'to' | 'run' | 'stop', number[]> = {
+    departureS: [],
+    arrivalS: [],
+    from: [],
+    to: [],
+    run: [],
+    stop: [],
+  };
+  const starts = [0];
+  const calling = network.transfers.map((): number[] => []);
+  for (const schedule of schedules) {
+    const { stops, dates, dayStartsMs } = schedule;
+    const numbers = stops.map(({ station }) => network.numbers.get(station)!);
+    const [firstMs, lastMs] = [1_000 * stops[0]!.departureS, 1_000 * stops.at(-1)!.arrivalS];
+    for (let day = 0; day < dates.length; day += 1) {
+      const dayStartMs = dayStartsMs[day]!;
+      if (dayStartMs + lastMs < startMs || dayStartMs + firstMs > endMs) continue;
+      const offsetS = Math.floor((dayStartMs - startMs) / 1_000);
+      for (let stop = 0; stop + 1 < stops.length; stop += 1) {
+        const here = stops[stop]!;
+        const next = stops[stop + 1]!;
+        if (offsetS + here.departureS < 0) continue;
+        hops.departureS.push(offsetS + here.departureS);
+        hops.arrivalS.push(offsetS + next.arrivalS);
+        hops.from.push(here.boarding === 'none' ? CLOSED : numbers[stop]!);
+        hops.to.push(next.alighting === 'none' ? CLOSED : numbers[stop + 1]!);
+        hops.run.push(runs.length);
+        hops.stop.push(stop);
+      }
+      for (const station of numbers) calling[station]!.push(runs.length);
+      starts.push(hops.run.length);
+      runs.push({ schedule, date: dates[day]!, dayStartMs });
+    }
+  }
+  const order = scanOrder(hops.departureS);
+  const column = (values: readonly number[]): Int32Array => order.map((hop) => values[hop]!);
+  const positions = new Int32Array(order.length);
+  for (let at = 0; at < order.length; at += 1) positions[order[at]!] = at;
+  return {
+    network,
+    date,
+    runs,
+    dayEndS: (dayEndMs - startMs) / 1_000,
+    departureS: column(hops.departureS),
+    arrivalS: column(hops.arrivalS),
+    from: column(hops.from),
+    to: column(hops.to),
+    run: column(hops.run),
+    stop: column(hops.stop),
+    byRun: {
+      starts: new Int32Array(starts),
+      from: new Int32Array(hops.from),
+      to: new Int32Array(hops.to),
+      hops: positions,
+    },
+    calling: calling.map((each) => new Int32Array(each)),
+  };
+}
+
+/** Returns the positions of the hops, latest departure first. Hops of one run with equal times are in reverse order of travel. */
+function scanOrder(departureS: readonly number[]): Int32Array {
+  const count = departureS.length;
+  // Each key holds the time and the position, because sorting plain numbers is several times faster than calling a comparator.
+  const keys = new Float64Array(departureS).map((timeS, hop) => timeS * count + hop);
+  return new Int32Array(
+    keys
+      .sort()
+      .reverse()
+      .map((key) => key % count),
+  );
+}
+
+/** Returns instants between which the date lies in every time zone of the timetable, also if the clocks change on that date. */
+function boundsOf(date: string, schedules: readonly TrainSchedule[]): [startMs: number, endMs: number] {
+  const zones = new Set<string>();
+  for (const { timezone, stops } of schedules) for (const stop of stops) zones.add(stop.timezone ?? timezone);
+  const midnights = [...zones].flatMap((zone) =>
+    [-1, 2].map((days) =>
+      Date.parse(`${date}T00:00:00${isoIn(zone, Date.parse(date) + days * DAY_MS).slice(-6)}`),
+    ),
+  );
+  return [Math.min(...midnights), Math.max(...midnights) + DAY_MS];
+}

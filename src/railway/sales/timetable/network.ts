@@ -1,0 +1,86 @@
+/** The trains and stations of all lines, with the changes that the rules allow. Stations are numbered, so that a search uses only arrays. */
+
+import type { TrainSchedule } from '../../../client/index.js';
+import {
+  nameKey,
+  namesOf,
+  rowsOf,
+  type TransferRules,
+  type TransferStation,
+  type TransferTimes,
+  transferTimes,
+} from '../rules/transfer-rules.js';
+
+export interface Timetable {
+  readonly schedules: readonly TrainSchedule[];
+  /** Every station of the schedules. A station's position is its number. */
+  readonly stations: readonly TransferStation[];
+}
+
+export interface Transfer {
+  /** The number of the station from which the next train departs. */
+  readonly to: number;
+  /** The least time that any two trains need. */
+  readonly neededS: number;
+  /** Defined if the time depends on the trains. */
+  readonly byTrain: TransferTimes | undefined;
+}
+
+export class Network {
+  /** The number of each station, by its code. */
+  readonly numbers: ReadonlyMap<string, number>;
+  /** The changes after an arrival at each station. */
+  readonly transfers: readonly (readonly Transfer[])[];
+  /** The stations that the rule `transfers` names and no train serves. */
+  readonly unmatched: readonly string[];
+  /** Flags the stations at which the time to reach a departure depends on the trains. */
+  readonly dependsOnTrain: Uint8Array;
+
+  constructor(
+    readonly timetable: Timetable,
+    readonly rules: TransferRules,
+  ) {
+    const { stations } = timetable;
+    const byName = new Map<string, number[]>();
+    const byCity = new Map<string | undefined, number[]>();
+    for (const [number, station] of stations.entries()) {
+      for (const name of namesOf(station)) append(byName, name, number);
+      if (station.city !== undefined) append(byCity, station.city, number);
+    }
+    const partners = new Map<string, string[]>();
+    for (const [from, onward] of rowsOf(rules))
+      for (const to of onward.keys()) {
+        append(partners, from, to);
+        append(partners, to, from);
+      }
+    this.numbers = new Map(stations.map(({ code }, number) => [code, number]));
+    const named = new Set([...rules.transfers].flatMap(([from, onward]) => [from, ...onward.keys()]));
+    this.unmatched = [...named].filter((name) => !byName.has(name) && !byName.has(nameKey(name)));
+    this.transfers = stations.map((station, number) => {
+      const listed = namesOf(station)
+        .flatMap((name) => partners.get(name) ?? [])
+        .flatMap((name) => byName.get(name) ?? []);
+      const stated = station.transfers?.flatMap(({ to }) => this.numbers.get(to) ?? []) ?? [];
+      const near = [...(byCity.get(station.city) ?? []), ...(byName.get(nameKey(station.name)) ?? [])];
+      return [...new Set([number, ...near, ...listed, ...stated])].flatMap((to) => {
+        const times = transferTimes(rules, station, stations[to]!);
+        const { usualMs = Infinity, exceptions } = times;
+        const neededS = Math.min(
+          Math.ceil(usualMs / 1_000),
+          ...exceptions.map((each) => each.neededS ?? Infinity),
+        );
+        return neededS === Infinity
+          ? []
+          : { to, neededS, byTrain: exceptions.length > 0 ? times : undefined };
+      });
+    });
+    this.dependsOnTrain = new Uint8Array(stations.length);
+    for (const { to, byTrain } of this.transfers.flat()) if (byTrain) this.dependsOnTrain[to] = 1;
+  }
+}
+
+function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
+}

@@ -1,0 +1,41 @@
+/** The Itineraries service, which plans journeys with changes. */
+
+import type { Env } from '../../../env/env.js';
+import type { pb } from '../../../proto/index.js';
+import type { Caller } from '../../../proto/principal.js';
+import type { TransferRules } from '../../sales/rules/transfer-rules.js';
+import { Planner } from '../../sales/timetable/planner.js';
+import { TimetableCache, type TimetableSource } from '../../sales/timetable/timetable-cache.js';
+import type { Fault, HasFaults, ItinerariesService } from '../services.js';
+import { PacedQueue } from './paced-queue.js';
+
+export class Itineraries implements ItinerariesService, HasFaults {
+  readonly #planner: Planner;
+
+  /** @param rules returns the rules in force, as the same object until they change */
+  constructor(source: TimetableSource, rules: () => TransferRules, env: Pick<Env, 'clock' | 'log'>) {
+    const queue = new PacedQueue(env.clock);
+    this.#planner = new Planner(new TimetableCache(source, env), rules, (compute) => queue.run(compute));
+  }
+
+  async plan(
+    _caller: Caller,
+    request: pb.PlanItinerariesRequest.$Properties,
+  ): Promise<pb.PlanItinerariesResponse.$Properties> {
+    return await this.#planner.plan(request);
+  }
+
+  faults(): readonly Fault[] {
+    const { unmatched } = this.#planner;
+    if (unmatched.length === 0) return [];
+    const names =
+      unmatched.slice(0, 5).join(', ') + (unmatched.length > 5 ? ` and ${unmatched.length - 5} more` : '');
+    return [
+      {
+        kind: 'transfers-unmatched',
+        cause: `the rule transfers names stations that no train serves, so their rows have no effect: ${names}`,
+        next: 'write the code or the exact name of each station in the rules file',
+      },
+    ];
+  }
+}

@@ -1,0 +1,140 @@
+/** Wires the order, payment and notification services to their dependencies according to the configuration. */
+
+import { connect } from 'node:net';
+import { liftSalesStop } from '../../../client/admin/sales-stop.js';
+import type { RailkvClient } from '../../../client/index.js';
+import { parseAddress } from '../../../edge/address.js';
+import { fail } from '../../../env/invariant.js';
+import type { BarcodeSigner } from '../../../proto/barcode.js';
+import { Contacts } from '../contacts.js';
+import { httpSend } from '../http/http-client.js';
+import { Itineraries } from '../itineraries/itineraries.js';
+import { BuyerOrders } from '../orders/buyer-orders.js';
+import { FareRecorder } from '../orders/fare-recorder.js';
+import { Orders } from '../orders/orders.js';
+import { PassengerIds } from '../orders/passenger-ids.js';
+import { PendingErasures } from '../orders/pending-erasures.js';
+import type { Tariff } from '../orders/tariff.js';
+import type { ChargebackRule } from '../payments/chargebacks.js';
+import { ProviderPayments } from '../payments/payments-service.js';
+import type { PaymentProvider } from '../payments/provider.js';
+import { SandboxProvider } from '../payments/sandbox/sandbox-provider.js';
+import type { ProbeNode } from '../payments/takeover.js';
+import { WebhookAddresses } from '../webhook-addresses.js';
+import { makeNotifications, type NotificationsOptions } from './make-notifications.js';
+import type { ServiceFactories } from './run-services.js';
+
+export interface ServicesSettings {
+  /** The ids of the clusters that this cluster replaces, for example after a restore. It treats their payments as its own. */
+  readonly formerly: readonly string[];
+  readonly chargebacks?: ChargebackRule | undefined;
+  /** Returns the current fares and rules. Undefined if this process does not serve orders. */
+  readonly tariff: (() => Tariff) | undefined;
+  /** The name of the provider that takes new payments. The others only close and refund the payments that they took earlier. */
+  readonly provider: string;
+  /** Undefined if this process does not use the sandbox bank. */
+  readonly bank: BankSettings | undefined;
+  /** The providers other than the sandbox bank. */
+  readonly providers: readonly PaymentProvider[];
+  readonly notifications: NotificationsOptions;
+  /** Undefined if tickets get no barcodes. */
+  readonly barcodes?: BarcodeSigner | undefined;
+  /**
+   * The secret that the administrator configures. It is part of the key with which passenger ids are derived from document
+   * numbers.
+   */
+  readonly passengerSecret?: string | undefined;
+}
+
+export interface BankSettings {
+  readonly address: string;
+  readonly secret: string;
+  /** The URLs to which the bank posts webhooks. By default it posts to this process. */
+  readonly webhooks: readonly string[] | undefined;
+  readonly returnUrl: string | undefined;
+}
+
+export function factoriesOf({
+  formerly,
+  chargebacks,
+  tariff,
+  provider,
+  bank,
+  providers,
+  notifications,
+  barcodes,
+  passengerSecret,
+}: ServicesSettings): ServiceFactories {
+  return {
+    payments: ({ railkv, clusterId, env, http }) => {
+      const notify = bank?.webhooks ?? [`http://${http}/webhooks/sandbox`];
+      const all = bank
+        ? [...providers, new SandboxProvider({ ...bank, notify }, httpSend, env.clock)]
+        : providers;
+      const contacts = new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks));
+      const clusters = { own: clusterId, formerly };
+      return new ProviderPayments({
+        store: railkv,
+        allOrders: railkv,
+        provider:
+          all.find(({ name }) => name === provider) ?? fail(`the provider ${provider} has no settings`),
+        others: all.filter(({ name }) => name !== provider),
+        clusters,
+        chargebacks,
+        afterRestore: {
+          liftSalesStop: (reason) =>
+            liftSalesStop(railkv, reason, (ms) => new Promise((resolve) => env.clock.after(ms, resolve))),
+          erasures: new PendingErasures(railkv, clusters, env),
+        },
+        probeNode: nodeProbe(railkv),
+        hasContact: (buyer) => contacts.isReachable(buyer),
+        lists: new BuyerOrders(railkv.kv),
+        env,
+      });
+    },
+    orders: ({ railkv, env }, payments, rooms) =>
+      new Orders({
+        railkv,
+        payments,
+        rooms,
+        contacts: new Contacts(railkv.kv, env, new WebhookAddresses(notifications.webhookNetworks)),
+        passengerIds: new PassengerIds(railkv.kv, env.random, passengerSecret),
+        barcodes,
+        sendsMail: notifications.mail !== undefined,
+        tariff: tariff ?? fail('the order service needs fares'),
+        clock: env.clock,
+        log: env.log,
+      }),
+    itineraries: ({ railkv, env }) => {
+      const current = tariff ?? fail('the search for itineraries needs rules');
+      return new Itineraries(railkv, () => current().rules, env);
+    },
+    fareRecorder: ({ railkv, env }) => {
+      const current = tariff ?? fail('the order service needs fares');
+      const fares = { table: () => current().fares, isSample: current().isSample === true };
+      return new FareRecorder(railkv.tickets, fares, env);
+    },
+    notifications: (surroundings) =>
+      makeNotifications(surroundings, notifications, tariff && (() => tariff().rules)),
+  };
+}
+
+const PROBE_TIMEOUT_MS = 3_000;
+
+/** Finds out whether a node of a former cluster may still be running, by opening a TCP connection to its address. It sends no data. */
+const nodeProbe =
+  (railkv: Pick<RailkvClient, 'cluster'>): ProbeNode =>
+  async (address) => {
+    const { nodes } = await railkv.cluster.describe();
+    if (nodes.some(({ clientAddress }) => clientAddress === address)) return 'gone';
+    const parsed = parseAddress(address);
+    if (parsed === undefined) return 'unknown';
+    const socket = connect({ ...parsed, timeout: PROBE_TIMEOUT_MS });
+    return await new Promise<Awaited<ReturnType<ProbeNode>>>((resolve) => {
+      socket.once('connect', () => resolve('listening'));
+      socket.once('timeout', () => resolve('unknown'));
+      socket.on('error', ({ code }: NodeJS.ErrnoException) =>
+        resolve(code === 'ECONNREFUSED' ? 'gone' : 'unknown'),
+      );
+    }).finally(() => socket.destroy());
+  };

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest';
+import { ClusterWatch } from '../../../client/admin/cluster-watch.js';
+import { addressOf, NODES } from '../../../client/testing/fake-cluster.js';
+import { testClient } from '../../../client/testing/test-client.js';
+import { silentLogger } from '../../../env/env.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { PLACEMENT } from '../../../proto/services.js';
+import { Readiness } from './readiness.js';
+
+async function watched() {
+  const client = await testClient();
+  const watch = new ClusterWatch(client.railkv.cluster, { clock: client.clock, log: silentLogger });
+  watch.start();
+  return { ...client, readiness: new Readiness(watch, undefined) };
+}
+
+test('a process reports each node that it has lost, and is ready while it reaches one', async () => {
+  const { cluster, clock, readiness } = await watched();
+  cluster.down.add(addressOf('n1')).add(addressOf('n2'));
+  await clock.advance(3_000);
+  expect(readiness.faults()).toEqual([]);
+  await clock.advance(5_000);
+  expect(readiness.faults()).toMatchObject(['n1', 'n2'].map((node) => ({ kind: 'node-unreachable', node })));
+  expect(readiness.notReady()).toBeUndefined();
+  cluster.down.add(addressOf('n3'));
+  await clock.advance(8_000);
+  expect(readiness.notReady()).toContain('no node can be used');
+  expect(readiness.refusal('nodes')).toMatchObject({ reason: 'SERVER_BUSY' });
+  cluster.down.clear();
+  await clock.advance(1_000);
+  expect([readiness.notReady(), readiness.refusal('nodes'), readiness.faults()]).toEqual([
+    undefined,
+    undefined,
+    [],
+  ]);
+});
+
+test('a node that was removed or is only busy is no fault', async () => {
+  const { cluster, clock, readiness } = await watched();
+  cluster.down.add(addressOf('n3'));
+  const nodes = NODES.slice(0, 2).map((nodeId) => ({ nodeId, clientAddress: addressOf(nodeId) }));
+  cluster.answer(PLACEMENT.getCluster, (_, address) => {
+    if (address === addressOf('n2')) throw new RailkvError('SERVER_BUSY', 'too many requests');
+    return { clusterId: 'test', revision: 2, nodes };
+  });
+  await clock.advance(10_000);
+  expect(readiness.faults()).toEqual([]);
+});
+
+test('a process that meets another cluster is not ready, and names that cluster', async () => {
+  const { cluster, clock, readiness } = await watched();
+  cluster.answer(PLACEMENT.getCluster, () => {
+    throw new RailkvError('WRONG_CLUSTER', 'this server belongs to another cluster', {
+      metadata: { cluster: 'restored-1' },
+    });
+  });
+  await clock.advance(3_000);
+  expect(readiness.notReady()).toContain(`another cluster, restored-1, responds at ${addressOf('n1')}`);
+});

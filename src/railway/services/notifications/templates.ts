@@ -1,0 +1,70 @@
+/**
+ * Validates and renders message templates. There is one file per language and message kind, such as `en/sold.txt`, which a
+ * railway can replace. The first line is the subject. Fields such as `{train}` are filled in.
+ */
+import { escapeControls } from '../../../text/escape.js';
+import { FileError } from '../../../text/file-error.js';
+import { LANGUAGES, type Language } from '../contacts.js';
+import { FIELDS, type FieldName, lossFields } from './fields.js';
+import { type AnyMessage, MESSAGE_KINDS } from './message.js';
+import { type ParsedTemplate, parseTemplate } from './template-text.js';
+import { upToDate } from './up-to-date.js';
+
+export interface TemplateFile {
+  /** The path to show in error messages. */
+  readonly path: string;
+  /** One of `TEMPLATE_NAMES`. */
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface RenderedMessage {
+  readonly subject: string;
+  readonly text: string;
+}
+
+const nameOf = (language: Language, kind: AnyMessage['kind'] | 'choice withdrawn'): string =>
+  `${language}/${kind.replaceAll(' ', '-')}.txt`;
+
+/** The language and message kind of every template, such as `en/sold.txt`. */
+export const TEMPLATE_NAMES: readonly string[] = LANGUAGES.flatMap((language) =>
+  [...MESSAGE_KINDS, 'lost' as const, 'choice withdrawn' as const].map((kind) => nameOf(language, kind)),
+);
+
+export class Templates {
+  readonly #lines = new Map<string, ParsedTemplate['lines']>();
+
+  /**
+   * @param files If several files have the same name, the last one wins.
+   * @throws FileError that lists every problem, including templates that are missing for a language.
+   */
+  constructor(files: readonly TemplateFile[]) {
+    const complaints: string[] = [];
+    for (const { path, name, text } of files) {
+      const parsed = parseTemplate(path, text);
+      complaints.push(...parsed.complaints);
+      this.#lines.set(name, parsed.lines);
+    }
+    const missing = TEMPLATE_NAMES.filter((name) => !this.#lines.has(name));
+    if (missing.length > 0) complaints.push(`missing message templates: ${missing.join(', ')}`);
+    if (complaints.length > 0) throw new FileError(complaints);
+  }
+
+  /** Control characters in the values are escaped, because a passenger id could otherwise break a line or reverse its text. */
+  render(original: AnyMessage, language: Language): RenderedMessage {
+    const message = original.kind === 'lost' ? original : upToDate(original);
+    const textOf = (field: FieldName): string =>
+      message.kind === 'lost' ? (lossFields(message)[field] ?? '') : FIELDS[field](message, language);
+    const kind = message.kind === 'withdrawn' && message.remainingChoices ? 'choice withdrawn' : message.kind;
+    const lines = (this.#lines.get(nameOf(language, kind)) ?? []).flatMap((parts, at) => {
+      const texts = parts.map((part) =>
+        typeof part === 'string' ? part : escapeControls(textOf(part.field)),
+      );
+      const values = texts.filter((_, index) => typeof parts[index] !== 'string');
+      const isEmpty = at > 0 && values.length > 0 && values.every((value) => value === '');
+      return isEmpty ? [] : [texts.join('')];
+    });
+    const [subject = '', ...text] = lines;
+    return { subject: subject.trim() || textOf('reference'), text: `${text.join('\n').trim()}\n` };
+  }
+}

@@ -1,0 +1,37 @@
+/**
+ * Adapts a human-readable message to the current state of its order. A message that is delayed or resent must not state something
+ * that a later change has made untrue. Machine-readable events are not adapted, because they include the current state of each
+ * ticket.
+ */
+import type { Ticket } from '../../../client/index.js';
+import { ticketsOf } from './event.js';
+import type { Message } from './message.js';
+
+/** Whether the message tells passengers that their tickets are valid. */
+export const confirmsSeats = ({ kind }: Message): boolean =>
+  ['sold', 'retimed', 'reseated', 'delayed', 'suspended', 'resumed'].includes(kind);
+
+export const isLive = ({ state }: Ticket): boolean => state === 'sold' || state === 'held';
+
+/** Returns the message itself, or the one that replaces it. */
+export function upToDate(message: Message): Message {
+  const { kind, change, order, revision } = message;
+  if (confirmsSeats(message) && !ticketsOf(message).some(isLive)) {
+    // The replacement omits the refund amount. The message about the later change states it, and the buyer must not expect two
+    // refunds.
+    const withdrawal = order.changes?.find((later) => later.kind === 'withdrawn');
+    const { amount: _amount, ...withoutAmount } = withdrawal ?? change;
+    const wasChanged = order.changes?.some((later) => later.kind === 'changed' && !later.passengers);
+    const ending = wasChanged ? 'changed' : 'refunded';
+    return { ...message, kind: withdrawal === undefined ? ending : 'withdrawn', change: withoutAmount };
+  }
+  if (kind === 'suspended' || kind === 'resumed')
+    return { ...message, kind: order.suspension === undefined ? 'resumed' : 'suspended' };
+  if (kind === 'refund failed') {
+    const refunds = order.money?.debts.filter(({ amount }) => amount === change.amount) ?? [];
+    const wasSent = order.changes?.slice(revision).some((later) => later.kind === 'money back') === true;
+    if (wasSent && refunds.length > 0 && refunds.every(({ state }) => state === 'back'))
+      return { ...message, kind: 'money back' };
+  }
+  return message;
+}

@@ -1,0 +1,23 @@
+/** Makes the barcodes of an order. Only sold tickets are signed, because a verifier takes a signature as proof of a sale. */
+import type { Order, PlacedOrder } from '../../../client/index.js';
+import type { BarcodeSigner } from '../../../proto/barcode.js';
+
+export function barcodesOf(
+  order: Order,
+  buyer: string,
+  signer: BarcodeSigner,
+): NonNullable<PlacedOrder['barcodes']> {
+  const { run, orderId, createdMs, from, to } = order;
+  const common = {
+    run,
+    buyer,
+    orderId,
+    createdMs,
+    fromStation: from.station,
+    toStation: to.station,
+    class: order.class,
+  };
+  return order.tickets.flatMap(({ passengerId, state }, ticket) =>
+    state === 'sold' ? [{ passengerId, code: signer.sign({ ...common, ticket }) }] : [],
+  );
+}

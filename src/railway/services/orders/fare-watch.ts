@@ -1,0 +1,120 @@
+/**
+ * Checks the fares against the timetable in the background, as `railkv fares check` does, and reports the result in the log and
+ * as faults for `railkv status`.
+ */
+import { describe } from '../../../env/describe.js';
+import type { Clock, Logger, Timer } from '../../../env/env.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { plural } from '../../../text/format.js';
+import { checkFares, describeUnpriced, type FareReport, type Runs } from '../../fares/check-fares.js';
+import type { FareTable } from '../../fares/fare-table.js';
+import type { Catalogue } from '../../fares/timetable-names.js';
+import type { Fault, HasFaults, Worker } from '../services.js';
+import type { Pricing } from './pricing.js';
+import type { Tariff } from './tariff.js';
+
+const POLL_MS = 2_000;
+const PAUSE_MS_MAX = 60_000;
+/** The pause after a check is at least this many times its duration, so that a large timetable does not keep the nodes busy. */
+const IDLE_FACTOR = 20;
+const EXAMPLES = 3;
+
+export interface FareWatchParts {
+  readonly tickets: Catalogue & Runs;
+  readonly pricing: Pricing;
+  readonly tariff: () => Tariff;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export class FareWatch implements Worker, HasFaults {
+  #faults: readonly Fault[] = [];
+  #timer: Timer | undefined;
+  #checked: { readonly table: FareTable; readonly lines: number } | undefined;
+  #changedMs = 0;
+  #dueMs = 0;
+
+  constructor(private readonly parts: FareWatchParts) {}
+
+  start(): void {
+    this.#pollAfter(0);
+  }
+
+  async stop(): Promise<void> {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  faults(): readonly Fault[] {
+    return this.#faults;
+  }
+
+  #pollAfter(delayMs: number): void {
+    this.#timer = this.parts.clock.after(delayMs, () => {
+      void this.#poll()
+        .catch((error: unknown) => {
+          // An unavailable cluster is reported elsewhere, and would fill the log.
+          this.parts.log[error instanceof RailkvError ? 'debug' : 'error'](
+            { why: describe(error) },
+            'fare check failed',
+          );
+        })
+        .then(() => this.#timer && this.#pollAfter(POLL_MS));
+    });
+  }
+
+  /**
+   * Runs a check when the fares or the number of lines have changed, and then repeats it at doubling intervals. The repeats are
+   * needed because an import publishes its runs some time after it has registered their lines.
+   */
+  async #poll(): Promise<void> {
+    const { tickets, pricing, tariff, clock } = this.parts;
+    const { fares: table, isSample } = tariff();
+    const lines = (await tickets.lines()).length;
+    const beganMs = clock.monotonicMs();
+    if (this.#checked?.table !== table || this.#checked.lines !== lines) this.#changedMs = beganMs;
+    else if (beganMs < this.#dueMs) return;
+    this.#checked = { table, lines };
+    try {
+      const report = await checkFares(await pricing.refresh(table), tickets, { nowMs: clock.wallMs() });
+      // Fare rows that match no train are not a fault before the first import, or if they belong to the sample fares, whose
+      // timetable may not have been imported.
+      this.#report(faultsOf(lines === 0 || isSample === true ? { ...report, unmatchedRows: [] } : report));
+    } finally {
+      const nowMs = clock.monotonicMs();
+      this.#dueMs =
+        nowMs + Math.max(Math.min(beganMs - this.#changedMs, PAUSE_MS_MAX), (nowMs - beganMs) * IDLE_FACTOR);
+    }
+  }
+
+  #report(faults: readonly Fault[]): void {
+    for (const { kind, cause } of faults)
+      if (!this.#faults.some((known) => known.cause === cause))
+        this.parts.log.warn({ kind, why: cause }, 'fares do not match the timetable');
+    this.#faults = faults;
+  }
+}
+
+function faultsOf({ unmatchedRows, unpriced, unpricedCount }: FareReport): readonly Fault[] {
+  const faults: Fault[] = [];
+  if (unmatchedRows.length > 0) {
+    const examples = unmatchedRows.slice(0, EXAMPLES).map(({ at, why }) => `${at}: ${why}`);
+    faults.push({
+      kind: 'fares-unmatched',
+      cause: `the timetable has no match for ${plural(unmatchedRows.length, 'row')} of the fares, so journeys may be charged another fare or not be sold: ${examples.join('; ')}`,
+      next: 'list the rows with railkv fares check, and correct or remove them',
+    });
+  }
+  if (unpricedCount > 0) {
+    const conflictsFirst = [
+      ...unpriced.filter(({ kind }) => kind === 'conflict'),
+      ...unpriced.filter(({ kind }) => kind !== 'conflict'),
+    ];
+    faults.push({
+      kind: 'fares-missing',
+      cause: `${plural(unpricedCount, 'journey')} cannot be sold for lack of one clear fare: ${conflictsFirst.slice(0, EXAMPLES).map(describeUnpriced).join('; ')}`,
+      next: 'list the journeys with railkv fares check, and give each a fare, or "-" if it is not for sale',
+    });
+  }
+  return faults;
+}

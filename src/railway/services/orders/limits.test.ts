@@ -1,0 +1,52 @@
+import { describe, expect, it } from 'vitest';
+import type { Order, OrderState } from '../../../client/index.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { DEFAULT_RULES } from '../../sales/rules/rules.js';
+import type { Page } from './buyer-orders.js';
+import { checkLimits } from './limits.js';
+
+const HOUR = 3_600_000;
+/** 23:30 in Shanghai. */
+const NOW = Date.UTC(2026, 11, 1, 15, 30);
+
+/** Orders as they are now; `away` cannot be read. */
+function check(
+  states: readonly (OrderState | 'away' | 'gone')[],
+  placedMs = NOW - HOUR,
+  nowMs = NOW,
+): Promise<Page> {
+  const orders = states.map((_, at) => ({ reference: String(at), placedMs }));
+  const page = { full: 0, deleted: 0, free: [], open: [], droppedMs: [], orders };
+  return checkLimits(page, DEFAULT_RULES, nowMs, async (reference) => {
+    const state = states[Number(reference)];
+    if (state === 'away') throw new RailkvError('NO_LEADER', 'nobody leads');
+    return state === 'gone' ? undefined : ({ state } as Order);
+  });
+}
+
+describe('a buyer', () => {
+  it('may order more while every other order is bought, gone or cannot be read', async () => {
+    const { orders } = await check(['sold', 'refunded', 'gone', 'away', 'expired', 'cancelled']);
+    expect(orders.map(({ end }) => end)).toEqual([
+      'bought',
+      'bought',
+      'bought',
+      undefined,
+      'dropped',
+      'dropped',
+    ]);
+  });
+
+  it('must pay an unpaid order first', async () => {
+    await expect(check(['sold', 'held'])).rejects.toMatchObject({
+      reason: 'ORDER_LIMIT',
+      metadata: { reference: '1' },
+    });
+  });
+
+  it('with three cancelled or expired orders must wait until midnight in the configured time zone', async () => {
+    const three = ['expired', 'cancelled', 'expired'] as const;
+    await expect(check(three)).rejects.toThrow('order again tomorrow');
+    await expect(check(three, NOW - HOUR, NOW + HOUR)).resolves.toBeDefined();
+  });
+});

@@ -1,0 +1,408 @@
+/** The steps that single orders, itineraries, waitlist requests and ticket changes share: validation, limits, the hold and the listing. */
+
+import type {
+  CallOptions,
+  LinkOptions,
+  Order,
+  Passenger,
+  Price,
+  RailkvClient,
+} from '../../../client/index.js';
+import { messageOf, orderFrom } from '../../../client/tickets/ticket-results.js';
+import type { Clock, Logger } from '../../../env/env.js';
+import { presentStops } from '../../../proto/added-stops.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
+import { formatOrderReference, parseOrderReference } from '../../../proto/order-reference.js';
+import { CALLER_SHAPE, type Caller } from '../../../proto/principal.js';
+import { findOrder, ifPresent } from '../../sales/booking/read.js';
+import { sum } from '../../sales/rules/refund-quote.js';
+import type { Rooms } from '../rooms/rooms.js';
+import type { Turn } from '../rooms/turn.js';
+import type { ChecksPrices } from '../services.js';
+import { type BuyerOrders, entryOf, ordersOf, type Page } from './buyer-orders.js';
+import { BuyerTurns } from './buyer-turns.js';
+import { checkLimits } from './limits.js';
+import { faresOf, hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
+import type { Pricing } from './pricing.js';
+import { allowsPurchase, type RunPlans, stopOf } from './run-plans.js';
+import type { Journey, SoldOutJourneys } from './sold-out-journeys.js';
+import type { Tariff } from './tariff.js';
+
+/** The timeout for reading the buyer's other orders. It is short because their lines may be unavailable. */
+const OTHER_ORDERS_READ_MS = 2_000;
+
+const { KEY_USE_NEW, KEY_USE_OPEN, KEY_USE_SETTLED } = pb.KeyUse;
+
+export interface PlacingParts {
+  readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
+  readonly plans: RunPlans;
+  readonly pricing: Pricing;
+  readonly payments: ChecksPrices;
+  readonly listed: BuyerOrders;
+  readonly soldOut: SoldOutJourneys;
+  readonly rooms: Pick<Rooms, 'covers' | 'admit' | 'watchOrder' | 'refresh'>;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export type HoldTerms = Price & LinkOptions & { readonly holdMs: number };
+
+export class PlacingSteps {
+  readonly turns: BuyerTurns;
+
+  constructor(readonly parts: PlacingParts) {
+    this.turns = new BuyerTurns(parts.clock);
+  }
+
+  /** Rereads the buyer's list, and checks that no concurrent order for another train has taken the idempotency key meanwhile. */
+  async newest(intent: OrderIntent, buyer: string, call: CallOptions): Promise<Page> {
+    return checkKey(intent, await this.parts.listed.newest(buyer, call));
+  }
+
+  /**
+   * Rejects the order, without sending it to a node, if the free seats are kept for buyers who are ahead on the room's waitlist.
+   * @throws RailkvError SOLD_OUT or SERVER_BUSY
+   */
+  async checkWaitlist(turn: Turn, intent: OrderIntent, buyer: string, call: CallOptions): Promise<void> {
+    if (!turn.hasWaitlist) return;
+    const run = await this.parts.soldOut.freshRead(intent.plan.run);
+    if (run === undefined)
+      throw new RailkvError(
+        'SERVER_BUSY',
+        'the free seats of this run cannot be read at the moment: try again',
+      );
+    if (turn.applyForSeats(run)) return;
+    // An earlier attempt with this key must not take a seat after this refusal.
+    if (!isSoleAttempt(intent)) await this.parts.railkv.tickets.settle(intent.reference, { ...call, buyer });
+    throw soldOut(intent);
+  }
+
+  /** Returns the error for a sold-out journey, after putting the buyer on the waitlist of the room, if there is one. */
+  async noSeats(intent: OrderIntent, turn: Turn | undefined): Promise<RailkvError> {
+    const run = turn && (await this.parts.soldOut.freshRead(intent.plan.run));
+    if (run !== undefined) turn?.applyForSeats(run);
+    return soldOut(intent);
+  }
+
+  /** Returns the buyer's turn in the waiting room of a linked order's run, or undefined if the run has no room. */
+  async admit(
+    caller: Caller,
+    buyer: string,
+    intent: OrderIntent,
+    request: pb.PlaceRequest.$Properties,
+  ): Promise<Turn | undefined> {
+    const { rooms, soldOut: known } = this.parts;
+    if (rooms.covers(intent.plan.run)) return await rooms.admit(caller, buyer, journeyOf(intent), request);
+    // A change may keep its seats on a train that is sold out.
+    if (
+      !intent.waits &&
+      !request.change &&
+      isSoleAttempt(intent) &&
+      (await known.isSoldOut(journeyOf(intent)))
+    )
+      throw soldOut(intent);
+    return undefined;
+  }
+
+  /** Prices a linked order. @throws RailkvError NO_FARE, or INVALID_REQUEST if it is free, because a link carries money. */
+  async linkedPrice(intent: OrderIntent, tariff: Tariff): Promise<Price> {
+    const price = faresOf(
+      { ...intent, price: undefined },
+      await this.parts.pricing.faresFor(tariff.fares, intent.plan),
+      tariff,
+    );
+    if (sum(price.fares) > 0) return price;
+    throw invalid(
+      'passengers',
+      `these passengers pay no fare on ${intent.plan.run.train}: add a passenger who pays, or order that train by itself`,
+    );
+  }
+
+  /** Holds a linked order. A prepaid waiter goes before the waitlist of a room. @throws RailkvError SOLD_OUT, or any error of `hold`. */
+  holdLinked(
+    intent: OrderIntent,
+    buyer: string,
+    terms: HoldTerms,
+    turn: Turn | undefined,
+    call: CallOptions,
+  ): Promise<void> {
+    const hold = async (): Promise<void> => {
+      if (turn !== undefined && !intent.waits) await this.checkWaitlist(turn, intent, buyer, call);
+      const order = await this.hold(intent, buyer, { ...terms, room: turn?.serial ?? 0 }, call);
+      if (order === undefined) throw await this.noSeats(intent, turn);
+    };
+    return turn === undefined ? hold() : turn.conclude(this.parts.rooms.watchOrder(buyer, hold));
+  }
+
+  /** Refuses a price that the payment provider cannot charge, because the order would hold its seats without being payable. */
+  checkChargeable({
+    fares,
+    currency,
+  }: {
+    readonly fares: readonly number[];
+    readonly currency: string;
+  }): void {
+    const problem = this.parts.payments.priceProblem(currency, sum(fares), fares);
+    if (problem !== undefined)
+      throw new RailkvError('NO_FARE', `this order could not be paid: ${problem}`, {
+        metadata: { lineHasFares: 'true' },
+      });
+  }
+
+  find(reference: string, buyer: string, call: CallOptions): Promise<Order | undefined> {
+    return findOrder(this.parts.railkv, reference, buyer, call).then(ifPresent);
+  }
+
+  /** @param isTimed Whether the plan must have the current times and delays, because a connection is checked with them. */
+  async intentOf(
+    request: pb.PlaceRequest.$Properties,
+    purchase: pb.Purchase.$Properties | null | undefined,
+    { rules }: Tariff,
+    call: CallOptions,
+    isTimed = false,
+  ): Promise<OrderIntent> {
+    const { key, price } = request;
+    if (!CALLER_SHAPE.test(key ?? ''))
+      throw invalid(
+        'key',
+        'the key must be 1 to 64 printable ASCII characters without spaces: use a new key for each order',
+      );
+    const run = purchase?.run;
+    if (!purchase || !run) throw invalid('purchase', 'the order names no run');
+    if (purchase.currency || (purchase.fares ?? []).length > 0)
+      throw invalid('purchase', 'the order service sets the price: omit fares and currency');
+    if (purchase.links?.length || purchase.waitUntilMs)
+      throw invalid('purchase', 'the order service links orders itself: use itinerary, waitlist or change');
+    const plan = await this.parts.plans.of(
+      { line: run.line ?? '', train: run.train ?? '', date: run.date ?? '' },
+      call,
+      (cached) => !isTimed && allowsPurchase(cached, purchase, this.parts.clock.wallMs(), rules),
+    );
+    // A retry must find its order even if the run has gained a stop since the first attempt.
+    const [fromStop, toStop] = presentStops(
+      plan,
+      { stop: purchase.fromStop ?? 0, station: purchase.fromStation ?? '' },
+      { stop: purchase.toStop ?? 0, station: purchase.toStation ?? '' },
+    );
+    const [from, to] = [stopOf(plan, fromStop), stopOf(plan, toStop)];
+    for (const [stop, station] of [
+      [from, purchase.fromStation],
+      [to, purchase.toStation],
+    ] as const)
+      if (station && station !== stop.station)
+        throw new RailkvError(
+          'STATION_MISMATCH',
+          `stop ${stop.stop} of ${plan.run.train} is ${stop.station}, not ${station}`,
+        );
+    return {
+      key: key ?? '',
+      keyUse: request.keyUse ?? KEY_USE_OPEN,
+      reference: formatOrderReference({ ...plan.run, orderId: key ?? '' }),
+      plan,
+      from,
+      to,
+      class: purchase.class ?? '',
+      passengers: purchase.passengers ?? [],
+      price: request.expectedPrice ?? (price || undefined),
+      holdMs: purchase.holdMs || Number.POSITIVE_INFINITY,
+      replaces: request.replaces ?? '',
+    };
+  }
+
+  /**
+   * Checks the buyer's limits. An order that is already listed is exempt, because it was checked when it was listed.
+   * @param replaced The order that this one corrects. It counts towards no limit.
+   * @throws RailkvError ORDER_LIMIT
+   */
+  async checkLimits(
+    page: Page,
+    intent: OrderIntent,
+    buyer: string,
+    { rules }: Tariff,
+    call: CallOptions,
+    replaced?: Order,
+  ): Promise<Page> {
+    if (isListed(intent, page)) return page;
+    const soon = {
+      ...call,
+      timeoutMs: Math.min(call.timeoutMs ?? OTHER_ORDERS_READ_MS, OTHER_ORDERS_READ_MS),
+    };
+    return await checkLimits(
+      page,
+      rules,
+      this.parts.clock.wallMs(),
+      async (each) => (each === replaced?.reference ? undefined : await this.find(each, buyer, soon)),
+      intent.waits,
+    );
+  }
+
+  /**
+   * Holds the seats. If their fare is 0, it sells them immediately, so that no payment of 0 reaches a provider. Returns undefined
+   * if the journey is sold out, which the nodes report only if the idempotency key has no order.
+   * @throws RailkvError REQUEST_ID_REUSED if the key already has an order, even an identical one, or any error of `tickets.buy`.
+   */
+  async hold(
+    intent: OrderIntent,
+    buyer: string,
+    terms: HoldTerms & { readonly room: number },
+    call: CallOptions,
+  ): Promise<Order | undefined> {
+    const { plan, from, to, key, passengers } = intent;
+    const { tickets, ledger } = this.parts.railkv;
+    const request = {
+      ...call,
+      offer: { run: plan.run, from, to },
+      class: intent.class,
+      passengers: passengers.map(passengerFrom),
+      requestId: key,
+      buyer,
+      soleAttempt: isSoleAttempt(intent),
+      failIfRepeated: true,
+      room: terms.room,
+    };
+    try {
+      if (isFreeByRule(intent, terms)) return await tickets.buy({ ...request, noPrice: true });
+      const order = await ledger.hold({ ...request, ...terms });
+      // The node returns the result that it stores for retries of the key. That result omits the payment state, because the state
+      // changes later. Add the initial payment state here.
+      const { fares, currency } = terms;
+      return orderFrom(
+        new pb.Order({
+          ...messageOf(order),
+          money: new pb.Money({ fares: [...fares], currency, state: 'due' }),
+        }),
+      );
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      if (error.metadata['room'] !== undefined) {
+        await this.parts.rooms.refresh();
+        throw new RailkvError('SERVER_BUSY', 'the waiting rooms have just changed: try again');
+      }
+      if (error.reason !== 'SOLD_OUT') throw error;
+      this.parts.soldOut.remember(journeyOf(intent));
+      return undefined;
+    }
+  }
+
+  /**
+   * Adds the order to the buyer's list. If that fails, the start of its payment repeats it, or the caller's retry if it is free.
+   * The order is cancelled only if a concurrent order turns out to have used up the buyer's limits, or to have the same key.
+   * @param page The list as it was read before the hold, or undefined to read it now.
+   * @returns whether the order is certain to be listed
+   * @throws RailkvError ORDER_LIMIT, REQUEST_ID_REUSED, UNKNOWN
+   */
+  async list(
+    buyer: string,
+    order: Order,
+    page: Page | undefined,
+    again: () => Promise<Page>,
+    call: CallOptions,
+  ): Promise<boolean> {
+    const { listed, railkv, log } = this.parts;
+    const { reference } = order;
+    try {
+      await listed.add(buyer, page ?? (await again()), entryOf(order), again, call);
+      return true;
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      if (error.reason !== 'ORDER_LIMIT' && error.reason !== 'REQUEST_ID_REUSED') {
+        log.warn({ reference, err: error }, "order could not be added to its buyer's list");
+        if (order.money !== undefined) return false;
+        throw unknown({ key: parseOrderReference(reference)?.orderId ?? '', reference }, error);
+      }
+      const [undo, done] =
+        order.money === undefined
+          ? (['refund', 'ALREADY_REFUNDED'] as const)
+          : (['cancel', 'ALREADY_CANCELLED'] as const);
+      await railkv.tickets[undo](reference, { ...call, buyer }).catch((failure: unknown) => {
+        // A concurrent attempt with the same key may have cancelled the order first.
+        if (!(failure instanceof RailkvError) || failure.reason !== done) throw failure;
+      });
+      throw error;
+    }
+  }
+}
+
+/**
+ * Whether no other attempt with the same idempotency key can still take a seat. Only then is it safe to return SOLD_OUT without
+ * storing that result under the key.
+ */
+export const isSoleAttempt = ({ keyUse }: OrderIntent): boolean =>
+  keyUse === KEY_USE_NEW || keyUse === KEY_USE_SETTLED;
+
+/** Whether every passenger is of a kind that the rules declare free. */
+const isFreeByRule = ({ passengers }: OrderIntent, { fares }: Price): boolean =>
+  sum(fares) === 0 && passengers.every(({ kind }) => kind);
+
+const passengerFrom = ({ passengerId, preference, seat, kind }: pb.Passenger.$Properties): Passenger => ({
+  id: passengerId ?? '',
+  ...((preference === 'window' || preference === 'aisle') && { preference }),
+  ...(seat && { seat }),
+  ...(kind && { kind }),
+});
+
+export const journeyOf = (intent: OrderIntent): Journey => ({
+  run: intent.plan.run,
+  class: intent.class,
+  fromStop: intent.from.stop,
+  toStop: intent.to.stop,
+  seats: intent.passengers.length,
+});
+
+export const soldOut = ({ key }: OrderIntent): RailkvError =>
+  new RailkvError('SOLD_OUT', 'too few seats are left on these segments: try another class, train or date', {
+    metadata: { requestId: key },
+  });
+
+export const unknown = (
+  { key, reference }: Pick<OrderIntent, 'key' | 'reference'>,
+  cause: unknown,
+): RailkvError =>
+  new RailkvError(
+    'UNKNOWN',
+    `order ${reference} may have been placed, but that cannot be confirmed now: place it again with the same key`,
+    {
+      metadata: { requestId: key, reference },
+      cause,
+    },
+  );
+
+/** Whether the order matches the request. It compares the chosen seats, because an amendment may have moved a ticket since. */
+export function isOf(order: Order, { plan, from, to, passengers, class: asked }: OrderIntent): boolean {
+  const byId = new Map(passengers.map(passengerFrom).map((passenger) => [passenger.id, passenger]));
+  return (
+    (order.money !== undefined || order.tickets.every(({ kind }) => kind !== undefined)) &&
+    order.class === asked &&
+    hasStopsOf(order, { plan, from, to }) &&
+    order.tickets.length === byId.size &&
+    order.tickets.every(({ passengerId, kind, chosenSeat }) => {
+      const passenger = byId.get(passengerId);
+      return passenger !== undefined && passenger.kind === kind && passenger.seat === chosenSeat;
+    })
+  );
+}
+
+/** Whether the error is a final refusal, after which a retry would fail too. */
+export const isRefusal = (error: unknown): error is RailkvError =>
+  error instanceof RailkvError && error.retry === 'never' && error.reason !== 'DEADLINE_EXCEEDED';
+
+export const isListed = (intent: OrderIntent, page: Page): boolean =>
+  ordersOf(page).some(({ reference }) => reference === intent.reference);
+
+/**
+ * Returns the page, unless one of the buyer's recent orders uses the key on another run.
+ * @throws RailkvError REQUEST_ID_REUSED
+ */
+function checkKey(intent: OrderIntent, page: Page): Page {
+  const other = ordersOf(page).find(
+    ({ reference }) => parseOrderReference(reference)?.orderId === intent.key,
+  );
+  if (other === undefined || isListed(intent, page)) return page;
+  throw reused(other.reference);
+}
+
+export const reused = (reference: string): RailkvError =>
+  new RailkvError('REQUEST_ID_REUSED', `this key belongs to a different order, ${reference}: use a new key`, {
+    metadata: { reference },
+  });

@@ -1,0 +1,171 @@
+/**
+ * Places orders: it prices the seats and holds them until they are paid. The buyer's idempotency key is the order id, so a retry
+ * with the same key returns the same order, whichever process handles it and even if the fares have changed.
+ *
+ * Nearly every key is unused, so an order is optimistically placed as a new one, and its key is looked up only if that attempt is
+ * rejected.
+ */
+
+import type { CallOptions, Order } from '../../../client/index.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
+import { passengerIdRefusal } from '../../../proto/passenger-id.js';
+import type { Caller } from '../../../proto/principal.js';
+import { placedLinks } from '../../sales/booking/links.js';
+import { sum } from '../../sales/rules/refund-quote.js';
+import { refundTermsOf } from '../../sales/rules/rules.js';
+import type { NewOrders } from '../new-orders.js';
+import type { Turn } from '../rooms/turn.js';
+import type { Page } from './buyer-orders.js';
+import { faresOf, holdMs, type OrderIntent } from './order-intent.js';
+import {
+  isListed,
+  isOf,
+  isSoleAttempt,
+  journeyOf,
+  type PlacingSteps,
+  reused,
+  soldOut,
+  unknown,
+} from './placing-steps.js';
+import { isUnchanged, needsNoMoreSeats, release, replaceable } from './replacement.js';
+import type { Tariff } from './tariff.js';
+
+export class Placing {
+  constructor(
+    private readonly steps: PlacingSteps,
+    private readonly newOrders: NewOrders,
+  ) {}
+
+  /**
+   * @throws RailkvError NO_FARE, PRICE_CHANGED, ORDER_LIMIT, REQUEST_ID_REUSED if the key belongs to a different order, or any
+   *   error of `Rooms.admit` or `tickets.buy`.
+   */
+  async place(
+    caller: Caller,
+    buyer: string,
+    request: pb.PlaceRequest.$Properties,
+    tariff: Tariff,
+    call: CallOptions,
+  ): Promise<Order> {
+    const { rooms } = this.steps.parts;
+    const intent = await this.steps.intentOf(
+      request,
+      request.purchaseWithChoices ?? request.purchase,
+      tariff,
+      call,
+    );
+    return await this.steps.turns.take(buyer, call, async (left) => {
+      if (!rooms.covers(intent.plan.run)) return await this.#place(buyer, intent, tariff, left);
+      let turn: Turn | undefined;
+      try {
+        turn = await rooms.admit(caller, buyer, journeyOf(intent), request);
+      } catch (refusal) {
+        return await this.#repeated(refusal, intent, buyer, left);
+      }
+      const place = (): Promise<Order> => this.#place(buyer, intent, tariff, left, turn);
+      return await (turn ? turn.conclude(rooms.watchOrder(buyer, place)) : place());
+    });
+  }
+
+  /** @param turn Absent unless a waiting room has admitted the buyer. */
+  async #place(
+    buyer: string,
+    intent: OrderIntent,
+    tariff: Tariff,
+    call: CallOptions,
+    turn?: Turn,
+  ): Promise<Order> {
+    let replaced: Order | undefined;
+    const checked = async (): Promise<Page> =>
+      this.steps.checkLimits(
+        await this.steps.newest(intent, buyer, call),
+        intent,
+        buyer,
+        tariff,
+        call,
+        replaced,
+      );
+    let page: Page;
+    let order: Order | undefined;
+    try {
+      await this.steps.parts.payments.checkSalesOpen();
+      const spoiled = passengerIdRefusal(intent.passengers);
+      if (spoiled !== undefined) throw spoiled;
+      const nowMs = this.steps.parts.clock.wallMs();
+      if (intent.replaces !== '')
+        replaced = replaceable(await this.steps.find(intent.replaces, buyer, call), intent, nowMs);
+      if (replaced !== undefined && isUnchanged(replaced, intent)) return replaced;
+      const heldMs = Math.min(holdMs(intent, tariff, nowMs), (replaced?.holdUntilMs ?? Infinity) - nowMs);
+      const fares = faresOf(
+        intent,
+        await this.steps.parts.pricing.faresFor(tariff.fares, intent.plan),
+        tariff,
+      );
+      if (sum(fares.fares) > 0) this.steps.checkChargeable(fares);
+      const terms = {
+        ...fares,
+        refundTerms: refundTermsOf(tariff.rules),
+        holdMs: heldMs,
+        room: turn?.serial ?? 0,
+      };
+      if (turn !== undefined) {
+        if (replaced === undefined || !needsNoMoreSeats(replaced, intent))
+          await this.steps.checkWaitlist(turn, intent, buyer, call);
+      } else if (
+        !replaced &&
+        isSoleAttempt(intent) &&
+        (await this.steps.parts.soldOut.isSoldOut(journeyOf(intent)))
+      )
+        throw soldOut(intent);
+      page = await checked();
+      if (isListed(intent, page)) throw reused(intent.reference);
+      if (replaced !== undefined)
+        await release(this.steps.parts.railkv.tickets, replaced, { ...call, buyer });
+      if (turn !== undefined) await turn.claim([intent.reference], call);
+      order = await this.steps.hold(intent, buyer, terms, call);
+    } catch (error) {
+      return await this.#repeated(error, intent, buyer, call);
+    }
+    if (order === undefined) throw await this.steps.noSeats(intent, turn);
+    const wasListed = await this.steps.list(buyer, order, page, checked, call);
+    if (wasListed && order.money !== undefined) this.newOrders.add(order, buyer);
+    return order;
+  }
+
+  /** Handles a rejected attempt: returns an earlier attempt's order and adds it to the buyer's list. Throws if there is none. */
+  async #repeated(refusal: unknown, intent: OrderIntent, buyer: string, call: CallOptions): Promise<Order> {
+    const newest = (): Promise<Page> => this.steps.newest(intent, buyer, call);
+    const known = await this.#placedBefore(refusal, intent, buyer, call);
+    const isFree = known.money === undefined;
+    if (known.state === (isFree ? 'sold' : 'held'))
+      await this.steps.list(buyer, known, undefined, newest, call);
+    // If a concurrent order took the same key, this order was cancelled (refunded, if free). `newest` then rejects the retry too.
+    if (known.state === 'cancelled' || known.state === 'expired' || isFree) await newest();
+    return known;
+  }
+
+  /**
+   * Returns the order that an earlier attempt placed with this key. Such an order overrides the rejection of this attempt, and
+   * keeps its original price and payment deadline.
+   * @throws `refusal` if the key has no order, or REQUEST_ID_REUSED if its order differs from the request.
+   */
+  async #placedBefore(
+    refusal: unknown,
+    intent: OrderIntent,
+    buyer: string,
+    call: CallOptions,
+  ): Promise<Order> {
+    if (!(refusal instanceof RailkvError) || refusal.retry !== 'never') throw refusal;
+    // Even a new key can be in use: a retry may have overtaken this attempt, or the hold itself was sent twice.
+    const isInUse = refusal.reason === 'REQUEST_ID_REUSED';
+    if (intent.keyUse === pb.KeyUse.KEY_USE_NEW && !isInUse) throw refusal;
+    const order = await this.steps.find(intent.reference, buyer, call).catch((error: unknown) => {
+      throw isInUse ? unknown(intent, error) : error;
+    });
+    if (order === undefined) throw refusal;
+    const isSingle = order.waitUntilMs === undefined && placedLinks(order).length === 0;
+    if (!isSingle || !isOf(order, intent)) throw reused(order.reference);
+    return order;
+  }
+}

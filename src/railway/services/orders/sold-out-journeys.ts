@@ -1,0 +1,88 @@
+/**
+ * Rejects orders for sold-out journeys cheaply. Concurrent orders share one linearizable read of the run, instead of each sending
+ * a command and reading its buyer's order list.
+ *
+ * The set of sold-out journeys is only a hint. Every rejection is based on a read that began after the order arrived, so a seat
+ * that was freed before then is never missed.
+ */
+import type { RailkvClient, RunDetail, RunKey } from '../../../client/index.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { SharedCall } from '../shared-call.js';
+
+/** Beyond this many journeys the oldest is forgotten, and its next order goes to the nodes. */
+const JOURNEYS_MAX = 10_000;
+/** The timeout of the shared read. If it expires, the order takes the normal path. */
+const READ_MS = 1_000;
+
+export interface Journey {
+  readonly run: RunKey;
+  readonly class: string;
+  readonly fromStop: number;
+  readonly toStop: number;
+  readonly seats: number;
+}
+
+/** Resolves to undefined if the read failed. */
+type Read = Promise<RunDetail | undefined>;
+
+export class SoldOutJourneys {
+  readonly #journeys = new Set<string>();
+  readonly #reads = new Map<string, SharedCall<RunDetail | undefined>>();
+
+  constructor(private readonly tickets: Pick<RailkvClient['tickets'], 'run'>) {}
+
+  /** Records that a node refused this journey with SOLD_OUT. That also proves that the journey's run, class and stops are valid. */
+  remember(journey: Journey): void {
+    this.#journeys.add(journeyKey(journey));
+    const [oldest] = this.#journeys;
+    if (this.#journeys.size > JOURNEYS_MAX && oldest !== undefined) this.#journeys.delete(oldest);
+  }
+
+  /** Returns true only if the journey was sold out at some moment during this call. False leaves the decision to the nodes. */
+  async isSoldOut(journey: Journey): Promise<boolean> {
+    const key = journeyKey(journey);
+    if (!this.#journeys.has(key)) return false;
+    const run = await this.freshRead(journey.run);
+    if (run !== undefined && lacksSeats(run, journey)) return true;
+    this.#journeys.delete(key);
+    return false;
+  }
+
+  /** Returns the run from a read that began after this call, and that concurrent callers share. */
+  async freshRead(run: RunKey): Read {
+    const key = runKey(run);
+    const reads = this.#reads.get(key) ?? new SharedCall(() => this.#read(run));
+    this.#reads.set(key, reads);
+    try {
+      return await reads.run();
+    } finally {
+      if (reads.isIdle && this.#reads.get(key) === reads) this.#reads.delete(key);
+    }
+  }
+
+  async #read(run: RunKey): Read {
+    try {
+      return await this.tickets.run(run, { timeoutMs: READ_MS, read: 'linearizable' });
+    } catch (error) {
+      if (error instanceof RailkvError) return undefined;
+      throw error;
+    }
+  }
+}
+
+/**
+ * Returns true if some segment has too few free seats, which proves that the journey is sold out. False leaves the decision to
+ * the nodes. Only they can detect that a journey is sold out because no single seat is free on all its segments. The result is
+ * also false while seats are kept as a quota for the boarding stop.
+ */
+function lacksSeats({ open, inventory, blocks = [] }: RunDetail, journey: Journey): boolean {
+  if (blocks.some(({ quota, fromStop, seats }) => quota && fromStop === journey.fromStop && seats.length > 0))
+    return false;
+  const free = inventory.find((each) => each.class === journey.class)?.free ?? [];
+  return open && free.slice(journey.fromStop, journey.toStop).some((seats) => seats < journey.seats);
+}
+
+const runKey = ({ line, train, date }: RunKey): string => `${line}\0${train}\0${date}`;
+
+const journeyKey = (journey: Journey): string =>
+  `${runKey(journey.run)}\0${journey.class}\0${journey.fromStop}\0${journey.toStop}\0${journey.seats}`;

@@ -1,0 +1,45 @@
+/** A key-value store in memory for tests, with the real limit on the size of a value. */
+import type { KvApi, KvInput, KvSwapped } from '../../../../client/index.js';
+import { entryFrom } from '../../../../client/kv/values.js';
+import { PLAIN_VALUE_BYTES_MAX } from '../../../../proto/keys.js';
+
+const asOf = { group: 1, index: 1, ageMs: 0, nodeId: 'n1' };
+const written = { position: { group: 1, index: 1 }, revision: 0 };
+
+export type MemoryKv = Pick<
+  KvApi,
+  'get' | 'put' | 'delete' | 'scan' | 'compareAndSet' | 'compareAndDelete'
+> & { readonly keys: Map<string, Uint8Array> };
+
+export function memoryKv(): MemoryKv {
+  const keys = new Map<string, Uint8Array>();
+  const set = (key: string, value: KvInput): void => {
+    const bytes = Buffer.from(value);
+    if (bytes.length > PLAIN_VALUE_BYTES_MAX) throw new Error(`${key} would have ${bytes.length} bytes`);
+    keys.set(key, bytes);
+  };
+  const swap = (key: string, expected: KvInput, write: () => void): KvSwapped => {
+    const swapped = Buffer.from(keys.get(key) ?? '').equals(Buffer.from(expected));
+    if (swapped) write();
+    const value = keys.get(key);
+    return { ...written, swapped, ...(value && { value }) };
+  };
+  return {
+    keys,
+    get: async (key) => {
+      const value = keys.get(key);
+      return value && entryFrom({ value }, { asOf });
+    },
+    put: async (key, value) => {
+      set(key, value);
+      return written;
+    },
+    delete: async (key) => ({ ...written, found: keys.delete(key) }),
+    compareAndSet: async (key, { expected, value }) => swap(key, expected ?? '', () => set(key, value)),
+    compareAndDelete: async (key, expected) => swap(key, expected, () => keys.delete(key)),
+    scan: async function* ({ from = '', to = '\uffff' } = {}) {
+      for (const [key, value] of [...keys].sort(([a], [b]) => (a < b ? -1 : 1)))
+        if (key >= from && key < to) yield entryFrom({ value }, { key });
+    },
+  };
+}

@@ -1,0 +1,204 @@
+/** The calls with which operators reconcile payments, and list and close the differences that remain. */
+
+import type { ArchivedShare, ListedOrder } from '../../../client/index.js';
+import type { StoredRecords } from '../../../client/kv/stored-records.js';
+import { describe } from '../../../env/describe.js';
+import type { Clock } from '../../../env/env.js';
+import { DAY_MS } from '../../../proto/dates.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
+import { NOTE_LENGTH_MAX } from '../../../proto/order-reports.js';
+import type { Caller } from '../../../proto/principal.js';
+import type { LossNotice } from '../loss-notices.js';
+import type { DifferenceBook } from './difference-book.js';
+import { CHARGEBACK } from './differences.js';
+import type { MoneyWatch } from './money-watch.js';
+import { type AllOrders, differenceOf, findOrphans, repairOrphans } from './orphans.js';
+import type { Payments } from './payments.js';
+import type { Reconciliation } from './reconciliation.js';
+import { unsearchedRecovery } from './recoveries.js';
+import type { Takeover } from './takeover.js';
+
+/** How far back a recovered group is assumed to have lost sales. A primary is kept for at least this long. */
+const RECOVERY_LOSS_MS = 30 * DAY_MS;
+const LISTED = 100;
+const LISTED_MAX = 1_000;
+
+export interface AfterRestore {
+  /** Lets the nodes accept purchases. @returns false if they already did */
+  liftSalesStop(reason: string): Promise<boolean>;
+  /** The erasures of buyers that the restore has undone. */
+  readonly erasures: { start(): void; stop(): void; repeatDue(): Promise<boolean> };
+}
+
+export interface OperatorParts {
+  readonly afterRestore: AfterRestore | undefined;
+  readonly payments: Payments;
+  readonly allOrders: AllOrders | undefined;
+  readonly reconciliations: readonly Reconciliation[];
+  readonly takeover: Takeover;
+  readonly book: DifferenceBook;
+  readonly notices: StoredRecords<LossNotice>;
+  readonly watch: MoneyWatch;
+  readonly clock: Clock;
+}
+
+/** @throws RailkvError INVALID_REQUEST if the text is empty or too long for the audit record */
+export function checkNote(text: string | null | undefined, field: string): string {
+  if (text?.trim() && text.length <= NOTE_LENGTH_MAX) return text;
+  throw new RailkvError(
+    'INVALID_REQUEST',
+    `nothing was changed: give a ${field} of 1 to ${NOTE_LENGTH_MAX} characters for the audit record`,
+    { metadata: { field } },
+  );
+}
+
+function byPayment(shares: readonly pb.ArchivedShare.$Properties[]): Map<string, ArchivedShare[]> {
+  const grouped = new Map<string, ArchivedShare[]>();
+  for (const share of shares.map((each) => new pb.ArchivedShare(each)))
+    grouped.set(share.payment, [...(grouped.get(share.payment) ?? []), share]);
+  return grouped;
+}
+
+export class OperatorCalls {
+  constructor(private readonly parts: OperatorParts) {}
+
+  async *reconcile(
+    request: pb.ReconcileRequest.$Properties,
+  ): AsyncGenerator<pb.ReconcileProgress.$Properties> {
+    const { payments, reconciliations, takeover, watch } = this.parts;
+    const { onlyLook, formerGone, archiveChecked, archivedRuns } = request;
+    const unreconciled = await takeover.unreconciled();
+    const noteSearched = this.parts.allOrders && (await unsearchedRecovery(this.parts.allOrders));
+    const options = {
+      sinceMs: Math.max(0, Math.min(request.sinceMs ?? 0, await this.#unsettledSinceMs())),
+      repairScope: onlyLook ? 'nothing' : 'all',
+      archivedRuns: archiveChecked ? new Set(archivedRuns) : undefined,
+      archivedShares: byPayment(request.archivedShares ?? []),
+    } as const;
+    let compared = 0;
+    let isComplete = !onlyLook;
+    try {
+      if (!onlyLook) await takeover.confirmGone(payments.providers, formerGone ?? '');
+      // Orphans come first, because the refund of a lost transfer would otherwise be taken for a refund of the old tickets.
+      const first = await repairOrphans(
+        payments,
+        await this.#orphans(unreconciled !== undefined, noteSearched !== undefined),
+        onlyLook === true,
+      );
+      if (first.differences.length > 0) yield { compared, differences: [...first.differences], done: false };
+      for (const reconciliation of reconciliations)
+        for await (const { payments: count, unread, differences } of reconciliation.run(options)) {
+          compared += count;
+          isComplete &&= unread === 0;
+          yield { compared, differences: differences.map((each) => ({ ...each })), done: false };
+        }
+      if (!onlyLook && first.undecided.length > 0) {
+        const { differences, undecided } = await repairOrphans(payments, first.undecided, false);
+        isComplete &&= undecided.length === 0;
+        yield { compared, differences: [...differences, ...undecided.map(differenceOf)], done: false };
+      }
+    } catch (cause) {
+      if (cause instanceof RailkvError) throw cause;
+      const message = `the provider's payments could not be listed: ${describe(cause)}: check the credentials and their permissions`;
+      throw new RailkvError('INVALID_REQUEST', message, { cause });
+    }
+    if (isComplete) await noteSearched?.();
+    if (unreconciled && isComplete) {
+      // The record is written second, so that a repeat after an interruption lifts the stop too.
+      await this.parts.afterRestore?.liftSalesStop('the payments are reconciled');
+      await takeover.noteReconciled();
+      await this.parts.afterRestore?.erasures.repeatDue();
+    }
+    await watch.refresh();
+    const restore = unreconciled && { restoredFrom: unreconciled.from, restoreReconciled: isComplete };
+    const lostPeriod = await takeover.lostPeriod();
+    yield {
+      compared,
+      differences: [],
+      done: true,
+      ...restore,
+      ...(lostPeriod && { lostSinceMs: Math.max(1, lostPeriod.sinceMs) }),
+    };
+  }
+
+  async #orphans(isRestored: boolean, isRecovered: boolean): Promise<readonly ListedOrder[]> {
+    const { payments, allOrders, takeover, clock } = this.parts;
+    const lostPeriod = isRestored ? await takeover.lostPeriod() : undefined;
+    const sinceMs = Math.min(
+      lostPeriod?.isExact === false ? lostPeriod.sinceMs : Infinity,
+      isRecovered ? clock.wallMs() - RECOVERY_LOSS_MS : Infinity,
+    );
+    return allOrders && sinceMs < Infinity ? await findOrphans(payments.store, allOrders, sinceMs) : [];
+  }
+
+  /**
+   * After a restore, a pass reaches back to the snapshot until one has completed, because that lets the sale resume. It also does so
+   * while a difference that such a pass found is open, because the operator may repeat the command with the archive.
+   */
+  async #unsettledSinceMs(): Promise<number> {
+    const { takeover, book } = this.parts;
+    const lostPeriod = await takeover.lostPeriod();
+    if (lostPeriod === undefined) return Number.POSITIVE_INFINITY;
+    const { reconciledMs } = lostPeriod.restore;
+    const isUnsettled =
+      reconciledMs === undefined ||
+      [...(await book.open.all()).values()].some(({ sinceMs }) => sinceMs <= reconciledMs);
+    return isUnsettled ? lostPeriod.sinceMs : Number.POSITIVE_INFINITY;
+  }
+
+  async listDifferences({
+    limit,
+  }: pb.ListDifferencesRequest.$Properties): Promise<pb.ListDifferencesResponse.$Properties> {
+    const most = limit || LISTED;
+    if (most > LISTED_MAX)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `a page of ${most} differences is too large: ask for at most ${LISTED_MAX}`,
+      );
+    const [open, notices] = await Promise.all([
+      this.parts.book.open.all(most + 1),
+      this.parts.notices.all(most + 1),
+    ]);
+    return {
+      differences: [...open].slice(0, most).map(([payment, { reference, buyer, what, sinceMs }]) => ({
+        payment,
+        reference,
+        buyer,
+        what: what.join('; '),
+        sinceMs,
+        chargeback: what.includes(CHARGEBACK),
+      })),
+      unnotified: [...notices]
+        .slice(0, most)
+        .map(([payment, { dueMs: _dueMs, failure = '', ...notice }]) => ({ payment, failure, ...notice })),
+      more: Math.max(open.size, notices.size) > most,
+    };
+  }
+
+  /** A repeat with the same note changes nothing. */
+  async closeDifference(caller: Caller, request: pb.CloseDifferenceRequest.$Properties): Promise<void> {
+    const { book, watch, clock } = this.parts;
+    const note = checkNote(request.note, 'note');
+    const payment = request.payment ?? '';
+    const open = await book.open.get(payment);
+    if (open !== undefined)
+      await book.close(payment, { what: open.what, note, by: caller.id, atMs: clock.wallMs() });
+    else if ((await book.closed.get(payment))?.note !== note)
+      throw new RailkvError(
+        'INVALID_REQUEST',
+        `payment ${payment} has no open difference: list them with railkv payments differences`,
+      );
+    await watch.refresh();
+  }
+
+  async resumeSales({
+    reason,
+  }: pb.ResumeSalesRequest.$Properties): Promise<pb.ResumeSalesResponse.$Properties> {
+    const note = checkNote(reason, 'reason');
+    const wasStopped = (await this.parts.afterRestore?.liftSalesStop(note)) === true;
+    const unreconciled = (await this.parts.takeover.resumeSales()) || wasStopped;
+    await this.parts.watch.refresh();
+    return { unreconciled };
+  }
+}

@@ -1,0 +1,44 @@
+/** Decides whether an order's own state allows a payment to be opened, and for which amount. */
+import { type Order, RailkvError } from '../../../client/index.js';
+import { legShares } from '../../../proto/order-links.js';
+import type { Booking } from '../../sales/booking/money.js';
+import type { PaymentTerms } from './provider.js';
+
+/** @throws RailkvError NO_PRICE, DEPARTED, NOT_A_HOLD, HOLD_EXPIRED, ALREADY_CANCELLED or ALREADY_REFUNDED */
+export function checkPayable({ reference, state, money, departureMs }: Order, nowMs: number): void {
+  if (money === undefined)
+    throw new RailkvError(
+      'NO_PRICE',
+      `order ${reference} has no price, so it needs no payment: confirm the hold instead`,
+    );
+  if (state === 'held') {
+    if (nowMs >= departureMs)
+      throw new RailkvError('DEPARTED', `the train of ${reference} has departed: order another train`);
+    if (money.state === 'closing')
+      throw new RailkvError('HOLD_EXPIRED', `the time to pay for ${reference} is over: order again`);
+    return;
+  }
+  const reason = {
+    sold: 'NOT_A_HOLD',
+    expired: 'HOLD_EXPIRED',
+    cancelled: 'ALREADY_CANCELLED',
+    refunded: 'ALREADY_REFUNDED',
+  } as const;
+  throw new RailkvError(reason[state], `${reference} is ${state}: there is nothing to pay`);
+}
+
+export function termsOf(
+  { order, root, buyer }: Booking,
+  cluster: string,
+  language?: string,
+): Omit<PaymentTerms, 'payByMs'> {
+  const { run, from, to, money, links = [] } = order;
+  const legs = links.filter(({ kind }) => kind === 'leg').length;
+  const prepayment = language === 'zh' ? '候补预付款 ' : 'Waitlist prepayment: ';
+  return {
+    order: { cluster, reference: root, buyer },
+    amount: (money?.fares ?? []).reduce((sum, fare) => sum + fare, legShares(order)),
+    currency: money?.currency ?? '',
+    title: `${order.waitUntilMs === undefined ? '' : prepayment}${run.train} ${from.name} - ${to.name} ${run.date}${legs > 0 ? ` (+${legs})` : ''}`,
+  };
+}

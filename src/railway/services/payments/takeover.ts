@@ -1,0 +1,242 @@
+/**
+ * Tracks how a restored cluster takes over the payments of the cluster that it replaces.
+ *
+ * A restored cluster and its original have the same orders, and the original may still be selling, as in a restore drill. Listing
+ * the original under `services.formerly` is therefore not enough to move its money. The takeover has two steps, which
+ * `railkv payments reconcile` performs and which are stored in the restore record:
+ *
+ * 1. The former cluster is found to be gone. Until then, none of its payments is closed or refunded.
+ * 2. All its payments since the snapshot have been compared. Until then no order is taken, unless an operator resumes the sale.
+ *
+ * A cluster without a restore record of its own, or without `services.formerly`, has no takeover.
+ */
+import { type Restore, restoreRecords } from '../../../client/kv/restore-records.js';
+import type { RecordStore, StoredRecords } from '../../../client/kv/stored-records.js';
+import type { Clock } from '../../../env/env.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { parseOrderReference } from '../../../proto/order-reference.js';
+import { restoreKey, salesStopped } from '../../../proto/restore-record.js';
+import { SEAL_AFTER_MS } from '../../../proto/run-limits.js';
+import type { PaymentClusters } from './payments.js';
+import { hasUnknownOrder, type PaymentProvider, type ProviderPayment } from './provider.js';
+
+/**
+ * Checks the address of a former node. `gone` means that nothing listens there, or that a node of this cluster does. A timeout is
+ * `unknown`, because a firewall and a lost machine look the same.
+ */
+export type ProbeNode = (address: string) => Promise<'gone' | 'listening' | 'unknown'>;
+
+/**
+ * Payments count as made after a snapshot from this long before it was complete, because its groups were saved one after another and
+ * clocks differ. That is safe, because the snapshot has every order that was paid within a day before its group was saved.
+ */
+const SAVE_MS_MAX = 12 * 3_600_000;
+/** A cluster that has created a payment this recently is running, whatever an operator says. */
+const SELLING_MS = 10 * 60_000;
+
+/** The payments whose orders a restore may have lost, and those that the former cluster may have archived. */
+export class LostPeriod {
+  /** @param earlier The unreconciled restores through which the snapshot's own cluster came into being. */
+  constructor(
+    readonly restore: Restore,
+    private readonly earlier: readonly Restore[],
+    private readonly formerly: readonly string[],
+    private readonly nowMs: number,
+  ) {}
+
+  /** True if every snapshot was consistent across groups, and so has no order without the one that paid for it. */
+  get isExact(): boolean {
+    return [this.restore, ...this.earlier].every(({ exact }) => exact);
+  }
+
+  get sinceMs(): number {
+    return Math.min(...[this.restore, ...this.earlier].map(({ savedMs }) => savedMs - SAVE_MS_MAX));
+  }
+
+  /** Whether the payment was made to a former cluster after the last snapshot of that cluster. */
+  includes({ order: { cluster }, paid }: ProviderPayment): boolean {
+    const { savedMs } = this.earlier.find(({ from }) => from === cluster) ?? this.restore;
+    return this.formerly.includes(cluster) && paid !== undefined && paid.atMs >= savedMs - SAVE_MS_MAX;
+  }
+
+  /**
+   * Whether the former cluster lived long enough to archive an order of the payment after the snapshot. The time of the payment counts
+   * too, because its tickets may have been changed to an earlier train.
+   */
+  mayBeArchived(payment: ProviderPayment): boolean {
+    const dateMs = Date.parse(parseOrderReference(payment.order.reference)?.date ?? '');
+    const earliestMs = Math.min(dateMs, payment.paid?.atMs ?? dateMs);
+    return this.includes(payment) && earliestMs + SEAL_AFTER_MS <= (this.restore.goneMs ?? this.nowMs);
+  }
+}
+
+export class Takeover {
+  readonly #records: StoredRecords<Restore>;
+  /** The record as it was last read, or null if there is none. Its steps are never undone, so a step that it shows needs no new read. */
+  #known: Restore | null | undefined;
+  #mayBeUnlisted: boolean;
+
+  constructor(
+    kv: RecordStore,
+    private readonly clusters: PaymentClusters,
+    private readonly clock: Clock,
+    private readonly probeNode: ProbeNode = async () => 'unknown',
+  ) {
+    this.#records = restoreRecords(kv);
+    this.#mayBeUnlisted = clusters.formerly.length === 0;
+    if (this.#mayBeUnlisted) this.#known = null;
+  }
+
+  /** Returns the record of an unreconciled restore that cannot be taken over, because `services.formerly` is not set. */
+  async unlisted(): Promise<(Restore & { readonly key: string }) | undefined> {
+    const { own } = this.clusters;
+    const restore = this.#mayBeUnlisted ? await this.#records.get(own) : undefined;
+    if (restore !== undefined && restore.reconciledMs === undefined)
+      return { ...restore, key: restoreKey(own) };
+    this.#mayBeUnlisted = false;
+    return undefined;
+  }
+
+  /** Returns the restore record, unless there is none or it satisfies `isDone`. */
+  async #unless(isDone: (restore: Restore) => boolean): Promise<Restore | undefined> {
+    if (this.#known === null || (this.#known !== undefined && isDone(this.#known))) return undefined;
+    const restore = await this.#records.get(this.clusters.own);
+    this.#known = restore ?? null;
+    return restore === undefined || isDone(restore) ? undefined : restore;
+  }
+
+  /** Returns the restore record if reconciliation has yet to run. */
+  unreconciled(): Promise<Restore | undefined> {
+    return this.#unless(({ reconciledMs }) => reconciledMs !== undefined);
+  }
+
+  /** @throws RailkvError SALE_CLOSED until reconciliation has run or an operator has resumed the sale */
+  async checkSalesOpen(): Promise<void> {
+    if (await this.#unless(({ reconciledMs, resumedMs }) => (reconciledMs ?? resumedMs) !== undefined))
+      throw salesStopped();
+  }
+
+  /** @throws RailkvError SERVER_BUSY if the payment belongs to a former cluster that may still be running */
+  async checkMayChange({ id, order: { cluster } }: ProviderPayment): Promise<void> {
+    if (cluster !== this.clusters.own && (await this.#unless(({ goneMs }) => goneMs !== undefined)))
+      throw new RailkvError(
+        'SERVER_BUSY',
+        `payment ${id} belongs to cluster ${cluster}, which may still be running, so no money was moved: run railkv payments reconcile`,
+      );
+  }
+
+  async mayBeArchived(payment: ProviderPayment): Promise<boolean> {
+    return (
+      payment.order.cluster !== this.clusters.own &&
+      (await this.lostPeriod())?.mayBeArchived(payment) === true
+    );
+  }
+
+  async lostPeriod(): Promise<LostPeriod | undefined> {
+    if (this.#known === null) return undefined;
+    const { own, formerly } = this.clusters;
+    const records = await this.#records.all();
+    const restore = records.get(own);
+    const earlier = [...records.values()].filter(
+      (each) => each !== restore && each.reconciledMs === undefined,
+    );
+    return restore && new LostPeriod(restore, earlier, formerly, this.clock.wallMs());
+  }
+
+  /**
+   * Records that the former cluster is gone, unless that is known already. The evidence is that nothing listens at the addresses of
+   * its nodes, that it has created no payment since the restore, and that no unlisted cluster has taken one since the snapshot.
+   * @param confirmed The id of the cluster that an operator declares to be gone. It settles every doubt except a current sale.
+   * @throws RailkvError INVALID_REQUEST if the former cluster may be running
+   */
+  async confirmGone(providers: readonly PaymentProvider[], confirmed: string): Promise<void> {
+    const restore = await this.#unless(({ goneMs }) => goneMs !== undefined);
+    if (restore === undefined) return;
+    const { from, addresses } = restore;
+    const refusal = (why: string): RailkvError =>
+      new RailkvError('INVALID_REQUEST', `nothing was reconciled, because ${why}`, {
+        metadata: { cluster: from, cause: 'restore' },
+      });
+    if (!this.clusters.formerly.includes(from))
+      throw refusal(
+        `this cluster was restored from cluster ${from}, which services.formerly does not list: if this cluster replaces it, add that id and restart the services`,
+      );
+    if (confirmed !== '' && confirmed !== from)
+      throw refusal(`this cluster was restored from cluster ${from}, not from ${confirmed}: check the id`);
+    const latest = await this.#latestSale(providers, restore);
+    const sale =
+      latest &&
+      `cluster ${latest.cluster} created payment ${latest.id} at ${new Date(latest.atMs).toISOString()}, after the restore`;
+    if (latest && Math.abs(this.clock.wallMs() - latest.atMs) < SELLING_MS)
+      throw refusal(
+        `${sale}, so it is still selling: in a drill, do not reconcile; otherwise stop its services and wait 10 minutes`,
+      );
+    const other = confirmed === '' ? await this.#unlistedSale(providers, restore) : undefined;
+    if (other !== undefined)
+      throw refusal(
+        `cluster ${other.order.cluster} has taken payment ${other.id} since the snapshot, and services.formerly does not list it: if it is the live cluster, do not reconcile; if this cluster replaces it, add that id and restart the services; if it sells other trains, add --former-gone ${from}`,
+      );
+    const doubt = confirmed === '' ? (sale ?? (await this.#doubtAbout(addresses))) : undefined;
+    if (doubt !== undefined)
+      throw refusal(
+        `cluster ${from} may still be running (${doubt}): in a drill, do not reconcile; if it will never run again, add --former-gone ${from}`,
+      );
+    await this.#note('goneMs');
+  }
+
+  async #doubtAbout(addresses: readonly string[]): Promise<string | undefined> {
+    const states = await Promise.all(addresses.map((address) => this.probeNode(address)));
+    const [listening, unknown] = [
+      addresses[states.indexOf('listening')],
+      addresses[states.indexOf('unknown')],
+    ];
+    if (listening !== undefined) return `its node address ${listening} accepts connections`;
+    return unknown && `its node address ${unknown} neither accepts nor refuses connections`;
+  }
+
+  /** Returns the newest payment that a former cluster created after the restore. */
+  async #latestSale(
+    providers: readonly PaymentProvider[],
+    { restoredMs }: Restore,
+  ): Promise<{ readonly id: string; readonly cluster: string; readonly atMs: number } | undefined> {
+    let latest: { id: string; cluster: string; atMs: number } | undefined;
+    for (const provider of providers)
+      for await (const { id, order, createdMs, paid } of provider.list(restoredMs)) {
+        const atMs = createdMs ?? paid?.atMs ?? 0;
+        if (this.clusters.formerly.includes(order.cluster) && atMs > (latest?.atMs ?? restoredMs))
+          latest = { id, cluster: order.cluster, atMs };
+      }
+    return latest;
+  }
+
+  /** Returns a payment that another cluster took after the snapshot. That cluster may be an earlier restore of the same orders. */
+  async #unlistedSale(
+    providers: readonly PaymentProvider[],
+    { savedMs }: Restore,
+  ): Promise<ProviderPayment | undefined> {
+    const listed = [this.clusters.own, ...this.clusters.formerly];
+    for (const provider of providers)
+      for await (const payment of provider.list(savedMs)) {
+        const isOther = !listed.includes(payment.order.cluster) && !hasUnknownOrder(payment);
+        if (isOther && (payment.paid?.atMs ?? 0) > savedMs) return payment;
+      }
+    return undefined;
+  }
+
+  noteReconciled(): Promise<void> {
+    return this.#note('reconciledMs');
+  }
+
+  /** Lets the order service take orders before reconciliation has run. @returns false if no restore is waiting for reconciliation */
+  async resumeSales(): Promise<boolean> {
+    if ((await this.unreconciled()) === undefined) return false;
+    await this.#note('resumedMs');
+    return true;
+  }
+
+  async #note(step: 'goneMs' | 'reconciledMs' | 'resumedMs'): Promise<void> {
+    await this.#records.update(this.clusters.own, (restore) =>
+      restore[step] === undefined ? { ...restore, [step]: this.clock.wallMs() } : undefined,
+    );
+  }
+}

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import { Catalogue } from '../../shard/catalogue.js';
+import { planOf, stopTimes } from './testing/feeds.js';
+
+/** One degree of latitude is 111 km. Trains begin or end at A, B, C and H. */
+const FEED = {
+  'stops.txt': `stop_id,stop_name,stop_lat,stop_lon
+A,武汉,30,114
+B,汉口,30.15,114
+C,孝感,30.3,114
+D,花山,30.05,114
+E,广宁,23,112
+F,广宁寺,40,122
+G,广宁北,23.3,112
+H,广宁西,,
+`,
+  'trips.txt': 'route_id,service_id,trip_id\nwest,daily,1\nwest,daily,2\nwest,daily,3\n',
+  'stop_times.txt': stopTimes(
+    ...['AB', 'AC', 'ADEFGH'].flatMap((stops, trip) =>
+      [...stops].map((stop, at) => `${trip + 1},1${at}:00:00,1${at}:00:00,${stop},${at}`),
+    ),
+  ),
+};
+
+async function imported(catalogue: Catalogue, files = {}): Promise<(text: string) => string> {
+  for (const { line, name, stations } of (await planOf({ ...FEED, ...files })).lines)
+    catalogue.enter(line, name, stations);
+  return (text) =>
+    catalogue
+      .find(text, true)
+      .map(({ station }) => station.code)
+      .join('');
+}
+
+it.each([
+  ['a nearby terminus, but neither its neighbour nor a halt', '武汉', 'AB'],
+  ['the same by pinyin', 'wu han', 'AB'],
+  ['the same by initials', 'wh', 'AB'],
+  ['one station by its own name', '汉口站', 'B'],
+  ['one station by its code', 'A', 'A'],
+  ['namesakes that are near or have no position, but no distant one', '广宁', 'EGH'],
+])('finds %s', async (_, text, codes) => {
+  expect((await imported(new Catalogue()))(text)).toBe(codes);
+});
+
+it('replaces derived cities with those of cities.txt at the next import, and reports its bad rows', async () => {
+  const catalogue = new Catalogue();
+  await imported(catalogue);
+  const files = { 'cities.txt': 'city_name,stop_id\n武汉,A\n武汉,D\n武汉,X\n孝感,A\n,B\n' };
+  expect((await imported(catalogue, files))('武汉')).toBe('AD');
+  const { findings } = await planOf({ ...FEED, ...files });
+  expect(findings.filter(({ file }) => file === 'cities.txt').map(({ line }) => line)).toEqual([4, 5, 6]);
+});

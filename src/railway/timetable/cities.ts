@@ -1,0 +1,197 @@
+/**
+ * Groups the stations of a feed into cities, and derives the pinyin of Chinese names.
+ *
+ * Every distance is measured from a city's main station and never from another member, so cities do not chain along a line.
+ */
+import { compareText } from '../../env/sorted.js';
+import { NAME_LENGTH_MAX } from '../../proto/run-limits.js';
+import { ALTERNATIVE_NAMES_MAX, beginsWith, foldName } from '../../proto/station-names.js';
+import { distanceKm, NEARBY_KM, type SearchFields } from '../../proto/stations.js';
+import { readTable } from './csv-table.js';
+import type { FeedSource } from './feed-source.js';
+import type { Findings } from './finding.js';
+import { groupBy } from './group-by.js';
+import type { FeedStation } from './stations.js';
+
+const FILE = 'cities.txt';
+/** In China, a station that bears a city's name may lie far outside it, as new high-speed stations and airports do. */
+const NAMESAKE_KM = 60;
+const HAN = /^\p{Script=Han}+$/u;
+/** The first word of a name, with any words before it that many towns share, as in `Bad Ems` and `San Jose`. */
+const FIRST_WORD =
+  /^(?:(?:bad|sankt|sainte?|sant[ao]?|san|são|ste?|new|fort|port|mount|great|little|upper|lower|north|south|east|west|gare|l[aeo]s?|el|den?|du)[\s.-]+)*[^\s,(/-]+/iu;
+
+const isChinese = ({ name }: FeedStation): boolean => /^\p{Script=Han}/u.test(name);
+
+interface City {
+  readonly main: FeedStation;
+  readonly names: string[];
+  readonly stations: FeedStation[];
+}
+
+/** Returns the part of a station's name that names its town: 北京 of 北京南, and Köln of Köln Hbf. */
+const townOf = (name: string): string =>
+  HAN.test(name) ? name.replace(/(?<=..)[东南西北]?站?$/u, '') : (FIRST_WORD.exec(name)?.[0] ?? name);
+
+/**
+ * @param stops The station of each stop_id.
+ * @param termini The first and the last station of every trip.
+ * @returns The fields of each station, by its code.
+ */
+export async function readCities(
+  feed: FeedSource,
+  findings: Findings,
+  stops: ReadonlyMap<string, FeedStation>,
+  termini: readonly FeedStation[],
+): Promise<ReadonlyMap<string, SearchFields>> {
+  const stations = [...new Map([...stops.values()].map((each) => [each.code, each])).values()];
+  const listed = feed.has(FILE) ? await listedCities(feed, findings, stops) : [];
+  const taken = new Set(listed.flatMap((city) => city.stations.map(({ code }) => code)));
+  const located = stations.filter(({ code, coordinates }) => coordinates && !taken.has(code));
+  const cities = [...listed, ...joinTermini(namesakes(located), termini)];
+  const spell = await speller([...stations.map(({ name }) => name), ...listed.flatMap(({ names }) => names)]);
+  const cityOf = new Map<string, SearchFields>();
+  for (const { main, names, stations: members } of cities) {
+    const cityNames = [...new Set([...names, ...names.flatMap(spell)])].slice(0, ALTERNATIVE_NAMES_MAX);
+    for (const { code } of members)
+      cityOf.set(code, { city: main.code, cityNames, ...(taken.has(code) && { cityListed: true }) });
+  }
+  return new Map(
+    stations.map(({ code, name, coordinates }) => {
+      const spellings = spell(name);
+      return [
+        code,
+        {
+          ...cityOf.get(code),
+          ...(spellings.length > 0 && { spellings }),
+          ...(coordinates && { coordinates }),
+        },
+      ];
+    }),
+  );
+}
+
+async function listedCities(
+  feed: FeedSource,
+  findings: Findings,
+  stops: ReadonlyMap<string, FeedStation>,
+): Promise<City[]> {
+  const cities = new Map<string, City>();
+  const listed = new Map<string, string>();
+  const spellings = new Map<string, string>();
+  for await (const row of readTable(feed, FILE, { required: ['city_name', 'stop_id'] }, findings)) {
+    const [written, id] = [row.get('city_name').replace(/\p{Zs}+/gu, ' '), row.get('stop_id')];
+    // Accents count, because they may be all that distinguishes two towns.
+    const key = written
+      .normalize('NFKC')
+      .replace(/\p{Cf}/gu, '')
+      .toLowerCase();
+    const name = spellings.get(key) ?? written;
+    spellings.set(key, name);
+    const station = stops.get(id);
+    if (station === undefined)
+      findings.warn('UNKNOWN_STOP', FILE, row.line, `stop ${id} is not in stops.txt: the row is left out`);
+    else if (name === '' || name.length > NAME_LENGTH_MAX || /\p{Cc}/u.test(name))
+      findings.warn(
+        'BAD_VALUE',
+        FILE,
+        row.line,
+        `city_name needs 1 to ${NAME_LENGTH_MAX} printable characters: the row is left out`,
+      );
+    else if ((listed.get(station.code) ?? name) !== name)
+      findings.warn(
+        'DUPLICATE_ID',
+        FILE,
+        row.line,
+        `stop ${id} is already in ${listed.get(station.code)}: the row is left out`,
+      );
+    else {
+      const city = cities.get(name) ?? { main: station, names: [name], stations: [] };
+      city.stations.push(station);
+      if (townOf(station.name) === name) city.names.push(...townNames(station));
+      cities.set(name, city);
+      listed.set(station.code, name);
+    }
+  }
+  return [...cities.values()];
+}
+
+/** Returns the town's name and its translations. `Beijingnan` translates only the station 北京南, but `Beijing South` gives `Beijing`. */
+function townNames({ name, also, ids }: FeedStation): string[] {
+  const town = townOf(name);
+  const translations = also.filter((each) => !ids.includes(each) && !/\d/.test(each));
+  return [
+    town,
+    ...(town === name ? translations : translations.filter((each) => townOf(each) !== each).map(townOf)),
+  ];
+}
+
+/** Groups the nearby stations whose names begin with the same town. The station with the shortest name is the main one. */
+function namesakes(stations: readonly FeedStation[]): City[] {
+  const named = stations
+    .map((station) => ({ station, town: foldName(townOf(station.name)) }))
+    .sort(
+      (a, b) =>
+        a.town.length - b.town.length ||
+        a.station.name.length - b.station.name.length ||
+        compareText(a.station.code, b.station.code),
+    );
+  return [...groupBy(named, ({ town }) => [town.slice(0, 2)]).values()].flatMap((similar) => {
+    const cities: (City & { readonly town: string })[] = [];
+    for (const { station, town } of similar) {
+      const city = cities.find(
+        (each) =>
+          beginsWith(town, each.town) &&
+          distanceKm(each.main, station) <= (isChinese(station) ? NAMESAKE_KM : NEARBY_KM),
+      );
+      if (city === undefined)
+        cities.push({ town, main: station, names: townNames(station), stations: [station] });
+      else city.stations.push(station);
+    }
+    return cities;
+  });
+}
+
+/**
+ * Adds a single station at which trains begin or end to a busier city nearby, as 汉口 to 武汉. A station that trains only pass through
+ * stays apart, because on a dense network it is usually the next village. The rule applies only to Chinese names, because
+ * elsewhere the termini of neighbouring branches are usually separate towns.
+ */
+function joinTermini(towns: readonly City[], termini: readonly FeedStation[]): City[] {
+  const ends = groupBy(termini.entries(), ([, { code }]) => [code]);
+  const busiest = towns
+    .map((town) => ({
+      ...town,
+      trips: town.stations.reduce((sum, { code }) => sum + (ends.get(code)?.length ?? 0), 0),
+    }))
+    .sort((a, b) => b.trips - a.trips || compareText(a.main.code, b.main.code));
+  const cities: typeof busiest = [];
+  for (const town of busiest) {
+    const mayJoin = town.trips > 0 && town.stations.length === 1 && isChinese(town.main);
+    const city = mayJoin
+      ? cities.find(({ main }) => isChinese(main) && distanceKm(main, town.main) <= NEARBY_KM)
+      : undefined;
+    if (city === undefined) cities.push(town);
+    else {
+      city.stations.push(town.main);
+      // The feed does not show which of two similarly busy stations bears the city's name, so both names find the city.
+      if (2 * town.trips >= city.trips) city.names.push(...town.names);
+    }
+  }
+  return cities;
+}
+
+/** Returns a function that spells 北京南 as `Beijingnan` and `bjn`. The dictionary is large, so it is loaded only if a name needs it. */
+async function speller(names: readonly string[]): Promise<(name: string) => string[]> {
+  if (!names.some((name) => HAN.test(name))) return () => [];
+  const { pinyin } = await import('pinyin-pro');
+  return (name) => {
+    if (!HAN.test(name)) return [];
+    const syllables = pinyin(name, { toneType: 'none', type: 'array' });
+    const whole = syllables.join('').replace(/^./, (letter) => letter.toUpperCase());
+    const initials = syllables.map(([letter]) => letter).join('');
+    return [...new Set([whole, whole.replaceAll('ü', 'v'), initials])].filter(
+      ({ length }) => length <= NAME_LENGTH_MAX,
+    );
+  };
+}

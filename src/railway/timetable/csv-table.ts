@@ -1,0 +1,32 @@
+/** Reads one CSV file of a GTFS feed, and reports its parse errors as findings. */
+import { type CsvRow, readTable as rowsOf, TableError } from '../../text/table.js';
+import type { FeedSource } from './feed-source.js';
+import type { Findings } from './finding.js';
+
+export interface CsvColumns {
+  readonly required: readonly string[];
+  /** Called once, with all columns of the file, before the first row. */
+  readonly onHeader?: (columns: readonly string[]) => void;
+}
+
+/** @throws TimetableError with MISSING_FILE, MISSING_COLUMN, BAD_CSV or NOT_UTF8. */
+export async function* readTable(
+  feed: FeedSource,
+  file: string,
+  columns: CsvColumns,
+  findings: Findings,
+): AsyncGenerator<CsvRow> {
+  if (!feed.has(file)) findings.fail('MISSING_FILE', file, 0, feed.missing(file));
+  const source = { encoding: feed.encoding, read: () => feed.read(file) };
+  const onOverlong = (line: number, message: string): void => findings.warn('BAD_CSV', file, line, message);
+  try {
+    yield* rowsOf(source, { ...columns, onOverlong });
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error;
+    const advice =
+      error.code === 'NOT_UTF8'
+        ? ': save the file as UTF-8 ("CSV UTF-8" in a spreadsheet), or pass its encoding with --encoding'
+        : '';
+    findings.fail(error.code, file, error.line, `${error.message}${advice}`);
+  }
+}

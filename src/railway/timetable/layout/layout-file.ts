@@ -1,0 +1,41 @@
+/** Reads a seat layout file. Every error names its line and column. */
+
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { FileError } from '../../../text/file-error.js';
+import { readTextFile, TextFileError } from '../../../text/text-file.js';
+import { parseYaml } from '../../../text/yaml-file.js';
+import { layoutFile, type SeatLayouts, seatLayouts, TEXT_KEYS } from './seat-layouts.js';
+
+/**
+ * @param encoding The encoding to use if the file is not Unicode.
+ * @throws FileError if the file is unreadable or invalid
+ */
+export function readLayouts(path: string, encoding?: string): SeatLayouts {
+  try {
+    return parseLayouts(readTextFile(path, encoding), path);
+  } catch (error) {
+    if (error instanceof TextFileError) throw new FileError([error.message]);
+    throw error;
+  }
+}
+
+/**
+ * @param path Used only in error messages.
+ * @throws FileError if the text is invalid
+ */
+export const parseLayouts = (text: string, path: string): SeatLayouts =>
+  seatLayouts(parseYaml(text, path, layoutFile, TEXT_KEYS));
+
+/** Returns the layouts that apply without --layout, which are those of China's high-speed trains. */
+export function defaultLayouts(): SeatLayouts {
+  return readLayouts(defaultLayoutPath());
+}
+
+/** Finds the default layout file by walking up to package.json, because the source and the compiled file are at different depths. */
+function defaultLayoutPath(): string {
+  let folder = dirname(fileURLToPath(import.meta.url));
+  while (!existsSync(join(folder, 'package.json')) && dirname(folder) !== folder) folder = dirname(folder);
+  return join(folder, 'examples', 'layouts', 'china-high-speed.yaml');
+}

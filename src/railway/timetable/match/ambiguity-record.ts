@@ -1,0 +1,50 @@
+/** Describes the ambiguous trains of an import, and records them in the cluster for `railkv status`. */
+
+import type { RailkvClient, RunKey } from '../../../client/index.js';
+import type { RecordKeys } from '../../../proto/ambiguous-trains.js';
+import { AMBIGUOUS_KEYS, readAmbiguous } from '../../../proto/ambiguous-trains.js';
+import { groupBy } from '../group-by.js';
+import type { Ambiguity } from './match-date.js';
+import type { MatchedFeed } from './match-feed.js';
+
+const CANDIDATES_SHOWN = 3;
+
+export function describeAmbiguity({ run, departs, candidates }: Ambiguity): string {
+  const names = candidates.slice(0, CANDIDATES_SHOWN).map(({ line, train }) => `${train} of line ${line}`);
+  const more = candidates.length - names.length;
+  return `${run.train} (${departs} on ${run.date}) may be the published train ${names.join(' or ')}${more > 0 ? ` or ${more} more` : ''}`;
+}
+
+/** Replaces the records of the feed's lines and dates, and deletes those of dates before `expiredBefore`. */
+export async function recordAmbiguous(
+  kv: Pick<RailkvClient['kv'], 'scan' | 'put' | 'delete'>,
+  { ambiguous, lineIds, timetable }: MatchedFeed,
+  expiredBefore: string,
+): Promise<void> {
+  await replaceRecords(
+    kv,
+    AMBIGUOUS_KEYS,
+    ambiguous.map((each) => ({ run: each.run, example: describeAmbiguity(each) })),
+    (line, date) =>
+      date < expiredBefore || (lineIds.has(line) && timetable.dates.some((each) => each.date === date)),
+  );
+}
+
+/** Writes one record for each line and date of `runs`, and deletes the other records that are outdated. */
+export async function replaceRecords(
+  kv: Pick<RailkvClient['kv'], 'scan' | 'put' | 'delete'>,
+  keys: RecordKeys,
+  runs: readonly { readonly run: RunKey; readonly example: string }[],
+  isOutdated: (line: string, date: string) => boolean,
+): Promise<void> {
+  const stored = await readAmbiguous(kv.scan({ ...keys, read: 'linearizable' }));
+  const wanted = groupBy(runs, ({ run }) => [`${keys.from}${run.date}/${run.line}`]);
+  for (const [key, [first, ...others]] of wanted) {
+    if (first === undefined) continue;
+    const { line, date } = first.run;
+    const value = JSON.stringify({ line, date, count: 1 + others.length, example: first.example });
+    if (JSON.stringify(stored.get(key)) !== value) await kv.put(key, value);
+  }
+  for (const [key, { line, date }] of stored)
+    if (!wanted.has(key) && isOutdated(line, date)) await kv.delete(key);
+}

@@ -1,0 +1,294 @@
+/**
+ * Publishes a timetable to the cluster. It registers the lines first, in batches, because runs are routed through the line
+ * catalogue. It then publishes many runs concurrently.
+ *
+ * The import is idempotent and may be interrupted. It skips runs that are already published, and it derives each request id from
+ * the run's plan, so a retry after a lost response does not publish twice. It retries through leader failures.
+ */
+import { createHash } from 'node:crypto';
+import {
+  planHash,
+  type RailkvClient,
+  RailkvError,
+  type RunPlan,
+  type RunSummary,
+  type SaleTimes,
+} from '../../../client/index.js';
+import { inParallel } from '../../../env/in-parallel.js';
+import { compareText } from '../../../env/sorted.js';
+import { addDays } from '../../../proto/dates.js';
+import { compareLines } from '../../../proto/line-ranges.js';
+import { matchesTrain } from '../../../proto/train-names.js';
+import { dateIn } from '../../../text/time-zones.js';
+import { groupBy } from '../group-by.js';
+import { recordAmbiguous } from '../match/ambiguity-record.js';
+import { publishedNumbers } from '../match/likeness.js';
+import type { MatchedFeed } from '../match/match-feed.js';
+import type { Retry } from '../match/published.js';
+import { compareRun, type Verdict } from './plan-difference.js';
+import { hasSameSchedule, nameOf } from './published-runs.js';
+import { countRefused, newTally, type Tally } from './tally.js';
+
+/** The maximum number of lines that the placement driver accepts in one request. */
+export const LINES_PER_BATCH = 256;
+/** The number of concurrent publish requests. With more, they wait so long in the nodes that the SDK sends them again. */
+const RUNS_IN_FLIGHT = 256;
+const LISTS_IN_FLIGHT = 32;
+/** The transfers of a date are kept for this many days, because its trains may still be travelling. */
+const TRANSFER_DAYS_KEPT = 7;
+const RETRY_AFTER_MS = 500;
+/** The maximum number of request ids that the import tries for one run. After that, it counts the run as rejected. */
+const ATTEMPTS_MAX = 5;
+/** The import gives up after this long without any response. */
+const GIVE_UP_AFTER_MS = 60_000;
+/** A period without responses is reported once it lasts this long. Shorter ones are normal during leader elections. */
+const STALL_REPORT_MS = 3_000;
+
+export interface PublishOptions {
+  readonly client: RailkvClient;
+  /** Matches the timetable with the cluster. It runs before anything is changed, and throws if the timetable must not be published. */
+  readonly match: (retry: Retry) => Promise<MatchedFeed>;
+  /** Returns the sale times of a run that is about to be published. It gets the run in the feed's own ids. */
+  readonly saleOf?: ((plan: RunPlan) => SaleTimes) | undefined;
+  /** Compares only. The runs that would be published are counted as published. */
+  readonly isDryRun?: boolean | undefined;
+  /** How many new lines share a Raft group. The default is 1. */
+  readonly linesPerGroup?: number | undefined;
+  readonly nowMs: () => number;
+  readonly wait: (ms: number) => Promise<void>;
+  readonly onProgress: (done: number, note: string) => void;
+  /**
+   * Calls `tick` about once a second until the returned function is called. The import needs a timer to report a stall, because
+   * nothing else triggers a progress update while the cluster does not respond.
+   */
+  readonly everySecond?: (tick: () => void) => () => void;
+  readonly giveUpAfterMs?: number;
+}
+
+/** @throws RailkvError when the lines cannot be registered */
+export async function publishTimetable(options: PublishOptions): Promise<Tally> {
+  return await new Publication(options).run();
+}
+
+class Publication {
+  readonly #options: PublishOptions;
+  readonly #tally = newTally();
+  readonly #giveUpAfterMs: number;
+  #answeredMs: number;
+  #done = 0;
+  #waiting = 0;
+  /** The message of the most recent transient error. */
+  #lastFailure = '';
+
+  constructor(options: PublishOptions) {
+    this.#options = options;
+    this.#giveUpAfterMs = options.giveUpAfterMs ?? GIVE_UP_AFTER_MS;
+    this.#answeredMs = options.nowMs();
+  }
+
+  async run(): Promise<Tally> {
+    const started = this.#options.nowMs();
+    const stopTimer = this.#options.everySecond?.(() => this.#reportStall());
+    try {
+      const { client, match, isDryRun = false, onProgress } = this.#options;
+      onProgress(0, 'matching the published runs');
+      const feed = await match((request) => this.#withRetries(request));
+      if (!isDryRun) await this.#registerLines(feed);
+      for (const [date, runs] of groupBy(feed.published, ({ run }) => [run.date]))
+        this.#tally.days.set(date, runs);
+      for (const each of feed.ambiguous) this.#tally.ambiguous.push(each);
+      await this.#compareRuns(await this.#publishRuns(feed));
+      await this.#findCancelled(feed.missing);
+      const yesterday = addDays(dateIn('UTC', started), -1);
+      if (!isDryRun && this.#tally.left === 0)
+        await this.#withRetries(() => recordAmbiguous(client.kv, feed, yesterday));
+    } finally {
+      stopTimer?.();
+    }
+    this.#tally.otherPlan.sort(compareText);
+    this.#tally.overridden.sort(compareText);
+    this.#tally.elapsedMs = this.#options.nowMs() - started;
+    return this.#tally;
+  }
+
+  #reportStall(): void {
+    const silentMs = this.#options.nowMs() - this.#answeredMs;
+    if (silentMs < STALL_REPORT_MS) return;
+    const left = Math.max(0, Math.ceil((this.#giveUpAfterMs - silentMs) / 1_000));
+    const why = this.#lastFailure === '' ? '' : `: ${this.#lastFailure}`;
+    this.#options.onProgress(this.#done, `no response; giving up in ${left} s${why}`);
+  }
+
+  #hasTimedOut(): boolean {
+    return this.#options.nowMs() - this.#answeredMs > this.#giveUpAfterMs;
+  }
+
+  async #registerLines(feed: MatchedFeed): Promise<void> {
+    const { client, linesPerGroup = 1 } = this.#options;
+    const { lists, leftOut } = feed.transfers(
+      addDays(dateIn('UTC', this.#options.nowMs()), -TRANSFER_DAYS_KEPT),
+    );
+    this.#tally.transfersLeftOut = leftOut;
+    const lines = feed.timetable.lines.map(({ line, name, stations }) => ({
+      line,
+      name,
+      stations: stations.map((station) => {
+        const transfers = lists.get(station.code);
+        return transfers === undefined ? station : { ...station, transfers };
+      }),
+    }));
+    if (linesPerGroup > 1) lines.sort((a, b) => compareLines(a.line, b.line));
+    const size = LINES_PER_BATCH - (LINES_PER_BATCH % linesPerGroup);
+    for (let at = 0; at < lines.length; at += size) {
+      const batch = lines.slice(at, at + size);
+      this.#options.onProgress(0, `registering lines ${at + 1} to ${at + batch.length}`);
+      const { created } = await this.#withRetries(() =>
+        client.tickets.registerLines(batch, { linesPerGroup }),
+      );
+      this.#tally.lines += batch.length;
+      this.#tally.created += created;
+    }
+  }
+
+  /** Records the trains that are on sale but missing from the timetable, which means that the railway has since cancelled them. */
+  async #findCancelled(missing: readonly RunSummary[]): Promise<void> {
+    const { client, nowMs } = this.#options;
+    if (this.#tally.left > 0) return;
+    const running = missing.filter(({ cancelled, departureMs }) => !cancelled && departureMs > nowMs());
+    await inParallel(running, LISTS_IN_FLIGHT, async ({ run }) => {
+      const { open, inventory } = await this.#withRetries(() =>
+        client.tickets.run(run, { read: 'linearizable' }),
+      );
+      if (open || inventory.some(({ held, sold }) => [...held, ...sold].some((seats) => seats > 0)))
+        this.#tally.cancelled.push(run);
+    });
+    this.#tally.cancelled.sort((a, b) => compareText(nameOf(a), nameOf(b)));
+  }
+
+  /** Publishes the new runs. @returns the published runs whose summaries do not show whether they match the timetable */
+  async #publishRuns(feed: MatchedFeed): Promise<readonly Match[]> {
+    const { saleOf } = this.#options;
+    const unclear: Match[] = [];
+    this.#answeredMs = this.#options.nowMs();
+    await inParallel(feed.runs(), RUNS_IN_FLIGHT, async ({ plan, source, number, there, isForeign }) => {
+      if (there === undefined) await this.#publish(saleOf ? { ...plan, sale: saleOf(source) } : plan);
+      else {
+        if (number !== '' && !publishedNumbers(there.run.train).some((each) => matchesTrain(number, each)))
+          this.#tally.renumbered.push(`${nameOf(there.run)} is ${number}`);
+        // A through train can be in the feeds of two railways. If the other railway has already published it, leave it unchanged.
+        const verdict = isForeign ? 'same' : compareSummary(there, plan);
+        if (verdict === undefined) unclear.push({ there, plan });
+        else this.#count({ there, plan }, verdict);
+      }
+      if (this.#tally.left > 0) return;
+      this.#done += 1;
+      const note = this.#waiting === 0 ? '' : `${this.#waiting} waiting for the cluster`;
+      this.#options.onProgress(this.#done, note);
+    });
+    return unclear;
+  }
+
+  async #compareRuns(matches: readonly Match[]): Promise<void> {
+    if (this.#tally.left > 0 || matches.length === 0) return;
+    const { tickets } = this.#options.client;
+    this.#options.onProgress(this.#done, `comparing ${matches.length} published runs`);
+    await inParallel(matches, LISTS_IN_FLIGHT, async (match) => {
+      const run = await this.#withRetries(() => tickets.run(match.there.run, { read: 'linearizable' }));
+      this.#count(match, compareRun(match.there, run, match.plan));
+    });
+  }
+
+  #count({ there: { run }, plan }: Match, verdict: Verdict): void {
+    if (verdict === 'same') this.#tally.alreadyThere += 1;
+    else if (verdict === 'overridden') this.#tally.overridden.push(nameOf(run));
+    else {
+      this.#tally.otherPlan.push(nameOf(run));
+      this.#tally.differing.push({ run, plan });
+    }
+  }
+
+  async #publish(plan: RunPlan, attempt = 1): Promise<void> {
+    // Another run has already timed out, so the cluster is unavailable. Count this run as remaining without trying it.
+    if (this.#tally.left > 0) {
+      this.#tally.left += 1;
+      return;
+    }
+    const requestId = publicationId(plan, attempt);
+    try {
+      if (this.#options.isDryRun !== true)
+        await this.#withRetries(() => this.#options.client.tickets.publish(plan, { requestId }));
+      this.#tally.published += 1;
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      // REQUEST_EXPIRED means that the request arrived too late, and ABANDONED that a GetOutcome query for its id was applied
+      // first. In both cases the run was not published and the request id can never be used again, so retry with a new id.
+      const spent = error.reason === 'ABANDONED' || error.reason === 'REQUEST_EXPIRED';
+      if (spent && attempt < ATTEMPTS_MAX) await this.#publish(plan, attempt + 1);
+      else if (error.reason === 'RUN_EXISTS') this.#tally.otherPlan.push(nameOf(plan.run));
+      else if (error.reason === 'RUN_RETIRED') this.#tally.retired += 1;
+      else if (isTransient(error)) {
+        this.#tally.left += 1;
+        this.#tally.leftBecause = error.message;
+      } else countRefused(this.#tally, error.reason, error.message, nameOf(plan.run));
+    }
+  }
+
+  /** Retries `work` after transient errors. It gives up once no request of the import has had a response for `#giveUpAfterMs`. */
+  async #withRetries<T>(work: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        const result = await work();
+        this.#answeredMs = this.#options.nowMs();
+        return result;
+      } catch (error) {
+        if (!(error instanceof RailkvError) || !isTransient(error)) {
+          this.#answeredMs = this.#options.nowMs();
+          throw error;
+        }
+        this.#lastFailure = error.message;
+        if (this.#hasTimedOut()) throw error;
+        this.#waiting += 1;
+        await this.#options.wait(Math.max(error.retryAfterMs, RETRY_AFTER_MS));
+        this.#waiting -= 1;
+      }
+    }
+  }
+}
+
+/** A published run, and the plan that the timetable has for it. */
+interface Match {
+  readonly there: RunSummary;
+  readonly plan: RunPlan;
+}
+
+/** Compares without reading the run, which is enough for nearly all runs. @returns undefined if the run has to be read */
+function compareSummary(there: RunSummary, plan: RunPlan): Verdict | undefined {
+  if (there.cancelled) return 'overridden';
+  if (there.planVersion === undefined && !hasSameSchedule(there, plan)) return 'differs';
+  return there.planHash === planHash(plan) ? 'same' : undefined;
+}
+
+/** True if the same request may succeed when it is retried. */
+function isTransient(error: RailkvError): boolean {
+  return error.retry !== 'never' || error.reason === 'DEADLINE_EXCEEDED';
+}
+
+/**
+ * Derives the request id from the plan's content. The same plan always gets the same id, and a changed plan gets a different one.
+ * @param attempt Starts at 1, and increases each time an id of this plan turns out to be unusable.
+ */
+export function publicationId(plan: RunPlan, attempt = 1): string {
+  const { run, stops, coaches, dayStartMs, timezone, sale } = plan;
+  const content = JSON.stringify([
+    run.line,
+    run.train,
+    run.date,
+    stops,
+    coaches,
+    dayStartMs,
+    timezone,
+    ...(sale ? [sale] : []),
+  ]);
+  const id = `publish-${createHash('sha256').update(content).digest('hex').slice(0, 40)}`;
+  return attempt === 1 ? id : `${id}-${attempt}`;
+}

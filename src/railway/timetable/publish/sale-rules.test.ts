@@ -1,0 +1,46 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { RunPlan } from '../../../client/index.js';
+import { dayStartMs } from '../service-day.js';
+import { writeFeed } from '../testing/feeds.js';
+import { saleSchedule } from './sale-rules.js';
+
+const timezone = 'Europe/Berlin';
+const stations = [
+  { code: 'K', name: 'Köln' },
+  { code: 'L', name: 'London' },
+];
+const PLAN = { lines: [{ line: 'west', name: 'west', stations, runs: 1 }] };
+const NIGHT_TRAIN: RunPlan = {
+  run: { line: 'west', train: 'N1', date: '2027-03-30' },
+  stops: [
+    { station: 'K', name: 'Köln', arrivalS: 79_200, departureS: 79_200 },
+    { station: 'L', name: 'London', arrivalS: 108_000, departureS: 108_000, timezone: 'Europe/London' },
+  ],
+  coaches: [],
+  dayStartMs: dayStartMs('2027-03-30', timezone),
+  timezone,
+};
+
+describe('sale rules', () => {
+  it("count from each stop's local date, in its time zone, across a clock change", async () => {
+    const { saleOf } = await saleSchedule({ opens: { daysAhead: 2, timeS: 3_600 } }, PLAN);
+    expect(saleOf?.(NIGHT_TRAIN)).toEqual({
+      opensMs: [Date.parse('2027-03-28T01:00+01:00'), Date.parse('2027-03-29T01:00+01:00')],
+    });
+  });
+
+  it('give no sale times if they restrict nothing, because an older cluster would refuse them', async () => {
+    expect((await saleSchedule({ closesBeforeS: 0 }, PLAN)).saleOf).toBeUndefined();
+  });
+
+  it.each([
+    ['station,opens\nK,25:00\n', ':2: "25:00" is not a time of day'],
+    ['station,opens\nK,8:00\nKöln,9:00\n', ':3: Köln already has another opening time'],
+    ['station,time\nK,8:00\n', 'no column opens'],
+    [undefined, 'cannot read'],
+  ])('refuse the table %j', async (text, message) => {
+    const table = join(writeFeed({ 'opens.csv': text }), 'opens.csv');
+    await expect(saleSchedule({ opens: { daysAhead: 2, timeS: 0, table } }, PLAN)).rejects.toThrow(message);
+  });
+});

@@ -1,0 +1,81 @@
+/** Counts the results of an import, with one example run for each rejection reason. */
+
+import type { RunKey, RunPlan, RunSummary } from '../../../client/index.js';
+import type { Ambiguity } from '../match/match-date.js';
+
+export interface Refused {
+  readonly reason: string;
+  readonly message: string;
+  /** One run that was rejected for this reason, such as `jinghu G1 2026-12-01`. */
+  readonly example: string;
+  count: number;
+}
+
+export interface Tally {
+  lines: number;
+  /** The number of groups that were created for new lines. */
+  created: number;
+  published: number;
+  /** The number of runs that were already published with the same stops and coaches. */
+  alreadyThere: number;
+  /** Runs that were already published with a different plan and were left unchanged, such as `jinghu G1 2026-12-01`. */
+  readonly otherPlan: string[];
+  /** The runs of `otherPlan` that were compared, each with the plan that the timetable has for it. */
+  readonly differing: { readonly run: RunKey; readonly plan: RunPlan }[];
+  /** Runs of the timetable that are cancelled, or that staff have amended. They are left unchanged. */
+  readonly overridden: string[];
+  /**
+   * The number of runs that were not published again, because they have been archived and then deleted from the cluster
+   * (retired).
+   */
+  retired: number;
+  /** The runs that the timetable's lines had before the import, by date. */
+  readonly days: Map<string, RunSummary[]>;
+  /** Runs that are on sale or have tickets, although the timetable does not have them on their date. */
+  readonly cancelled: RunKey[];
+  /** Runs that stay on sale under a number that the timetable has changed, such as `jinghu G1 2026-12-01 is G101`. */
+  readonly renumbered: string[];
+  /** The transfers that exceed the limit of their station. */
+  transfersLeftOut: number;
+  /** Trains that were not published, because each may be a published run. Those runs are left unchanged. */
+  readonly ambiguous: Ambiguity[];
+  readonly refused: Map<string, Refused>;
+  /** The number of runs that remain to be published, because the cluster was unavailable for too long. */
+  left: number;
+  /** The last error that made the import give up. Absent if `left` is 0. */
+  leftBecause?: string;
+  elapsedMs: number;
+}
+
+export function newTally(): Tally {
+  return {
+    lines: 0,
+    created: 0,
+    published: 0,
+    alreadyThere: 0,
+    otherPlan: [],
+    differing: [],
+    overridden: [],
+    retired: 0,
+    days: new Map(),
+    cancelled: [],
+    renumbered: [],
+    transfersLeftOut: 0,
+    ambiguous: [],
+    refused: new Map(),
+    left: 0,
+    elapsedMs: 0,
+  };
+}
+
+export function countRefused(tally: Tally, reason: string, message: string, example: string): void {
+  const known = tally.refused.get(reason);
+  if (known === undefined) tally.refused.set(reason, { reason, message, example, count: 1 });
+  else known.count += 1;
+}
+
+export function refusedRuns(tally: Tally): number {
+  let count = 0;
+  for (const each of tally.refused.values()) count += each.count;
+  return count;
+}

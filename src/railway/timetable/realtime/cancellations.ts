@@ -1,0 +1,156 @@
+/**
+ * The two stages of a cancellation that a realtime feed reports. Feeds often take a cancellation back, and a refund cannot be undone,
+ * so the run is first only suspended. It is cancelled once it should have arrived and the feed has not taken the cancellation back.
+ * The suspension is stored in the run, so a restart of the follower changes nothing.
+ *
+ * A through train that is cancelled only in its middle is suspended too, because dropping stops cannot end the journeys across that
+ * gap. Only a person cancels such a run, because its other passengers travel.
+ */
+import type { RunDetail, RunKey, StopTime } from '../../../client/index.js';
+import { inParallel } from '../../../env/in-parallel.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { expectedAt } from '../../../proto/expected-times.js';
+import { STABLE_FOR_MS } from '../amend/cancellation-limit.js';
+import { isServed } from '../publish/plan-difference.js';
+import { nameOf, type RunState } from './run-states.js';
+import type { RunChange, Tickets } from './run-updates.js';
+
+/** A suspended run is cancelled this long after its last expected arrival. */
+const AFTER_ARRIVAL_MS = 30 * 60_000;
+/** How often the suspended runs are listed, to find those that another follower or an earlier process has suspended. */
+const LIST_EVERY_MS = 5 * 60_000;
+const CONCURRENCY = 8;
+/** The reason that passengers are given. */
+const CANCELLED_REASON = 'The railway has cancelled this train';
+const SUSPENDED_REASON = "The railway's realtime information lists this train as cancelled";
+/** The start of the reason for a gap. It is stored with the run, and marks the suspension as one for a gap, so it must not be reworded. */
+const GAP_REASON = 'The train is cancelled only from ';
+
+const isForGap = ({ suspension }: RunDetail): boolean => suspension?.reason.startsWith(GAP_REASON) === true;
+
+interface Pending {
+  readonly run: RunKey;
+  /** When the feed first reported the cancellation. It is set only if the cluster was too old to store a suspension. */
+  readonly unstoredMs?: number;
+  /** Whether a person has lifted the suspension. Only the feed taking the cancellation back is then of interest. */
+  readonly isLifted?: boolean;
+}
+
+/**
+ * When a cancellation from the feed takes effect. CANCELED removes the whole trip, so that is before the first departure, unless a
+ * report of delays has shown the train on its way since. Journeys that had ended by that report are not refunded.
+ */
+function effectiveMs(run: RunDetail): number {
+  const dueMs = run.dayStartMs + 1000 * (run.stops[0]?.arrivalS ?? 0);
+  return Math.max(1, dueMs - 1, run.delays?.asOfMs ?? 0);
+}
+
+/** A cancellation that is first reported after the arrival must still last for a while, so that one wrong snapshot refunds nobody. */
+function confirmedMs(run: RunDetail, reportedMs: number): number {
+  const arrivalMs = expectedAt(run, run.stops.findLastIndex(isServed), 'arrivalS');
+  return Math.max(arrivalMs + AFTER_ARRIVAL_MS, reportedMs + STABLE_FOR_MS);
+}
+
+export const cancellation = (tickets: Tickets, run: RunDetail): RunChange => ({
+  change: 'cancelled',
+  make: () =>
+    tickets.cancelRun({
+      run: run.run,
+      baseVersion: run.planVersion,
+      reason: CANCELLED_REASON,
+      sinceMs: (isForGap(run) ? undefined : run.suspension?.sinceMs) ?? effectiveMs(run),
+    }),
+});
+
+/** The runs for which the feed's last word is CANCELED, and that are not cancelled yet. */
+export class PendingCancellations {
+  readonly #pending = new Map<string, Pending>();
+  #listedMs = Number.NEGATIVE_INFINITY;
+
+  /** The runs that await their cancellation, whether or not the feed still lists them. */
+  get runs(): RunKey[] {
+    return [...this.#pending.values()].filter(({ isLifted }) => !isLifted).map(({ run }) => run);
+  }
+
+  has(run: RunKey): boolean {
+    return this.#pending.has(nameOf(run));
+  }
+
+  forget(run: RunKey): void {
+    this.#pending.delete(nameOf(run));
+  }
+
+  /** Reads the suspended runs of the feed's lines from the cluster, unless that was done recently. */
+  async refresh(tickets: Tickets, lines: Iterable<string>, monotonicMs: number): Promise<void> {
+    if (monotonicMs - this.#listedMs < LIST_EVERY_MS) return;
+    await inParallel(lines, CONCURRENCY, async (line) => {
+      try {
+        const listed = tickets.runs(line, { suspended: true, read: 'linearizable' });
+        for await (const { run, suspensionLifted } of listed)
+          this.#pending.set(nameOf(run), { run, isLifted: suspensionLifted === true });
+      } catch (error) {
+        if (!(error instanceof RailkvError && error.reason === 'LINE_NOT_FOUND')) throw error;
+      }
+    });
+    this.#listedMs = monotonicMs;
+  }
+
+  /** Ends the suspension of a run that the feed shows as running. @returns whether the run was suspended */
+  async takeBack(tickets: Tickets, { planned: { run: key }, mayHaveGap }: RunState): Promise<boolean> {
+    const run = await tickets.run(key, { read: 'linearizable' });
+    const { suspension, suspensionLifted } = run;
+    if (mayHaveGap && (isForGap(run) || suspensionLifted)) return false;
+    if (suspension ?? suspensionLifted) await tickets.resumeRun(key);
+    this.forget(key);
+    return suspension !== undefined;
+  }
+
+  /** Returns the suspension of a run with a gap, unless it has one already or no journey leads across the gap. */
+  suspendingForGap(tickets: Tickets, run: RunDetail, { planned, gap }: RunState): RunChange | undefined {
+    const [from, to] = gap === undefined ? [] : [planned.stops[gap.from], planned.stops[gap.to]];
+    if (from === undefined || to === undefined || run.suspension || run.suspensionLifted) return undefined;
+    const indexOf = ({ station }: StopTime): number =>
+      run.stops.findIndex((stop) => stop.station === station);
+    const isCrossed =
+      run.stops.some(({ boarding }, at) => boarding !== 'none' && at <= indexOf(from)) &&
+      run.stops.some(({ alighting }, at) => alighting !== 'none' && at >= indexOf(to));
+    const reason = `${GAP_REASON}${from.name} to ${to.name}`;
+    const make = async (): Promise<void> => {
+      await tickets.suspendRun({ run: run.run, reason, sinceMs: run.dayStartMs + 1000 * from.departureS });
+      this.#pending.set(nameOf(run.run), { run: run.run });
+    };
+    return isCrossed ? { change: 'suspended', make } : undefined;
+  }
+
+  /**
+   * Returns the next stage of a run's cancellation, or undefined if none is due.
+   * @param suspends whether the present snapshot is a reason to suspend the run
+   */
+  nextStage(tickets: Tickets, run: RunDetail, suspends: boolean, nowMs: number): RunChange | undefined {
+    const { run: key, suspensionLifted } = run;
+    // The suspension for a gap is never confirmed. It is replaced if the feed cancels the whole run.
+    if (isForGap(run) && !suspends) return undefined;
+    const suspension = isForGap(run) ? undefined : run.suspension;
+    const name = nameOf(key);
+    const unstoredMs = this.#pending.get(name)?.unstoredMs;
+    if (suspension ?? suspensionLifted)
+      this.#pending.set(name, { run: key, isLifted: suspension === undefined });
+    else if (run.cancelled || unstoredMs === undefined) this.forget(key);
+    if (run.cancelled || suspensionLifted) return undefined;
+    const reportedMs = suspension?.atMs ?? unstoredMs;
+    if (reportedMs !== undefined && nowMs >= confirmedMs(run, reportedMs)) return cancellation(tickets, run);
+    if (suspension !== undefined || (!suspends && unstoredMs === undefined)) return undefined;
+    const make = async (): Promise<void> => {
+      try {
+        if (isForGap(run)) await tickets.resumeRun(key);
+        await tickets.suspendRun({ run: key, reason: SUSPENDED_REASON, sinceMs: effectiveMs(run) });
+        this.#pending.set(name, { run: key });
+      } catch (error) {
+        if (error instanceof RailkvError && error.reason === 'VERSION_TOO_OLD')
+          this.#pending.set(name, { run: key, unstoredMs: unstoredMs ?? nowMs });
+        throw error;
+      }
+    };
+    return { change: 'suspended', make };
+  }
+}

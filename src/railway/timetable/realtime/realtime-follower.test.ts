@@ -1,0 +1,492 @@
+/** Tests the path from an encoded realtime feed to the calls that the cluster gets, on a virtual clock. */
+import { Readable } from 'node:stream';
+import bindings, { type transit_realtime as rt } from 'gtfs-realtime-bindings';
+import { beforeAll, describe, expect, it } from 'vitest';
+import type { RunDetail, RunKey, RunSummary } from '../../../client/index.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { planOf, stopTimes } from '../testing/feeds.js';
+import { RealtimeFollower, type RealtimeRound } from './realtime-follower.js';
+import { nameOf, TripIndex } from './run-states.js';
+import type { Tickets } from './run-updates.js';
+import { decodeFeed } from './trip-updates.js';
+
+const { FeedMessage } = bindings.transit_realtime;
+const MINUTE = 60_000;
+/** 07:00 in the feed's time zone. Every train leaves Köln at 08:00. */
+const START_MS = Date.parse('2026-12-01T06:00Z');
+const TRIPS = Array.from({ length: 39 }, (_, at) => at);
+/** The trips of the last train, which is a through train with one trip between each two stops. */
+const PARTS = [50, 51, 52];
+
+let index: TripIndex;
+beforeAll(async () => {
+  const calls = (at: number) => [
+    `t${at},8:00:00,8:00:00,K,1`,
+    `t${at},8:20:00,8:22:00,D1,5`,
+    `t${at},11:00:00,11:00:00,H,7`,
+    `t${at},12:00:00,12:00:00,B,9`,
+  ];
+  const files = {
+    'stops.txt':
+      'stop_id,stop_name,location_type,parent_station\nK,Köln,,\nD,Düsseldorf,1,\nD1,Düsseldorf,0,D\nH,Hannover,,\nB,Berlin,,\n',
+    'trips.txt': `route_id,service_id,trip_id,trip_short_name\n${TRIPS.map((at) => `west,daily,t${at},ICE${at}\n`).join('')}${PARTS.map((at) => `west,daily,t${at},IC1\n`).join('')}`,
+    'stop_times.txt': stopTimes(
+      ...TRIPS.flatMap(calls),
+      ...PARTS.flatMap((id, at) =>
+        calls(id)
+          .slice(at, at + 2)
+          .map((row) => row.replace('8:22', '8:20')),
+      ),
+    ),
+  };
+  index = new TripIndex(await planOf(files, { days: 2 }));
+});
+
+const trip = (
+  at: number,
+  more: Partial<rt.ITripUpdate> = {},
+  descriptor: rt.ITripDescriptor = {},
+): rt.ITripUpdate => ({
+  trip: { tripId: `t${at}`, startDate: '20261201', ...descriptor },
+  ...more,
+});
+const cancelled = (at: number) => trip(at, {}, { scheduleRelationship: 3 });
+const stopping = (...stopTimeUpdate: rt.TripUpdate.IStopTimeUpdate[]) => trip(0, { stopTimeUpdate });
+
+class Railway {
+  nowMs = START_MS;
+  writes = 0;
+  /** When the latest amendment or cancellation took effect. */
+  sinceMs: number | undefined;
+  readonly runs = new Map(
+    [...index.timetable.runs()].map((plan) => [nameOf(plan.run), { ...plan, planVersion: 1 } as RunDetail]),
+  );
+  follower: RealtimeFollower;
+
+  isTooOld = false;
+  isHeld = false;
+
+  constructor(private readonly cancelsEarly = false) {
+    this.follower = this.start();
+  }
+
+  start(amends = true): RealtimeFollower {
+    const clock = { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs };
+    return new RealtimeFollower(clock, amends, this.cancelsEarly);
+  }
+
+  #change(run: RunKey, change: Partial<Record<keyof RunDetail, unknown>>): Promise<{ planVersion: number }> {
+    this.writes += 1;
+    this.runs.set(nameOf(run), { ...this.runs.get(nameOf(run))!, ...change } as RunDetail);
+    return Promise.resolve({ planVersion: 2 });
+  }
+
+  readonly tickets: Tickets = {
+    run: (run) => {
+      const found = this.runs.get(nameOf(run));
+      return found ? Promise.resolve(found) : Promise.reject(new RailkvError('RUN_NOT_FOUND', 'no such run'));
+    },
+    runs: (_, options) =>
+      Readable.from(
+        [...this.runs.values()].filter(({ run, suspension }) =>
+          options?.suspended ? suspension : run.date === options?.date,
+        ),
+      ) as AsyncIterable<RunSummary>,
+    setDelays: async (run, report) => void (await this.#change(run, { delays: { asOfMs: 0, ...report } })),
+    cancelRun: ({ run, sinceMs }) => {
+      this.sinceMs = sinceMs;
+      return this.#change(run, { cancelled: true, suspension: undefined });
+    },
+    suspendRun: async ({ run, reason, sinceMs }) => {
+      if (this.isTooOld) throw new RailkvError('VERSION_TOO_OLD', 'the cluster is at level 17');
+      await this.#change(run, { suspension: { reason, sinceMs, atMs: this.nowMs } });
+    },
+    resumeRun: async (run) =>
+      void (await this.#change(run, { suspension: undefined, suspensionLifted: undefined })),
+    amend: ({ run, stops = [], sinceMs }) => {
+      this.sinceMs = sinceMs;
+      return this.#change(run, { stops, planVersion: 2 });
+    },
+  };
+
+  /** Applies a snapshot, and lets a minute pass. */
+  async poll(updates: rt.ITripUpdate[], atMs = this.nowMs): Promise<RealtimeRound> {
+    const header = { gtfsRealtimeVersion: '2.0', timestamp: atMs / 1000 };
+    const entity = updates.map((tripUpdate, at) => ({ id: String(at), tripUpdate }));
+    try {
+      return await this.follower.apply(
+        decodeFeed(FeedMessage.encode({ header, entity }).finish()),
+        index,
+        this.tickets,
+        this.isHeld,
+      );
+    } finally {
+      this.nowMs += MINUTE;
+    }
+  }
+
+  /** @returns the last round, or the message of its error */
+  async repeat(times: number, updates: rt.ITripUpdate[], atMs?: number): Promise<RealtimeRound | string> {
+    let last: RealtimeRound | string = '';
+    for (let at = 0; at < times; at += 1)
+      last = await this.poll(updates, atMs).catch(({ message }: Error) => message);
+    return last;
+  }
+
+  get first(): RunDetail {
+    return [...this.runs.values()][0]!;
+  }
+
+  /** The arrival and departure delays of the first run, in minutes. */
+  get delays(): string | undefined {
+    return this.first.delays?.stops
+      .map(({ arrivalS, departureS }) => `${arrivalS / 60}/${departureS / 60}`)
+      .join(' ');
+  }
+}
+
+describe('delays from a realtime feed', () => {
+  it.each<[string, rt.ITripUpdate, string | undefined]>([
+    [
+      'apply to later stops',
+      stopping({ stopSequence: 5, departure: { delay: 659 }, arrival: { delay: 0 } }),
+      '0/0 0/10 10/10 10/10',
+    ],
+    ['find a platform by stop_id', stopping({ stopId: 'D1', arrival: { delay: 120 } }), '0/0 2/2 2/2 2/2'],
+    [
+      'prefer an absolute time',
+      stopping({ stopId: 'B', arrival: { delay: 60, time: START_MS / 1000 + 5.5 * 3600 } }),
+      '0/0 0/0 0/0 30/30',
+    ],
+    [
+      'end at a stop without data',
+      trip(0, { delay: 300, stopTimeUpdate: [{ stopId: 'H', scheduleRelationship: 2 }] }),
+      '5/5 5/5 0/0 0/0',
+    ],
+    ['find the run without a date', trip(0, { delay: 60 }, { startDate: null }), '1/1 1/1 1/1 1/1'],
+    [
+      'follow the stop_id if the sequence disagrees',
+      stopping({ stopSequence: 5, stopId: 'H', arrival: { delay: 600 } }),
+      '0/0 0/0 10/10 10/10',
+    ],
+    ['ignore an early train', trip(0, { delay: -300 }), undefined],
+    ['ignore a delay of a day', trip(0, { delay: 86_400 }), undefined],
+    ['ignore a duplicated trip', trip(0, { delay: 600 }, { scheduleRelationship: 6 }), undefined],
+  ])('%s', async (_, update, delays) => {
+    const railway = new Railway();
+    await railway.poll([update]);
+    expect(railway.delays).toBe(delays);
+  });
+
+  it('are sent only when they change, and stay while the feed says nothing', async () => {
+    const railway = new Railway();
+    for (const updates of [[trip(0, { delay: 600 })], [trip(0, { delay: 630 })], [], [trip(0)]])
+      await railway.poll(updates);
+    expect([railway.delays, railway.writes]).toEqual(['10/10 10/10 10/10 10/10', 1]);
+    await railway.poll([stopping({ stopId: 'H', arrival: { delay: 0 } })]);
+    expect(railway.delays).toBe('10/10 10/10 0/0 0/0');
+  });
+
+  it.each([
+    ['with a later stop', [{ stopId: 'B', arrival: { delay: 5400 } }], '0/0 0/0 90/90 90/90'],
+    ['alone', [], '0/0 0/90 90/90 90/90'],
+  ])(
+    'leave the stops that were passed alone, if the delay of the trip comes %s',
+    async (_, stopTimeUpdate, delays) => {
+      const railway = new Railway();
+      railway.nowMs += 100 * MINUTE;
+      await railway.poll([trip(0, { delay: 5400, stopTimeUpdate })]);
+      expect(railway.delays).toBe(delays);
+    },
+  );
+
+  it('count the stop updates that identify no stop', async () => {
+    const round = await new Railway().poll([
+      stopping({ stopSequence: 0, stopId: 'H' }, { stopSequence: 4 }, { stopId: 'X' }),
+    ]);
+    expect(round.ignoredStops).toBe(2);
+  });
+
+  it('do not count again what staff have added to the timetable', async () => {
+    const railway = new Railway();
+    const { run, stops } = railway.first;
+    const later = stops.map((stop) => ({
+      ...stop,
+      arrivalS: stop.arrivalS + 600,
+      departureS: stop.departureS + 600,
+    }));
+    await railway.tickets.amend({ run, baseVersion: 1, reason: 'works', stops: later });
+    await railway.poll([trip(0, { delay: 900 })]);
+    expect(railway.delays).toBe('5/5 5/5 5/5 5/5');
+  });
+
+  it('reach the other runs if one is unknown or not published', async () => {
+    const railway = new Railway();
+    railway.runs.delete([...railway.runs.keys()][1]!);
+    const round = await railway.poll([0, 1, 99].map((at) => trip(at, { delay: 60 })));
+    expect(round).toMatchObject({
+      updates: 3,
+      unmatched: 1,
+      delays: 1,
+      failed: [{ run: { train: 'ICE1' } }],
+    });
+  });
+});
+
+describe('a skipped stop, or a cancellation that is applied early', () => {
+  it('is applied once, after 30 minutes', async () => {
+    const railway = new Railway(true);
+    const updates = [stopping({ stopSequence: 5, scheduleRelationship: 1 }), cancelled(1)];
+    expect(await railway.repeat(30, updates)).toMatchObject({ waiting: 2, applied: [] });
+    expect((await railway.poll(updates)).applied.map(({ run, change }) => `${run.train} ${change}`)).toEqual([
+      'ICE0 stops dropped',
+      'ICE1 cancelled',
+    ]);
+    expect(railway.first.stops[1]).toMatchObject({ boarding: 'none', alighting: 'none' });
+    await railway.repeat(5, updates);
+    expect(railway.writes).toBe(2);
+  });
+
+  it.each<[string, (railway: Railway) => Promise<unknown>]>([
+    ['is empty once', (railway) => railway.poll([])],
+    ['takes it back once', (railway) => railway.poll([trip(0)])],
+    ['contradicts itself once', (railway) => railway.poll([trip(0), cancelled(0)])],
+    ['is stale for a while', (railway) => railway.repeat(6, [cancelled(0)], START_MS)],
+    ['is ahead for a while', (railway) => railway.repeat(6, [cancelled(0)], railway.nowMs + 60 * MINUTE)],
+  ])('waits again if the feed %s', async (_, interrupt) => {
+    const railway = new Railway(true);
+    await railway.repeat(30, [cancelled(0)]);
+    await interrupt(railway);
+    await railway.repeat(30, [cancelled(0)]);
+    expect(railway.writes).toBe(0);
+    await railway.poll([cancelled(0)]);
+    expect(railway.first.cancelled).toBe(true);
+  });
+
+  it('is never applied from a feed that has frozen', async () => {
+    const railway = new Railway(true);
+    await railway.repeat(29, [cancelled(0)]);
+    expect(await railway.repeat(60, [cancelled(0)], railway.nowMs)).toMatch(/timestamp is .* old/);
+    expect(railway.writes).toBe(0);
+  });
+
+  it("waits for a person above 5 % of the day's runs, also across a restart", async () => {
+    const railway = new Railway(true);
+    const held = { heldDays: [{ date: '2026-12-01', lost: 3, published: 40 }] };
+    expect(await railway.repeat(40, [0, 1, 2].map(cancelled))).toMatchObject(held);
+    expect(railway.writes).toBe(0);
+    await railway.poll([0, 1].map(cancelled));
+    railway.follower = railway.start();
+    expect(await railway.repeat(40, [cancelled(2)])).toMatchObject(held);
+    expect(railway.writes).toBe(2);
+  });
+
+  it('is only reported unless amendments are allowed', async () => {
+    const railway = new Railway(true);
+    railway.follower = railway.start(false);
+    expect(await railway.repeat(40, [cancelled(0)])).toMatchObject({
+      heldDays: [{ runs: [{ train: 'ICE0' }] }],
+    });
+    expect(railway.writes).toBe(0);
+  });
+});
+
+describe('a change of platform', () => {
+  const skipped = { stopSequence: 5, stopId: 'D1', scheduleRelationship: 1 };
+  it.each<[string, rt.TripUpdate.IStopTimeUpdate[]]>([
+    ['comes first', [{ stopSequence: 5, stopId: 'D' }, skipped]],
+    ['is not in the static feed', [skipped, { stopSequence: 5, stopId: 'D9' }]],
+    ['has no usable identifier', [skipped, { stopId: 'D9' }]],
+    ['has no data', [skipped, { stopId: 'D', scheduleRelationship: 2 }]],
+  ])('drops no stop if the new platform %s', async (_, updates) => {
+    const railway = new Railway();
+    expect(await railway.repeat(40, [stopping(...updates)])).toMatchObject({ waiting: 0 });
+    expect(railway.writes).toBe(0);
+  });
+});
+
+describe('a cancellation', () => {
+  const DEPARTURE_MS = START_MS + 60 * MINUTE;
+  const CONFIRMED_MS = START_MS + 330 * MINUTE;
+  const changes = ({ applied }: RealtimeRound): string[] => applied.map(({ change }) => change);
+
+  it('suspends the run, and the run resumes when the feed takes it back, also after a restart', async () => {
+    const railway = new Railway();
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
+    await railway.repeat(60, [cancelled(0)]);
+    railway.follower = railway.start();
+    expect(changes(await railway.poll([trip(0)]))).toEqual(['resumed']);
+    railway.nowMs = CONFIRMED_MS;
+    await railway.poll([]);
+    expect([railway.first.cancelled, railway.writes]).toEqual([undefined, 2]);
+  });
+
+  it('is confirmed 30 minutes after the arrival, even if the trip has vanished and the follower was restarted', async () => {
+    const railway = new Railway();
+    railway.nowMs += 100 * MINUTE;
+    await railway.poll([cancelled(0)]);
+    railway.follower = railway.start();
+    railway.nowMs = CONFIRMED_MS - MINUTE;
+    expect(await railway.poll([])).toMatchObject({ waiting: 1, applied: [] });
+    expect([changes(await railway.poll([])), railway.sinceMs]).toEqual([['cancelled'], DEPARTURE_MS - 1]);
+  });
+
+  it('is not confirmed after a restore until an operator releases the follower', async () => {
+    const railway = new Railway();
+    railway.isHeld = true;
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
+    railway.nowMs = CONFIRMED_MS;
+    expect(await railway.poll([])).toMatchObject({ applied: [], heldByRestore: [railway.first.run] });
+    railway.isHeld = false;
+    expect(changes(await railway.poll([]))).toEqual(['cancelled']);
+  });
+
+  it('spares the journeys that had ended when the feed last showed the train running', async () => {
+    const railway = new Railway();
+    await railway.repeat(100, [trip(0, { delay: 0 })]);
+    railway.follower = railway.start();
+    await railway.poll([cancelled(0)]);
+    expect([railway.first.suspension?.sinceMs, railway.writes]).toEqual([DEPARTURE_MS + 20 * MINUTE, 2]);
+  });
+
+  it('must last for 30 minutes if it is first reported after the arrival', async () => {
+    const railway = new Railway();
+    railway.nowMs = CONFIRMED_MS;
+    await railway.repeat(30, [cancelled(0)]);
+    expect(railway.first.cancelled).toBeUndefined();
+    expect(changes(await railway.poll([]))).toEqual(['cancelled']);
+  });
+
+  it('does nothing once a person has lifted it', async () => {
+    const railway = new Railway();
+    railway.runs.set(nameOf(railway.first.run), { ...railway.first, suspensionLifted: true });
+    railway.nowMs = CONFIRMED_MS;
+    await railway.repeat(40, [cancelled(0)]);
+    expect(railway.writes).toBe(0);
+    await railway.poll([trip(0)]);
+    expect(changes(await railway.poll([cancelled(0)]))).toEqual(['suspended']);
+  });
+
+  it("suspends no run above 5 % of the day's runs", async () => {
+    const railway = new Railway();
+    expect(await railway.poll([0, 1, 2].map(cancelled))).toMatchObject({
+      heldDays: [{ lost: 3 }],
+      applied: [],
+    });
+  });
+
+  it('is reported, and refunded no earlier, if the cluster is too old for a suspension', async () => {
+    const railway = new Railway();
+    railway.isTooOld = true;
+    expect(await railway.repeat(60, [cancelled(0)])).toMatchObject({
+      notSuspended: [{ run: { train: 'ICE0' } }],
+    });
+    expect(railway.writes).toBe(0);
+    railway.nowMs = CONFIRMED_MS;
+    expect(changes(await railway.poll([]))).toEqual(['cancelled']);
+  });
+});
+
+describe('the forms in which feeds cancel a trip', () => {
+  const SKIPS_ALL = stopping(
+    ...[1, 5, 7, 9].map((stopSequence) => ({ stopSequence, scheduleRelationship: 1 })),
+  );
+  const cancelledWith = (descriptor: rt.ITripDescriptor) =>
+    trip(0, {}, { scheduleRelationship: 3, ...descriptor });
+
+  it.each<[string, rt.ITripUpdate[], boolean]>([
+    ['the same update twice', [cancelled(0), cancelled(0)], true],
+    ['every stop skipped', [SKIPS_ALL], true],
+    ['the start time of the trip', [cancelledWith({ startTime: '08:01:00' })], true],
+    ['the start time of another train', [cancelledWith({ startTime: '09:00:00' })], false],
+    ['no date', [cancelledWith({ startDate: null })], true],
+  ])('%s', async (_, updates, isSuspended) => {
+    const railway = new Railway();
+    await railway.repeat(40, updates);
+    expect([railway.first.suspension !== undefined, railway.writes]).toEqual([
+      isSuspended,
+      Number(isSuspended),
+    ]);
+  });
+
+  it('an update without a date does not cancel a train that arrived hours ago', async () => {
+    const railway = new Railway();
+    railway.nowMs += 8 * 60 * MINUTE;
+    await railway.repeat(40, [cancelledWith({ startDate: null })]);
+    expect(railway.writes).toBe(0);
+  });
+
+  it.each<[string, rt.ITripUpdate[]]>([
+    ['two updates that differ in their delays', [trip(0, { delay: 60 }), trip(0, { delay: 120 })]],
+    ['a replacement of its stop times', [trip(0, { delay: 600 }, { scheduleRelationship: 5 })]],
+  ])('%s take a cancellation back', async (_, updates) => {
+    const railway = new Railway();
+    await railway.poll([cancelled(0)]);
+    await railway.poll(updates);
+    expect([railway.first.suspension, railway.delays]).toEqual([undefined, undefined]);
+  });
+});
+
+describe('a cancelled trip in the middle of a through train', () => {
+  const through = ({ runs }: Railway): RunDetail =>
+    [...runs.values()].find(({ run }) => run.train === 'IC1')!;
+
+  it('suspends the run, and leaves the decision to a person, also after a restart', async () => {
+    const railway = new Railway();
+    await railway.repeat(40, [cancelled(51)]);
+    railway.follower = railway.start();
+    await railway.poll([trip(50), cancelled(51), trip(52)]);
+    await railway.poll([trip(52)]);
+    railway.nowMs += 600 * MINUTE;
+    await railway.poll([]);
+    expect(through(railway).suspension?.reason).toMatch(/from Düsseldorf to Hannover$/);
+    expect(railway.writes).toBe(1);
+    await railway.poll([trip(51)]);
+    expect(through(railway).suspension).toBeUndefined();
+  });
+
+  it('ends in a cancellation if the feed cancels the other trips too', async () => {
+    const railway = new Railway();
+    await railway.poll([cancelled(51)]);
+    await railway.poll(PARTS.map(cancelled));
+    railway.nowMs += 600 * MINUTE;
+    await railway.poll([]);
+    expect(through(railway).cancelled).toBe(true);
+  });
+
+  it('does not suspend a run that has lost the stops before it', async () => {
+    const railway = new Railway();
+    await railway.repeat(40, [cancelled(50), cancelled(51)]);
+    await railway.poll([cancelled(51), trip(52)]);
+    expect([through(railway).suspension, railway.writes]).toEqual([undefined, 1]);
+  });
+});
+
+it.each([
+  ['no bytes', new Uint8Array(), 'not a GTFS-Realtime'],
+  ['a web page', Buffer.from('<html>Sign in</html>'), 'not a GTFS-Realtime'],
+  ['no timestamp', FeedMessage.encode({ header: { gtfsRealtimeVersion: '2.0' } }).finish(), 'no timestamp'],
+  [
+    'differences',
+    FeedMessage.encode({ header: { gtfsRealtimeVersion: '2.0', incrementality: 1 } }).finish(),
+    'DIFFERENTIAL',
+  ],
+])('a realtime feed with %s is rejected', (_, bytes, message) => {
+  expect(() => decodeFeed(bytes)).toThrow(message);
+});
+
+describe('a disruption of a train that has already departed', () => {
+  it.each([
+    ['a cancellation from before the first departure', cancelled(0), START_MS + 60 * MINUTE - 1],
+    [
+      'a skipped stop from before the train was due there',
+      stopping({ stopId: 'D1', scheduleRelationship: 1 }),
+      START_MS + 80 * MINUTE - 1,
+    ],
+  ])('takes effect despite the waiting time: %s', async (_, update, sinceMs) => {
+    const railway = new Railway(true);
+    railway.nowMs += 90 * MINUTE;
+    await railway.repeat(31, [update]);
+    expect(railway.sinceMs).toBe(sinceMs);
+  });
+});

@@ -1,0 +1,74 @@
+/** A read from the cluster whose result all viewers share, so that the load on the nodes does not grow with their number. */
+import { RailkvError } from '../../../client/index.js';
+import type { Clock } from '../../../env/env.js';
+
+/** The latest result of a read. It stays available while later attempts fail. */
+export interface Reading<T> {
+  /** Undefined until an attempt has succeeded. */
+  readonly value: T | undefined;
+  /** The time since the attempt that read `value` began, or since the read was created if there is no value. */
+  readonly ageMs: number;
+  /** The error of the latest attempt, if it failed. */
+  readonly failure: RailkvError | undefined;
+}
+
+export class SharedRead<T> {
+  #value: T | undefined;
+  #failure: RailkvError | undefined;
+  #readAtMs: number;
+  #triedAtMs = Number.NEGATIVE_INFINITY;
+  #running: Promise<void> | undefined;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly read: () => Promise<T>,
+  ) {
+    this.#readAtMs = clock.monotonicMs();
+  }
+
+  get latest(): Reading<T> {
+    return { value: this.#value, ageMs: this.clock.monotonicMs() - this.#readAtMs, failure: this.#failure };
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  /** Reads again unless an attempt ended less than `pauseMs` ago. Callers that arrive during an attempt wait for that attempt. */
+  async refresh(pauseMs: number): Promise<Reading<T>> {
+    if (this.clock.monotonicMs() - this.#triedAtMs >= pauseMs)
+      this.#running ??= this.#attempt().finally(() => {
+        this.#triedAtMs = this.clock.monotonicMs();
+        this.#running = undefined;
+      });
+    await this.#running;
+    return this.latest;
+  }
+
+  /**
+   * Reads again like `refresh`, but returns the previous result if the attempt is slow, so that a page does not wait for an
+   * unresponsive cluster.
+   */
+  async refreshBriefly(pauseMs: number): Promise<Reading<T>> {
+    const refreshed = this.refresh(pauseMs);
+    if (!this.isRunning) return refreshed;
+    return new Promise((resolve, reject) => {
+      const timer = this.clock.after(PAGE_WAIT_MS, () => resolve(this.latest));
+      refreshed.finally(() => timer.cancel()).then(resolve, reject);
+    });
+  }
+
+  async #attempt(): Promise<void> {
+    const beganMs = this.clock.monotonicMs();
+    try {
+      this.#value = await this.read();
+      this.#readAtMs = beganMs;
+      this.#failure = undefined;
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      this.#failure = error;
+    }
+  }
+}
+
+const PAGE_WAIT_MS = 1_000;

@@ -1,0 +1,77 @@
+/**
+ * Chooses how the shop and the API authenticate buyers. Programs send a token on a secure cluster and a name on an insecure one.
+ * Visitors sign in at the identity provider if there is one, with a token if the cluster is secure, and otherwise not at all.
+ */
+import type { Context, Hono } from 'hono';
+import { actingFor } from '../../../edge/identity/acting-for.js';
+import { RailkvError } from '../../../proto/errors.js';
+import type { Buyer, Gateway, Identity } from '../gateway.js';
+import { isSafeMethod } from '../http/request-guard.js';
+import { ChangeLimits, type ChangeRates } from './change-limits.js';
+import type { OidcSettings } from './identity-provider.js';
+import { BUYER_HEADER, localIdentity } from './local-identity.js';
+import { OidcSignIn } from './oidc-sign-in.js';
+import { signInUrlOf } from './return-path.js';
+import { type SessionKeys, SignedCookie } from './signed-cookie.js';
+import { bearerToken, claimsOf, TokenSignIn, type VerifyToken } from './token-sign-in.js';
+
+export interface IdentitySettings {
+  /** Absent on an insecure cluster. */
+  readonly verifyToken: VerifyToken | undefined;
+  /** The buyer of requests that name none, on an insecure cluster. */
+  readonly defaultBuyer: string;
+  readonly oidc: OidcSettings | undefined;
+  readonly sessionKeys: SessionKeys;
+  readonly limits: ChangeRates;
+}
+
+export interface ShopIdentity {
+  readonly identity: Identity;
+  /** The routes under /auth, if visitors sign in. */
+  readonly auth?: Hono;
+}
+
+export function shopIdentity(gateway: Gateway, settings: IdentitySettings): ShopIdentity {
+  const { verifyToken, oidc, sessionKeys } = settings;
+  const limits = new ChangeLimits(settings.limits, gateway.clock);
+  const local = localIdentity(settings.defaultBuyer, limits);
+  const session = new SignedCookie<Buyer>('railkv-session', sessionKeys, gateway);
+  const signIn = oidc
+    ? new OidcSignIn(gateway, session, sessionKeys, oidc)
+    : verifyToken && new TokenSignIn(gateway, session, verifyToken, ['buyer']);
+  if (signIn === undefined) return { identity: local };
+  return {
+    auth: signIn.app(),
+    identity: {
+      async buyerOfHeaders(context) {
+        if (verifyToken === undefined) return await local.buyerOfHeaders(context);
+        const { method, path } = context.req;
+        const buyer = limits.admit(method, buyerOfToken(context, verifyToken));
+        // The order service sees only the gateway as its caller, so this log line is the only record of which seller acted.
+        if (buyer.seller !== undefined && !isSafeMethod(method))
+          gateway.log
+            .child({}, { level: 'info' })
+            .info({ seller: buyer.seller, buyer: buyer.name, method, path }, 'a seller requested a change');
+        return buyer;
+      },
+      async buyerOfSession(context, countedAs) {
+        const buyer = await session.get(context);
+        return buyer && limits.admit(countedAs ?? context.req.method, buyer);
+      },
+      signInUrl: (returnTo) => signInUrlOf(gateway, returnTo),
+      signOutUrl: `${gateway.basePath}/auth/sign-out`,
+    },
+  };
+}
+
+function buyerOfToken(context: Context, verify: VerifyToken): Buyer {
+  const token = bearerToken(context);
+  if (token === undefined)
+    throw new RailkvError(
+      'UNAUTHENTICATED',
+      'this request needs the header "Authorization: Bearer TOKEN", with a token of railkv cert token',
+    );
+  const { caller: id, role } = claimsOf(token, verify, ['buyer', 'seller']);
+  const name = actingFor({ id, role }, context.req.header(BUYER_HEADER)).caller;
+  return role === 'seller' ? { name, seller: id } : { name };
+}

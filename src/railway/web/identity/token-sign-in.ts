@@ -1,0 +1,84 @@
+/**
+ * Signs a visitor in with a pasted token of `railkv cert token`. The console of a secure cluster uses it, and so does a shop without
+ * an identity provider. The browser gets a session cookie and does not store the token, because a stolen token would also be valid at
+ * the nodes.
+ */
+import { type Context, Hono } from 'hono';
+import { html } from 'hono/html';
+import type { TokenClaims } from '../../../edge/identity/token.js';
+import { RailkvError } from '../../../proto/errors.js';
+import type { CallerRole } from '../../../proto/principal.js';
+import type { Buyer, Gateway } from '../gateway.js';
+import { safeReturnPath } from './return-path.js';
+import { signInPage } from './sign-in-page.js';
+import { clearVisitorCookies, SESSION_MS, type SignedCookie } from './signed-cookie.js';
+
+/** Returns the claims of a valid token. @throws RailkvError UNAUTHENTICATED or TOKEN_EXPIRED */
+export type VerifyToken = (token: string) => TokenClaims;
+
+/** @throws RailkvError UNAUTHENTICATED, TOKEN_EXPIRED, or PERMISSION_DENIED if the token has none of the roles. */
+export function claimsOf(token: string, verify: VerifyToken, roles: readonly CallerRole[]): TokenClaims {
+  const claims = verify(token);
+  if (roles.includes(claims.role)) return claims;
+  throw new RailkvError(
+    'PERMISSION_DENIED',
+    `the token has the role ${claims.role}: use a token with the role ${roles.join(' or ')}`,
+    { metadata: { role: claims.role, roles: roles.join(',') } },
+  );
+}
+
+/** Returns the token of the Authorization header, whose scheme is case-insensitive. */
+export const bearerToken = ({ req }: Context): string | undefined =>
+  /^Bearer +(\S+)$/i.exec(req.header('authorization') ?? '')?.[1];
+
+export class TokenSignIn {
+  /** @param roles The roles that may sign in. The form suggests the first. */
+  constructor(
+    private readonly gateway: Gateway,
+    private readonly session: SignedCookie<Buyer>,
+    private readonly verify: VerifyToken,
+    private readonly roles: readonly CallerRole[],
+  ) {}
+
+  /** Returns the routes under /auth. */
+  app(): Hono {
+    return new Hono()
+      .get('/auth/sign-in', (context) => this.form(context, 200, context.req.query('returnTo')))
+      .post('/auth/sign-in', (context) => this.#signIn(context))
+      .post('/auth/sign-out', (context) => {
+        this.session.clear(context);
+        clearVisitorCookies(context);
+        return context.redirect(`${this.gateway.basePath}/`, 303);
+      });
+  }
+
+  form(context: Context, status: 200 | 401, returnTo: unknown, fault?: string): Response | Promise<Response> {
+    const { basePath } = this.gateway;
+    const content = html`<p>This cluster requires a token. Its operator creates one with
+<code>railkv cert token NAME --role ${this.roles[0]}</code></p>
+${fault && html`<p role="alert">The sign-in failed, because ${fault}.</p>`}
+<form method="post" action="${basePath}/auth/sign-in">
+<input type="hidden" name="returnTo" value="${safeReturnPath(returnTo, this.gateway)}">
+<label for="token">Token</label>
+<input id="token" name="token" type="password" autocomplete="off" required>
+<button>Sign in</button>
+</form>`;
+    if (status === 401) context.header('www-authenticate', 'Bearer');
+    return context.html(signInPage(this.gateway, 'en', 'Sign in', content), status);
+  }
+
+  async #signIn(context: Context): Promise<Response> {
+    const { basePath, clock, log } = this.gateway;
+    const form = new URLSearchParams(await context.req.text());
+    const returnTo = safeReturnPath(form.get('returnTo'), this.gateway);
+    try {
+      const { caller, role, expiresMs } = claimsOf(form.get('token')?.trim() ?? '', this.verify, this.roles);
+      await this.session.set(context, { name: caller }, Math.min(SESSION_MS, expiresMs - clock.wallMs()));
+      log.info({ caller, role }, 'signed in with a token');
+      return context.redirect(`${basePath}${returnTo}`, 303);
+    } catch (error) {
+      if (!(error instanceof RailkvError)) throw error;
+      return await this.form(context, 401, returnTo, error.message);
+    }
+  }
+}

@@ -1,0 +1,264 @@
+/**
+ * Runs a gateway process: one listener each for the shop with the API, the console, the staff site, and metrics with health checks.
+ * It stores nothing, so any number of gateways can serve one cluster, and a crash loses nothing.
+ */
+import { randomBytes, X509Certificate } from 'node:crypto';
+import { ClusterWatch } from '../../../client/admin/cluster-watch.js';
+import type { BarcodeVerifier, RailkvClient } from '../../../client/index.js';
+import { HttpServer, type ServerCertificate } from '../../../edge/http/http-server.js';
+import { describe } from '../../../env/describe.js';
+import type { Env, Timer } from '../../../env/env.js';
+import type { Brand } from '../../sales/brand.js';
+import { apiApp, refusalProblem } from '../api/app.js';
+import { KeyAccess } from '../api/key-access.js';
+import { consoleApp } from '../console/app.js';
+import { registerProblemMetrics } from '../console/metrics.js';
+import { ClusterPoller } from '../console/poller.js';
+import type { Gateway } from '../gateway.js';
+import { assetsApp } from '../http/assets.js';
+import { NO_CLUSTER, type Refusal } from '../http/request-guard.js';
+import { guardConsole } from '../identity/console-guard.js';
+import { type IdentitySettings, shopIdentity } from '../identity/shop-identity.js';
+import { StaffSessions } from '../identity/staff-sessions.js';
+import { TokenClients } from '../identity/token-clients.js';
+import { Sales } from '../sales/sales.js';
+import { shopApp } from '../shop/app.js';
+import { refusalPage } from '../shop/pages/errors.js';
+import { staffApp } from '../staff/app.js';
+import { readAssets } from './asset-files.js';
+import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
+import { WebMetrics } from './web-metrics.js';
+
+export interface SiteOptions {
+  /** The listen address. With port 0 the system picks a free port. */
+  readonly address: string;
+  /** The URL at which browsers reach the site. By default it is built from the bound address. */
+  readonly publicUrl: string | undefined;
+  /** Resolves once the cluster has responded. The shop and the console connect with different roles. */
+  connect(): Promise<RailkvClient>;
+  /** Returns when the certificate for those connections expires, in milliseconds since the epoch. Absent without TLS. */
+  readonly certificateUntilMs?: (() => number) | undefined;
+}
+
+export interface StaffSiteOptions extends SiteOptions {
+  /** Without it, tickets cannot be checked. */
+  readonly barcodes: BarcodeVerifier | undefined;
+  /** Connects with a person's token, and without the site's certificate. */
+  readonly connectAs: (token: string) => Promise<RailkvClient>;
+}
+
+export interface GatewayOptions extends IdentitySettings {
+  /** The shop with the API, and the operator console. A site that is undefined is not served. */
+  readonly shop: SiteOptions | undefined;
+  readonly console: SiteOptions | undefined;
+  readonly staff?: StaffSiteOptions | undefined;
+  /** Connects with the token of an API caller. If it is absent, the API serves no plain keys. */
+  readonly connectForKeys?: ((token: string) => Promise<RailkvClient>) | undefined;
+  /** The listen address for metrics and health checks. */
+  readonly http: string;
+  /** Reads the HTTPS certificate. It is called again every minute, because public certificates are renewed every few weeks. */
+  readonly certificate: (() => ServerCertificate) | undefined;
+  readonly brand?: Brand | undefined;
+  readonly trustedProxies: readonly string[];
+  readonly limits: ListenerLimits & IdentitySettings['limits'];
+}
+
+export interface RunningGateway {
+  readonly env: Env;
+  /** The public URLs of the sites, and the URL of the metrics. */
+  readonly urls: {
+    readonly shop?: string;
+    readonly console?: string;
+    readonly metrics: string;
+    readonly staff?: string;
+  };
+  /** Finishes the requests in progress, and closes the listeners and the connections to the cluster. */
+  stop(): Promise<void>;
+}
+
+/** How long a shutdown waits for requests in progress. It exceeds the SDK's timeout for a command, so that every order gets its response. */
+const DRAIN_MS = 12_000;
+const CERTIFICATE_RELOAD_MS = 60_000;
+
+/**
+ * Starts the gateway, waiting indefinitely for the nodes of the cluster.
+ * @throws ListenError or RailkvError, after closing everything that was opened.
+ */
+export async function runGateway(options: GatewayOptions, env: Env): Promise<RunningGateway> {
+  const run = new GatewayRun(options, env);
+  try {
+    return await run.start();
+  } catch (error) {
+    await run.stop();
+    throw error;
+  }
+}
+
+class GatewayRun {
+  readonly #metrics: WebMetrics;
+  readonly #assets: Mount;
+  readonly #http: HttpServer;
+  readonly #listeners: WebListener[] = [];
+  readonly #clients: Pick<RailkvClient, 'close'>[] = [];
+  readonly #watches: ClusterWatch[] = [];
+  #poller: ClusterPoller | undefined;
+  #reload: Timer | undefined;
+  #httpsUntilMs: number | undefined;
+  #notReady: string | undefined = 'the cluster has not answered yet';
+
+  constructor(
+    private readonly options: GatewayOptions,
+    private readonly env: Env,
+  ) {
+    this.#metrics = new WebMetrics();
+    this.#assets = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets(options.brand)) };
+    const { registry } = this.#metrics;
+    this.#metrics.watchCertificates(() => ({
+      shop: options.shop?.certificateUntilMs?.(),
+      console: (options.console ?? options.staff)?.certificateUntilMs?.(),
+      https: this.#httpsUntilMs,
+    }));
+    this.#http = new HttpServer({
+      metrics: async () => ({ contentType: registry.contentType, text: await registry.metrics() }),
+      notReady: () =>
+        this.#notReady ?? this.#watches.find(({ notReady }) => notReady !== undefined)?.notReady,
+    });
+  }
+
+  async start(): Promise<RunningGateway> {
+    const { options, env } = this;
+    const http = await this.#http.listen(options.http);
+    const shop =
+      options.shop &&
+      (await this.#serve(options.shop, (gateway, watch) =>
+        this.#shop({ ...gateway, brand: options.brand }, watch),
+      ));
+    const console =
+      options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
+    const staff = options.staff && (await this.#serveStaff(options.staff));
+    this.#reloadCertificateLater();
+    this.#notReady = undefined;
+    env.log.info(
+      { shop: shop?.address, console: console?.address, staff: staff?.address, http },
+      'gateway listening',
+    );
+    const urls = {
+      ...(shop && { shop: `${shop.publicUrl}/` }),
+      ...(console && { console: `${console.publicUrl}/` }),
+      metrics: `http://${http}/metrics`,
+      ...(staff && { staff: `${staff.publicUrl}/` }),
+    };
+    return {
+      env,
+      urls,
+      stop: () => this.stop(),
+    };
+  }
+
+  async #serve(
+    site: SiteOptions,
+    mountsOf: (gateway: Gateway, watch: ClusterWatch) => readonly Mount[],
+  ): Promise<WebListener> {
+    const { trustedProxies, limits } = this.options;
+    const { clock, log } = this.env;
+    const railkv = await site.connect();
+    this.#clients.push(railkv);
+    const watch = new ClusterWatch(railkv.cluster, this.env);
+    this.#watches.push(watch);
+    watch.start();
+    const settings = { ...site, trustedProxies, limits, log, certificate: this.#readCertificate() };
+    const listener = await WebListener.open(settings, clock, this.#metrics);
+    this.#listeners.push(listener);
+    const { publicUrl, basePath } = listener;
+    const newKey = (): string => randomBytes(12).toString('hex');
+    listener.mount([this.#assets, ...mountsOf({ railkv, clock, log, publicUrl, basePath, newKey }, watch)]);
+    return listener;
+  }
+
+  #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
+    const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
+    const { identity, auth } = shopIdentity(gateway, this.options);
+    const sales = new Sales(gateway);
+    this.#metrics.watchCache(() => sales.cacheCounters());
+    return [
+      {
+        name: 'api',
+        prefix: '/v1',
+        app: apiApp(gateway, sales, identity, this.#keyAccess()),
+        forPrograms: true,
+        blocker,
+        refusal: (refused) => refusalProblem(gateway, refused),
+      },
+      ...(auth ? [{ name: 'auth', prefix: '/auth', app: auth }] : []),
+      {
+        name: 'shop',
+        prefix: '',
+        app: shopApp(gateway, sales, identity, auth && this.options.sessionKeys),
+        blocker,
+        refusal: (refused) => refusalPage(gateway, refused),
+      },
+    ];
+  }
+
+  #keyAccess(): KeyAccess | undefined {
+    const { connectForKeys, verifyToken, limits } = this.options;
+    if (connectForKeys === undefined) return undefined;
+    const clients = new TokenClients(connectForKeys, this.env.clock);
+    this.#clients.push(clients);
+    return new KeyAccess(clients, verifyToken, this.env.clock, Math.ceil(limits.requestsInProgress / 2));
+  }
+
+  #console(gateway: Gateway): Mount[] {
+    const { verifyToken, sessionKeys } = this.options;
+    this.#poller = new ClusterPoller(gateway);
+    this.#poller.start();
+    registerProblemMetrics(this.#poller, this.#metrics.registry);
+    const app = consoleApp(gateway, this.#poller, verifyToken && `${gateway.basePath}/auth/sign-out`);
+    if (verifyToken === undefined) return [{ name: 'console', prefix: '', app }];
+    const { auth, pages } = guardConsole(app, gateway, verifyToken, sessionKeys);
+    return [
+      { name: 'auth', prefix: '/auth', app: auth },
+      { name: 'console', prefix: '', app: pages },
+    ];
+  }
+
+  #serveStaff(site: StaffSiteOptions): Promise<WebListener> {
+    const clients = new TokenClients(site.connectAs, this.env.clock);
+    this.#clients.push(clients);
+    return this.#serve(site, (unbranded) => {
+      const gateway = { ...unbranded, brand: this.options.brand };
+      const sessions = new StaffSessions(gateway, this.options);
+      return [
+        { name: 'staff', prefix: '', app: staffApp({ gateway, sessions, clients, barcodes: site.barcodes }) },
+      ];
+    });
+  }
+
+  #readCertificate(): ServerCertificate | undefined {
+    const current = this.options.certificate?.();
+    if (current !== undefined) this.#httpsUntilMs = Date.parse(new X509Certificate(current.cert).validTo);
+    return current;
+  }
+
+  #reloadCertificateLater(): void {
+    if (this.options.certificate === undefined) return;
+    this.#reload = this.env.clock.after(CERTIFICATE_RELOAD_MS, () => {
+      try {
+        const current = this.#readCertificate();
+        if (current) for (const listener of this.#listeners) listener.setCertificate(current);
+      } catch (error) {
+        this.env.log.warn({ error: describe(error) }, 'certificate reload failed, keeping the previous one');
+      }
+      this.#reloadCertificateLater();
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#notReady = 'the gateway is shutting down';
+    this.#reload?.cancel();
+    this.#poller?.stop();
+    for (const watch of this.#watches) watch.stop();
+    await Promise.all(this.#listeners.map((listener) => listener.close(DRAIN_MS)));
+    await Promise.all([...this.#clients.map((client) => client.close()), this.#http.close()]);
+  }
+}

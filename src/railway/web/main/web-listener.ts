@@ -1,0 +1,356 @@
+/**
+ * One HTTP or HTTPS listener of the gateway. It enforces the limits on connections and requests, sets the security headers, removes
+ * the path prefix, and passes each request to the hono application that owns its path.
+ */
+import {
+  createServer,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
+import { createServer as createSecureServer, Server as SecureServer } from 'node:https';
+import { getRequestListener } from '@hono/node-server';
+import type { Hono } from 'hono';
+import { formatAddress, isLoopback, parseAddress } from '../../../edge/address.js';
+import { listenError } from '../../../edge/grpc/listener.js';
+import type { ServerCertificate } from '../../../edge/http/http-server.js';
+import { readBody } from '../../../edge/http/incoming-message.js';
+import type { Clock, Logger } from '../../../env/env.js';
+import { withHeaderLimit } from '../http/header-limit.js';
+import { ReplayCache } from '../http/replay-cache.js';
+import {
+  BODY_BYTES_MAX,
+  BODY_TOO_LARGE,
+  BUSY,
+  HEADERS_TOO_LARGE,
+  isSafeMethod,
+  type Refusal,
+  RequestGuard,
+  SEARCH_SHED,
+} from '../http/request-guard.js';
+import { isSearch, SearchQueue } from '../http/search-queue.js';
+import { securityHeaders } from '../http/security-headers.js';
+import { RecordedResponse } from './recorded-response.js';
+
+export interface ListenerLimits {
+  /** The maximum number of open connections. Any further connection is closed as soon as it is accepted. */
+  readonly connections: number;
+  /** The maximum number of requests that wait for their response. Any further request gets status 503. */
+  readonly requestsInProgress: number;
+  /** The maximum number of requests per second from one client address. */
+  readonly requestsPerAddress: number;
+  /** A connection without traffic for this many milliseconds is closed. It must exceed the idle timeout of the load balancer. */
+  readonly idle?: number | undefined;
+}
+
+export interface ListenerSettings {
+  readonly address: string;
+  /** The URL at which browsers reach the listener. By default it is built from the bound address. */
+  readonly publicUrl?: string | undefined;
+  readonly certificate?: ServerCertificate | undefined;
+  readonly trustedProxies: readonly string[];
+  readonly limits: ListenerLimits;
+  /** Receives a warning about refusals that may be caused by the configuration. */
+  readonly log?: Logger;
+}
+
+/** An application, and the paths that it owns. Its routes include the prefix. */
+export interface Mount {
+  /** The label of the application in the metrics. */
+  readonly name: string;
+  /** A first path segment such as `/v1`, or empty for all remaining paths. */
+  readonly prefix: string;
+  readonly app: Pick<Hono, 'fetch' | 'router'>;
+  /** Set for the API. A change then needs no `Origin` header, and public responses may be served from the replay cache. */
+  readonly forPrograms?: true;
+  /** Returns the refusal that every request gets while the application cannot work. */
+  readonly blocker?: () => Refusal | undefined;
+  /** Renders a refusal in the application's own format. It is called once for each kind of refusal. The default is plain text. */
+  readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
+}
+
+export interface ListenerEvents {
+  /** @param route The method and the route's pattern, such as `GET /v1/orders/:id`, or `other`. */
+  responded(app: string, route: string, status: number, elapsedMs: number): void;
+  /** A response was sent from the replay cache. */
+  replayed(app: string, route: string): void;
+  refused(cause: Refusal['cause'] | 'connections'): void;
+}
+
+/** The default backlog of Node.js. */
+const BACKLOG_MIN = 511;
+const HEADER_BYTES_MAX = 16 * 1024;
+/** The time limit for a TLS handshake. The same limit applies to receiving the headers and body of a request. */
+const RECEIVE_MS_MAX = 10_000;
+/** The default of `ListenerLimits.idle`. It exceeds the 60 s after which common load balancers close theirs. */
+const IDLE_MS_DEFAULT = 65_000;
+
+/** Options for hono's Node.js adapter. It need not drain request bodies, because the listener reads or discards each body itself. */
+const ADAPTER = { autoCleanupIncoming: false } as const;
+/** The listener logs at most one warning in this time, because any visitor can cause one. */
+const WARNING_INTERVAL_MS = 60_000;
+const TEXT = 'text/plain; charset=utf-8';
+/** No search starts once this share of `requestsInProgress` is in use, so that searches that wait for the cluster leave room for orders. */
+const SEARCH_SHARE = 0.75;
+
+type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+
+interface RenderedRefusal {
+  readonly status: number;
+  readonly headers: OutgoingHttpHeaders;
+  readonly body: Uint8Array;
+}
+
+interface Mounted extends Mount {
+  readonly handle: Handler;
+  readonly handleSearch: Handler;
+  /** Refusals are rendered once, because they must cost much less than the requests that they replace. */
+  readonly refusals: WeakMap<Refusal, Promise<RenderedRefusal>>;
+}
+
+export class WebListener {
+  /** The path of `publicUrl`, or empty. */
+  readonly basePath: string;
+  readonly #guard: RequestGuard;
+  readonly #replays: ReplayCache;
+  readonly #searches: SearchQueue;
+  readonly #headers: ReturnType<typeof securityHeaders>;
+  #mounts: readonly Mounted[] = [];
+  #inProgress = 0;
+  #isClosing = false;
+  #nextWarningMs = Number.NEGATIVE_INFINITY;
+
+  /**
+   * Binds the address. The applications are mounted afterwards, because they need the public URL, which may contain the bound port.
+   * @throws ListenError
+   */
+  static async open(settings: ListenerSettings, clock: Clock, events: ListenerEvents): Promise<WebListener> {
+    const { address, certificate } = settings;
+    const idleMs = settings.limits.idle ?? IDLE_MS_DEFAULT;
+    const options = {
+      ServerResponse: RecordedResponse,
+      maxHeaderSize: HEADER_BYTES_MAX,
+      headersTimeout: RECEIVE_MS_MAX,
+      requestTimeout: RECEIVE_MS_MAX,
+      keepAliveTimeout: idleMs,
+      connectionsCheckingInterval: 1_000,
+    };
+    const server =
+      certificate === undefined
+        ? createServer(options)
+        : createSecureServer({ ...options, ...certificate, handshakeTimeout: RECEIVE_MS_MAX });
+    server.maxConnections = settings.limits.connections;
+    server.setTimeout(idleMs);
+    // A connection that overflows the backlog is retried only after a second. The kernel may lower this number.
+    const backlog = Math.max(BACKLOG_MIN, settings.limits.connections);
+    const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', (error) => reject(listenError(address, 'http', error)));
+      server.listen({ host, port, backlog }, resolve);
+    });
+    const bound = server.address();
+    const boundAddress = formatAddress({
+      host,
+      port: typeof bound === 'object' && bound ? bound.port : port,
+    });
+    const publicUrl = settings.publicUrl ?? `${certificate ? 'https' : 'http'}://${boundAddress}`;
+    return new WebListener(server, boundAddress, publicUrl, isLoopback(host), settings, clock, events);
+  }
+
+  private constructor(
+    private readonly server: Server<typeof IncomingMessage, typeof RecordedResponse>,
+    readonly address: string,
+    readonly publicUrl: string,
+    loopback: boolean,
+    private readonly settings: ListenerSettings,
+    private readonly clock: Clock,
+    private readonly events: ListenerEvents,
+  ) {
+    const { trustedProxies, limits } = settings;
+    this.basePath = new URL(publicUrl).pathname.replace(/\/$/, '');
+    this.#guard = new RequestGuard({ publicUrl, loopback, trustedProxies, ...limits }, clock);
+    this.#replays = new ReplayCache(clock);
+    this.#searches = new SearchQueue(clock);
+    this.#headers = securityHeaders(publicUrl);
+    server.on('request', (request, response) => this.#receive(request, response));
+    server.on('connection', () => this.#searches.connectionAccepted());
+    server.on('drop', () => events.refused('connections'));
+    // A failed accept, as when the process has no file descriptor left, loses one connection and must not end the process.
+    server.on('error', () => events.refused('connections'));
+  }
+
+  /** A request goes to the first mount that owns its path. */
+  mount(mounts: readonly Mount[]): void {
+    this.#mounts = mounts.map((mount) => {
+      const fetch = withHeaderLimit(mount.app.fetch, this.#headers, (bytes) => {
+        const { cause, status, error } = HEADERS_TOO_LARGE;
+        this.events.refused(cause);
+        this.#warn({ app: mount.name, bytes }, 'response replaced: its headers are too large');
+        return mount.refusal?.(HEADERS_TOO_LARGE) ?? new Response(`${error.message}\n`, { status });
+      });
+      const handle = getRequestListener(fetch, ADAPTER);
+      // The API's searches skip the header limit, because they set no cookie or location, and the check needs a costly `Headers` object.
+      const handleSearch = mount.forPrograms ? getRequestListener(mount.app.fetch, ADAPTER) : handle;
+      return { ...mount, handle, handleSearch, refusals: new WeakMap() };
+    });
+  }
+
+  /** Presents a renewed certificate to new connections. */
+  setCertificate(certificate: ServerCertificate): void {
+    if (this.server instanceof SecureServer) this.server.setSecureContext(certificate);
+  }
+
+  /** Stops accepting connections, and gives the requests in progress `graceMs` to finish. */
+  async close(graceMs: number): Promise<void> {
+    this.#isClosing = true;
+    this.server.close();
+    const untilMs = this.clock.monotonicMs() + graceMs;
+    // The loop waits at least once, so that responses that have just ended are written to their sockets.
+    do await new Promise<void>((resolve) => this.clock.after(20, resolve));
+    while (this.#inProgress + this.#searches.length > 0 && this.clock.monotonicMs() < untilMs);
+    this.server.closeAllConnections();
+  }
+
+  #receive(request: IncomingMessage, response: RecordedResponse): void {
+    const { method = 'GET', headers, socket } = request;
+    const url = withoutPrefix(toOriginForm(request), this.basePath);
+    const mount = this.#mounts.find(({ prefix }) => url !== undefined && owns(prefix, url));
+    const forPrograms = mount?.forPrograms === true;
+    const refusal =
+      this.#guard.check({ method, headers, peer: socket.remoteAddress ?? '' }, forPrograms) ??
+      mount?.blocker?.();
+    const isReplayable = forPrograms && method === 'GET' && !('if-none-match' in headers) && !this.#isClosing;
+    const replay = isReplayable && refusal === undefined ? this.#replays.get(url ?? '') : undefined;
+    if (mount !== undefined && replay !== undefined) {
+      response.writeHead(200, replay.headers).end(replay.body);
+      this.events.replayed(mount.name, replay.route);
+      return;
+    }
+    response.defaults = this.#headers;
+    if (this.#isClosing) response.setHeader('connection', 'close');
+    if (refusal !== undefined) this.#refuse(request, response, refusal, mount);
+    else if (url === undefined || mount === undefined) {
+      response.writeHead(404, { 'content-type': TEXT }).end(`not found: the site is at ${this.publicUrl}/\n`);
+      this.events.responded('none', 'other', 404, 0);
+    } else {
+      request.url = url;
+      void this.#pass(request, response, mount, isReplayable);
+    }
+  }
+
+  /** Passes a request to its application. */
+  async #pass(
+    request: IncomingMessage,
+    response: RecordedResponse,
+    mount: Mounted,
+    isReplayable: boolean,
+  ): Promise<void> {
+    const { method = 'GET', url = '' } = request;
+    if (!isSafeMethod(method)) {
+      // The body is read before the request counts as in progress, so that a slow sender cannot use up that limit. Hono's adapter
+      // takes the body from the property `rawBody`.
+      const rawBody = await readBody(request, BODY_BYTES_MAX).catch(() => null);
+      if (rawBody === null) return void response.destroy();
+      if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, mount);
+      Object.assign(request, { rawBody });
+    }
+    const startedMs = this.clock.monotonicMs();
+    const givesWay = isSafeMethod(method) && isSearch(url);
+    if (givesWay) {
+      const isAdmitted = await new Promise<boolean>((decide) => this.#searches.add(decide));
+      if (request.socket.destroyed) return;
+      if (!isAdmitted) return this.#refuse(request, response, SEARCH_SHED, mount);
+    }
+    if (this.#inProgress >= this.settings.limits.requestsInProgress * (givesWay ? SEARCH_SHARE : 1))
+      return this.#refuse(request, response, BUSY, mount);
+    this.#inProgress += 1;
+    try {
+      await (givesWay ? mount.handleSearch : mount.handle)(request, response);
+    } finally {
+      this.#inProgress -= 1;
+    }
+    const route = routeOf(mount, method, url);
+    const { statusCode: status, headers, body } = response;
+    this.events.responded(mount.name, route, status, this.clock.monotonicMs() - startedMs);
+    if (isReplayable) this.#replays.offer(url, route, { status, headers, body });
+  }
+
+  #warn(fields: Record<string, unknown>, message: string): void {
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs < this.#nextWarningMs) return;
+    this.#nextWarningMs = nowMs + WARNING_INTERVAL_MS;
+    this.settings.log?.warn(fields, message);
+  }
+
+  #refuse(
+    request: IncomingMessage,
+    response: ServerResponse,
+    refusal: Refusal,
+    mount: Mounted | undefined,
+  ): void {
+    const { cause } = refusal;
+    this.events.refused(cause);
+    if (cause === 'host')
+      this.#warn(
+        { host: request.headers.host?.slice(0, 255), publicUrl: this.publicUrl },
+        'request refused: unknown Host header',
+      );
+    // Closing the connection saves reading a body that is too large or of unknown length.
+    const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
+    if (Number(length) > BODY_BYTES_MAX || encoding !== undefined) response.setHeader('connection', 'close');
+    const rendered = mount?.refusals.get(refusal) ?? render(refusal, mount);
+    mount?.refusals.set(refusal, rendered);
+    rendered
+      .then(({ status, headers, body }) => response.writeHead(status, headers).end(body))
+      .catch(() => response.destroy());
+  }
+}
+
+async function render(refusal: Refusal, mount: Mount | undefined): Promise<RenderedRefusal> {
+  const { status, error } = refusal;
+  const own = await mount?.refusal?.(refusal);
+  const body = own === undefined ? Buffer.from(`${error.message}\n`) : Buffer.from(await own.arrayBuffer());
+  const headers = {
+    'content-type': TEXT,
+    ...(error.retryAfterMs > 0 && { 'retry-after': String(Math.ceil(error.retryAfterMs / 1_000)) }),
+    ...Object.fromEntries(own?.headers ?? []),
+    'content-length': body.length,
+  };
+  return { status: own?.status ?? status, headers, body };
+}
+
+/**
+ * Returns the path and query of the request target. If the target is in absolute form (`GET https://host/path`), its host replaces
+ * the `Host` header, as RFC 9112 section 3.2.2 requires.
+ */
+function toOriginForm({ url = '', headers }: IncomingMessage): string {
+  const absolute = url.startsWith('/') ? null : /^https?:\/\/([^/?#@]+)([/?].*)?$/i.exec(url);
+  if (absolute === null) return url;
+  const [, host, rest = '/'] = absolute;
+  headers.host = host;
+  return rest;
+}
+
+/** Whether the path of `url` is `prefix` or lies below it. */
+function owns(prefix: string, url: string): boolean {
+  const next = url[prefix.length];
+  return url.startsWith(prefix) && (next === undefined || next === '/' || next === '?');
+}
+
+function withoutPrefix(url: string, prefix: string): string | undefined {
+  if (!owns(prefix, url)) return undefined;
+  const rest = url.slice(prefix.length);
+  return rest.startsWith('/') ? rest : `/${rest}`;
+}
+
+/** Names the route by its pattern and never by the path, so that visitors cannot create metric labels. */
+function routeOf({ app }: Mount, method: string, url: string): string {
+  const query = url.indexOf('?');
+  const [matches] = app.router.match(
+    method === 'HEAD' ? 'GET' : method,
+    query < 0 ? url : url.slice(0, query),
+  );
+  for (const [[, route]] of matches) if (route.method !== 'ALL') return `${route.method} ${route.path}`;
+  return 'other';
+}

@@ -1,0 +1,515 @@
+/**
+ * The operations of `src/railway/sales/` as the gateway offers them: with opaque ids, caches and the checks on sellers. The HTTP API and the shop's
+ * pages both call this class. Every method rejects with a `RailkvError`, whose message may name internal addresses and must not be shown to a buyer.
+ */
+
+import { LRUCache } from 'lru-cache';
+import type { Station } from '../../../client/index.js';
+import {
+  type BookingOptions,
+  type ChangeQuote,
+  normalizeDocument,
+  type OrderContact,
+  type Passenger,
+  type PaymentLink,
+  type PlacedOrder,
+  passStanding,
+  RailkvError,
+  type RefundOptions,
+  type RefundQuote,
+  type Room,
+  type SaleTerms,
+  type SavedPassenger,
+  type SavedPassengerChanges,
+  type SeatMap,
+  type TrainChoice,
+  type Trip,
+} from '../../../client/index.js';
+import { isLoopback } from '../../../edge/address.js';
+import { DOCUMENT_SHAPE } from '../../../proto/passenger-document.js';
+import { parsePass } from '../../../proto/room-pass.js';
+import { readJourney } from '../../sales/booking/journey.js';
+import { orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
+import { awaitsProvider, type ReadOrder, viewOrder } from '../../sales/order-view.js';
+import { hasReason, invalidField, PublicError } from '../../sales/public-error.js';
+import { passesByRoom, placeOrder } from '../../sales/purchase.js';
+import { refundOnce } from '../../sales/refund.js';
+import type { NoTrains } from '../../sales/search/no-trains.js';
+import type { Place } from '../../sales/search/places.js';
+import type { Language } from '../../sales/texts/language.js';
+import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-document.js';
+import type { Buyer, Gateway } from '../gateway.js';
+import { type CacheCounters, LoadCache } from '../search/load-cache.js';
+import { Catalogue } from './catalogue.js';
+import type {
+  BookingRequest,
+  BuyerOrder,
+  BuyerOrderPage,
+  ItineraryList,
+  ItineraryOrder,
+  ItineraryQuery,
+  OfferDetail,
+  OfferList,
+  OfferQuery,
+  OrderPassenger,
+  OrderRequest,
+  PassState,
+  Ride,
+  StationMatches,
+  TicketChange,
+  WaitlistOrder,
+} from './types.js';
+
+export type * from './types.js';
+
+/** The format of an idempotency key, which becomes the last part of the order's reference. */
+export const KEY_SHAPE = /^[A-Za-z0-9_-]{8,64}$/;
+
+/** The payment provider is asked about one order at most once in this time, however often its buyer polls. */
+const PROVIDER_POLL_MS = 3_000;
+const POLLED_ORDERS_MAX = 20_000;
+
+export const TERMS_MS = 60_000;
+/** The longest time that a page waits for a read that it can do without. */
+const OPTIONAL_READ = { timeoutMs: 2_000 } as const;
+
+export class Sales {
+  /** For each buyer and order with an open payment, the monotonic time from which the provider may be asked again. */
+  readonly #nextPollMs = new LRUCache<string, number>({ max: POLLED_ORDERS_MAX });
+  readonly #catalogue: Catalogue;
+  readonly #terms: LoadCache<SaleTerms>;
+
+  constructor(private readonly gateway: Gateway) {
+    this.#catalogue = new Catalogue(gateway);
+    this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });
+  }
+
+  /** The totals of all caches, for metrics. */
+  cacheCounters(): CacheCounters {
+    return this.#catalogue.counters();
+  }
+
+  /** Returns the stations with this code or name, or else suggestions. The result is cached for 60 s. */
+  stations(text: string): Promise<StationMatches> {
+    return this.#catalogue.stations(text);
+  }
+
+  station(code: string): Promise<Station | undefined> {
+    return this.#catalogue.station(code);
+  }
+
+  /** Returns the stations that a search for the text would use. */
+  locate(text: string): Promise<Place> {
+    return this.#catalogue.locate(text);
+  }
+
+  /**
+   * Returns the trains of a day with their seats and prices. Seats are cached for 1 s, and prices for 60 s.
+   * @throws RailkvError STATION_NOT_FOUND, with the text that matched no station in `metadata.station`.
+   */
+  search(query: OfferQuery): Promise<OfferList> {
+    return this.#catalogue.search(query);
+  }
+
+  /**
+   * Returns the best journeys of a day with up to two changes. The result is cached for 1 s.
+   * @throws RailkvError STATION_NOT_FOUND or SERVICES_AWAY.
+   */
+  itineraries(query: ItineraryQuery): Promise<ItineraryList> {
+    return this.#catalogue.itineraries(query);
+  }
+
+  /** Explains why `itineraries` found nothing. @param direct The empty result of `search`. */
+  noConnections(query: ItineraryQuery, direct: OfferList): Promise<NoTrains> {
+    return this.#catalogue.noConnections(query, direct);
+  }
+
+  /**
+   * Returns one offer with the stops of its train. It is cached like a search.
+   * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND, RUN_RETIRED, RUN_CANCELLED (with the railway's reason in `metadata.why`), or
+   *   STATION_MISMATCH if an amendment has changed the stops.
+   */
+  offer(id: string): Promise<OfferDetail> {
+    return this.#catalogue.offer(id);
+  }
+
+  /**
+   * Returns the coaches of an offer's train, with the seats that are free for its journey. The result is cached for 1 s.
+   * @throws RailkvError with the reasons of `offer`.
+   */
+  seats(offerId: string): Promise<SeatMap> {
+    return this.#catalogue.seats(offerId);
+  }
+
+  /**
+   * Returns the state of a waiting room. It is cached for 1 s.
+   * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
+   */
+  room(id: string): Promise<Room> {
+    return this.#catalogue.room(id);
+  }
+
+  /**
+   * Puts the buyer into the queue of a waiting room.
+   * @throws RailkvError ROOM_NOT_FOUND, or PERMISSION_DENIED for a seller that the room does not list.
+   */
+  async joinRoom({ name, seller }: Buyer, id: string): Promise<PassState> {
+    const { rooms } = this.gateway.railkv;
+    if (seller !== undefined) checkSeller(await rooms.get(id), seller);
+    const { room, pass } = await rooms.join(id, { buyer: name });
+    return this.#stateOf(room, pass);
+  }
+
+  /**
+   * Returns the place of a pass, from the cached state of its room. Only an order checks the signature of a pass.
+   * @throws RailkvError ROOM_NOT_FOUND, or PASS_REQUIRED if the pass is malformed or belongs to another room.
+   */
+  async standing(id: string, pass: string): Promise<PassState> {
+    return this.#stateOf(await this.room(id), pass);
+  }
+
+  /**
+   * Places an order. A repeated request returns the order as it is now.
+   * @throws RailkvError with the reasons of `orders.place`. UNKNOWN has the order's id in `metadata.orderId`.
+   */
+  async place(buyer: Buyer, request: OrderRequest): Promise<BuyerOrder> {
+    const { price, replaces } = request;
+    try {
+      return await this.#book(buyer, request, [request], async (options) => {
+        const order = {
+          ...options,
+          ...trainOf(request),
+          price,
+          passengers: await this.#identify(request.passengers),
+        };
+        const pass = await this.#passOf(buyer, request.pass);
+        return await placeOrder(this.gateway.railkv, {
+          ...order,
+          ...(pass && { pass }),
+          ...(replaces && { replaces: referenceOfOrderId(replaces) }),
+        });
+      });
+    } catch (error) {
+      if (replaces) this.#catalogue.forgetSeats(request.offer);
+      throw error;
+    }
+  }
+
+  /**
+   * Holds all legs or none, and returns the first leg, which takes the payment.
+   * @throws RailkvError with the reasons of `orders.placeItinerary`.
+   */
+  placeItinerary(buyer: Buyer, request: ItineraryOrder): Promise<BuyerOrder> {
+    const { legs, returnLegs = [], price } = request;
+    return this.#book(buyer, request, [...legs, ...returnLegs], async (options) =>
+      this.gateway.railkv.orders.placeItinerary({
+        ...options,
+        legs: legs.map(trainOf),
+        returnLegs: returnLegs.map(trainOf),
+        passengers: await this.#identify(request.passengers),
+        price,
+      }),
+    );
+  }
+
+  /**
+   * Joins the waitlist, and returns the dearest choice, which takes the payment.
+   * @throws RailkvError with the reasons of `orders.placeWaiting`.
+   */
+  placeWaiting(buyer: Buyer, request: WaitlistOrder): Promise<BuyerOrder> {
+    const { choices, price, waitUntilMs } = request;
+    return this.#book(buyer, request, choices, async (options) =>
+      this.gateway.railkv.orders.placeWaiting({
+        ...options,
+        choices: choices.map(trainOf),
+        passengers: await this.#identify(request.passengers),
+        price,
+        ...(waitUntilMs !== undefined && { waitUntilMs }),
+      }),
+    );
+  }
+
+  /** @throws RailkvError with the reasons of `orders.quoteChange`. */
+  async quoteChange(buyer: Buyer, id: string, change: TicketChange): Promise<ChangeQuote> {
+    const wanted = { ...trainOf(change), ...selection(buyer, change.passengers) };
+    return await this.gateway.railkv.orders.quoteChange(referenceOfOrderId(id), wanted);
+  }
+
+  /**
+   * Changes tickets at the quoted amounts, and returns the new order.
+   * @throws RailkvError with the reasons of `orders.change`.
+   */
+  change(
+    buyer: Buyer,
+    id: string,
+    quote: Pick<ChangeQuote, 'toPay' | 'back'>,
+    change: TicketChange & BookingRequest,
+  ): Promise<BuyerOrder> {
+    return this.#book(buyer, change, [change], (options) => {
+      const wanted = { ...options, ...trainOf(change), ...selection(buyer, change.passengers) };
+      return this.gateway.railkv.orders.change(referenceOfOrderId(id), quote, wanted);
+    });
+  }
+
+  /**
+   * Returns an order with the barcodes of its sold tickets. The order is always read from the store, and an open payment is checked with
+   * the provider at most every 3 s.
+   * @throws RailkvError ORDER_NOT_FOUND, also for another buyer's order, or RUN_RETIRED if the order's train is archived.
+   */
+  async order(buyer: Buyer, id: string): Promise<BuyerOrder> {
+    const reference = referenceOfOrderId(id);
+    const key = `${buyer.name} ${id}`;
+    const nowMs = this.gateway.clock.monotonicMs();
+    const skipProvider = nowMs < (this.#nextPollMs.get(key) ?? Number.NEGATIVE_INFINITY);
+    if (!skipProvider) this.#nextPollMs.set(key, nowMs + PROVIDER_POLL_MS);
+    const options = { buyer: buyer.name, barcodes: true, skipProvider };
+    const placed = await this.gateway.railkv.orders.get(reference, options);
+    if (!awaitsProvider(placed.order)) this.#nextPollMs.delete(key);
+    return this.#view(placed);
+  }
+
+  /** Returns all orders of the journey to which an order belongs, as `readJourney` does. */
+  journey(buyer: Buyer, placed: BuyerOrder): Promise<BuyerOrder[]> {
+    return readJourney(placed, (reference) => this.order(buyer, orderIdOf(reference)));
+  }
+
+  /** Returns the brand, the link and the station names with which a ticket file or a calendar entry shows the order. */
+  ticketStyle(journey: readonly BuyerOrder[], language: Language): Promise<TicketStyle> {
+    const { railkv, brand, publicUrl } = this.gateway;
+    return ticketStyle(railkv.tickets, journey, language, { brand, shopUrl: publicUrl });
+  }
+
+  /** @param page.limit 1 to 100, by default 20. */
+  async orders(
+    buyer: Buyer,
+    {
+      limit = 20,
+      cursor,
+      timeoutMs,
+    }: {
+      readonly limit?: number | undefined;
+      readonly cursor?: string | undefined;
+      readonly timeoutMs?: number;
+    } = {},
+  ): Promise<BuyerOrderPage> {
+    if (cursor !== undefined && !/^[1-9]\d{0,8}$/.test(cursor))
+      throw invalidField('cursor', 'the cursor must be the value of next from the previous page');
+    const page = await this.gateway.railkv.orders.list({
+      buyer: buyer.name,
+      limit,
+      before: Number(cursor ?? 0),
+      ...(timeoutMs && { timeoutMs }),
+    });
+    return {
+      orders: page.orders.map((placed) => this.#view(placed)),
+      unanswered: page.unanswered.map(orderIdOf),
+      ...(page.next !== undefined && { next: String(page.next) }),
+    };
+  }
+
+  /**
+   * Returns the link to the provider's checkout page. The call is idempotent.
+   * @param page `returnUrl` is the page to which the payment provider redirects the buyer afterwards.
+   * @throws RailkvError with the reasons of `orders.pay`.
+   */
+  async pay(
+    buyer: Buyer,
+    id: string,
+    page: {
+      readonly returnUrl?: string | undefined;
+      readonly onPhone?: boolean | undefined;
+      readonly language?: string;
+    } = {},
+  ): Promise<PaymentLink> {
+    const { returnUrl, onPhone = false, language } = page;
+    if (returnUrl !== undefined && buyer.seller === undefined && !this.#isHarmless(returnUrl))
+      throw new PublicError(
+        'PERMISSION_DENIED',
+        'only a seller may set a returnUrl on another site: omit returnUrl, or use a URL of this site',
+      );
+    const options = {
+      buyer: buyer.name,
+      onPhone,
+      ...(language && { language }),
+      ...(returnUrl !== undefined && { returnUrl }),
+    };
+    return await this.gateway.railkv.orders.pay(referenceOfOrderId(id), options);
+  }
+
+  /**
+   * Cancels an unpaid order. A repeated call returns the cancelled order.
+   * @throws RailkvError ORDER_NOT_FOUND or NOT_A_HOLD.
+   */
+  async cancel(buyer: Buyer, id: string): Promise<BuyerOrder> {
+    try {
+      return this.#view(
+        await this.gateway.railkv.orders.cancel(referenceOfOrderId(id), { buyer: buyer.name }),
+      );
+    } catch (error) {
+      if (hasReason(error, 'ALREADY_CANCELLED')) return await this.order(buyer, id);
+      throw withOrderId(error);
+    }
+  }
+
+  /**
+   * @param passengers The ids of the passengers. By default all tickets that are still sold are quoted.
+   * @throws RailkvError NOT_SOLD, ALREADY_REFUNDED, ALREADY_CHECKED or DEPARTED.
+   */
+  async quoteRefund(buyer: Buyer, id: string, passengers?: readonly string[]): Promise<RefundQuote> {
+    return await this.gateway.railkv.orders.quoteRefund(referenceOfOrderId(id), selection(buyer, passengers));
+  }
+
+  /**
+   * Refunds tickets. A repeated call returns the order.
+   * @param amount The refund amount that the buyer was quoted (`RefundQuote.back`).
+   * @throws RailkvError PRICE_CHANGED if the amount is different now, or a reason of `quoteRefund`.
+   */
+  async refund(
+    buyer: Buyer,
+    id: string,
+    amount: number,
+    passengers?: readonly string[],
+  ): Promise<BuyerOrder> {
+    const { orders } = this.gateway.railkv;
+    const refund = () =>
+      orders.refund(referenceOfOrderId(id), { back: amount }, selection(buyer, passengers));
+    try {
+      return this.#view(await refundOnce(passengers, refund, () => this.order(buyer, id)));
+    } catch (error) {
+      throw withOrderId(error);
+    }
+  }
+
+  /** Returns the refund fees and the conditions of reduced fares. The result is cached for 60 s. */
+  terms(): Promise<SaleTerms> {
+    return this.#terms.get('', () => this.gateway.railkv.orders.terms(OPTIONAL_READ));
+  }
+
+  savedPassengers(buyer: Buyer): Promise<readonly SavedPassenger[]> {
+    return this.gateway.railkv.orders.savedPassengers({ ...OPTIONAL_READ, buyer: buyer.name });
+  }
+
+  /** @throws RailkvError INVALID_REQUEST */
+  updateSavedPassengers(buyer: Buyer, changes: SavedPassengerChanges): Promise<readonly SavedPassenger[]> {
+    return this.gateway.railkv.orders.updateSavedPassengers(changes, { buyer: buyer.name });
+  }
+
+  contact(buyer: Buyer): Promise<OrderContact> {
+    return this.gateway.railkv.orders.contact({ ...OPTIONAL_READ, buyer: buyer.name });
+  }
+
+  /** Changes the given contact details and keeps the others. An empty text removes the e-mail address or the webhook. */
+  updateContact(
+    buyer: Buyer,
+    changes: Pick<OrderContact, 'email' | 'webhook' | 'language'>,
+  ): Promise<OrderContact> {
+    return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
+  }
+
+  /** Runs a call that creates orders on `rides`, and drops the cached prices or seats that its refusal proves wrong. */
+  async #book(
+    buyer: Buyer,
+    { key, passes }: BookingRequest,
+    rides: readonly Ride[],
+    place: (options: BookingOptions) => Promise<PlacedOrder>,
+  ): Promise<BuyerOrder> {
+    if (!KEY_SHAPE.test(key)) throw invalidField('key', 'the key must be 8 to 64 letters, digits, _ or -');
+    try {
+      const allowed =
+        passes && (await Promise.all(passes.map(async (pass) => (await this.#passOf(buyer, pass)) ?? '')));
+      // Every attempt counts as a retry, because another gateway may be working on the same key.
+      return this.#view(
+        await place({
+          key,
+          retry: true,
+          buyer: buyer.name,
+          ...(allowed && { passes: passesByRoom(allowed) }),
+        }),
+      );
+    } catch (error) {
+      for (const { offer } of rides) {
+        if (hasReason(error, 'PRICE_CHANGED')) this.#catalogue.forgetPrices(offer);
+        if (hasReason(error, 'SEAT_TAKEN')) this.#catalogue.forgetSeats(offer);
+      }
+      throw withOrderId(error);
+    }
+  }
+
+  #stateOf(room: Room, pass: string): PassState {
+    const standing = passStanding(room, pass, this.gateway.clock.wallMs());
+    if (standing.state !== 'invalid') return { room, pass, standing };
+    throw new RailkvError('PASS_REQUIRED', 'the pass is malformed or belongs to another waiting room', {
+      metadata: { room: room.id },
+    });
+  }
+
+  /**
+   * Returns the pass to send with an order. If a seller places the order, this method checks that the pass's room lists that seller,
+   * because the order service sees only the gateway as its caller. If the room cannot be found, the seller's pass is not sent, so
+   * that the service refuses the order if the train is sold in a waiting room.
+   * @throws RailkvError PERMISSION_DENIED
+   */
+  async #passOf({ seller }: Buyer, pass: string | undefined): Promise<string | undefined> {
+    if (seller === undefined || pass === undefined) return pass;
+    const fields = parsePass(pass);
+    const rooms = await this.gateway.railkv.rooms.list();
+    const room = rooms.find(({ id, serial }) => id === fields?.room && serial === fields.serial);
+    if (room === undefined) return undefined;
+    checkSeller(room, seller);
+    return pass;
+  }
+
+  /** Whether a return URL is on this site or on the visitor's own machine. Any other URL would make the payment link an open redirect. */
+  #isHarmless(url: string): boolean {
+    if (!URL.canParse(url)) return false;
+    const { origin, hostname } = new URL(url);
+    return origin === new URL(this.gateway.publicUrl).origin || isLoopback(hostname);
+  }
+
+  /** Replaces document numbers with passenger ids, which the order service derives so that they are the same on every channel. */
+  async #identify(passengers: readonly OrderPassenger[]): Promise<Passenger[]> {
+    const at = passengers.findIndex(({ document }) => document !== undefined && !normalizeDocument(document));
+    if (at >= 0) throw invalidField(`passengers[${at}].document`, `a document number has ${DOCUMENT_SHAPE}`);
+    const documents = passengers.flatMap(({ document }) => document ?? []);
+    const ids = documents.length === 0 ? [] : [...(await this.gateway.railkv.orders.passengerIds(documents))];
+    return passengers.map(({ document, id, kind, seat, preference }) => ({
+      id: (document === undefined ? id : ids.shift()) ?? '',
+      ...(kind && { kind }),
+      ...(seat && { seat }),
+      ...(preference && { preference }),
+    }));
+  }
+
+  #view(placed: ReadOrder): BuyerOrder {
+    return { ...viewOrder(placed, this.gateway.clock.wallMs()), id: orderIdOf(placed.order.reference) };
+  }
+}
+
+/** A room admits only the sellers that it lists, because a seller can invent buyers, and each buyer is a chance in the lottery. */
+function checkSeller({ id, sellers }: Room, seller: string): void {
+  if (sellers.includes(seller)) return;
+  const message = `the waiting room ${id} does not admit the seller ${seller}: ask the railway to list it`;
+  throw new PublicError('PERMISSION_DENIED', message, { metadata: { room: id } });
+}
+
+/** Adds `metadata.orderId` to an error that is about an order, such as UNKNOWN or the ORDER_LIMIT that names an unpaid order. */
+function withOrderId(error: unknown): unknown {
+  const reference = error instanceof RailkvError ? error.metadata['reference'] : undefined;
+  if (!(error instanceof RailkvError) || reference === undefined) return error;
+  return new RailkvError(error.reason, error.message, {
+    metadata: { ...error.metadata, orderId: orderIdOf(reference) },
+    retryAfterMs: error.retryAfterMs,
+    cause: error.cause,
+  });
+}
+
+const selection = ({ name }: Buyer, passengers: readonly string[] | undefined): RefundOptions => ({
+  buyer: name,
+  ...(passengers && { passengers }),
+});
+
+const trainOf = ({ offer, class: seatClass, seats }: Ride): TrainChoice & { readonly offer: Trip } => ({
+  offer: tripOfOfferId(offer),
+  class: seatClass,
+  ...(seats && { seats }),
+});

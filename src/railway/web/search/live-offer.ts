@@ -1,0 +1,72 @@
+/** Builds from the gateway's memory the offer that a node's QueryLine and `pricedOffer` would give. */
+import { type Room, roomOfRun, type TripFares } from '../../../client/index.js';
+import { pairAt } from '../../../proto/stop-pairs.js';
+import { offerIdOf } from '../../sales/ids.js';
+import { type PricedOffer, pricedClass, saleStateOf } from '../../sales/search/search.js';
+import type { Ride } from './line-runs.js';
+
+/** The moment of a search. */
+export interface Present {
+  readonly wallMs: number;
+  readonly monotonicMs: number;
+  readonly rooms: readonly Room[];
+}
+
+/** The optional fields are assigned one by one, because object spreads would take most of a search's time. */
+export function liveOffer(
+  { live, from, to }: Ride,
+  fares: TripFares,
+  { wallMs, monotonicMs, rooms }: Present,
+): PricedOffer {
+  const { run, pattern, source, state } = live;
+  const { stops, timezone } = pattern.schedule;
+  const { dayStartMs, sale, delays, suspension, planVersion } = state;
+  const pair = pairAt(from, to);
+  const offer: { -readonly [Key in keyof PricedOffer]: PricedOffer[Key] } = {
+    id: '',
+    run,
+    from: pattern.origins[from]!,
+    to: pattern.destinations[to]!,
+    departureMs: dayStartMs + 1_000 * stops[from]!.departureS,
+    arrivalMs: dayStartMs + 1_000 * stops[to]!.arrivalS,
+    timezone,
+    open: state.open,
+    sale: 'closed',
+    currency: fares.currency,
+    fares,
+    classes: state.classes.map(({ class: name, seatsTotal, seatsLeft }) =>
+      pricedClass(
+        { class: name, seatsLeft: seatsLeft.length > 0 ? seatsLeft[pair]! : seatsTotal, seatsTotal },
+        fares,
+      ),
+    ),
+    // The copy follows revisions, and so has no log index.
+    asOf: {
+      group: source.id,
+      index: 0,
+      ageMs: Math.ceil(monotonicMs - source.freshMs),
+      nodeId: source.nodeId,
+    },
+  };
+  const { lineName, headsign } = stops[from]!;
+  if (lineName !== undefined) offer.lineName = lineName;
+  if (headsign !== undefined) offer.headsign = headsign;
+  if (sale !== undefined) {
+    const opensMs = sale.opensMs[from] ?? sale.opensMs[0] ?? 0;
+    if (opensMs > 0) offer.opensMs = opensMs;
+    offer.closesMs = Math.max(1, offer.departureMs - 1_000 * sale.closesBeforeS);
+    offer.open &&= wallMs >= opensMs && wallMs < offer.closesMs;
+  }
+  if (delays !== undefined) {
+    const { stops: late, ...report } = delays;
+    const [departureS, arrivalS] = [late[from]?.departureS ?? 0, late[to]?.arrivalS ?? 0];
+    if (departureS + arrivalS > 0) offer.delay = { departureS, arrivalS, ...report };
+  }
+  if (suspension !== undefined) offer.suspension = suspension;
+  if (planVersion > 0) offer.planVersion = planVersion;
+  const room = roomOfRun(rooms, run, wallMs);
+  if (room !== undefined) offer.room = room;
+  offer.id = offerIdOf(offer);
+  offer.sale = saleStateOf(offer, wallMs);
+  return offer;
+}

@@ -1,0 +1,367 @@
+/** Tests the checkout as a browser without script uses it, on a simulated cluster. */
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { flatFares } from '../../../../../test/sim/order-services.js';
+import {
+  FARE,
+  headerIdentity,
+  JOURNEY,
+  type SimGateway,
+  simGateway,
+} from '../../../../../test/web/sim-gateway.js';
+import { RailkvError, type Reason } from '../../../../client/index.js';
+import { pb } from '../../../../proto/index.js';
+import { readRules } from '../../../sales/rules/rules.js';
+import { apiApp } from '../../api/app.js';
+import type { Buyer, Identity } from '../../gateway.js';
+import type { SessionKeys } from '../../identity/signed-cookie.js';
+import { shopApp } from '../app.js';
+import { Visitor } from '../testing/visitor.js';
+
+const TRAINS = `/en/trains?${new URLSearchParams(JOURNEY)}`;
+const RESERVE = 'Reserve and continue';
+const ALICE = { name: 'alice' };
+
+let sim: SimGateway;
+let alice: Visitor;
+beforeEach(async () => {
+  sim = await simGateway();
+  alice = visitor();
+});
+afterEach(() => sim.cluster.shutDown());
+
+const visitor = (headers = {}, identity: Identity = headerIdentity, keys?: SessionKeys): Visitor =>
+  new Visitor(shopApp(sim.gateway, sim.sales, identity, keys), headers);
+const bob = (): Visitor => visitor({ 'x-railkv-caller': 'bob' });
+const openForm = async (who = alice, train = 'G1'): Promise<Visitor> =>
+  (await who.open(TRAINS)).follow(`${train} Second class`);
+const ordersOfAlice = async () => (await sim.sales.orders(ALICE)).orders.map(({ order }) => order);
+const keyOf = (who: Visitor, button = RESERVE) => who.form(button)[1]?.get('key');
+const typedIn = (who: Visitor) => who.form('Update the summary')[1]?.getAll('document');
+const failure = (reason: Reason): RailkvError => new RailkvError(reason, 'node n1 at 10.0.0.7:7201 failed');
+
+/** A browser on a shop with a sign-in, whose session the test changes. */
+function signedIn(buyer: Buyer = ALICE) {
+  const session: { buyer: Buyer | undefined } = { buyer };
+  const buyerOfSession = vi.fn(async () => session.buyer);
+  const identity = { ...headerIdentity, buyerOfSession, signInUrl: (returnTo: string) => returnTo };
+  return { browser: visitor({}, identity), session, buyerOfSession };
+}
+
+async function reserve(...documents: string[]): Promise<string> {
+  await openForm();
+  for (const _ of documents.slice(1)) await alice.press('Add a passenger');
+  return (await alice.press(RESERVE, { document: documents })).url;
+}
+
+async function buy(...documents: string[]): Promise<string> {
+  const order = await reserve(...documents);
+  await sim.payAtBank((await alice.follow('Pay ¥')).url);
+  return (await alice.open(order)).url;
+}
+
+describe('the passenger form', () => {
+  it('keeps its input while passengers are added and removed, up to five', async () => {
+    await openForm();
+    await alice.press('Add a passenger', { document: 'AAAAA1', preference: 'window', seat: '1-2A' });
+    await alice.press('Add a passenger', { document: ['AAAAA1', 'BBBBB2'], fare: [`:${FARE}`, 'child:1'] });
+    await alice.press('Remove Passenger 3');
+    const fields = alice.form(RESERVE)[1];
+    expect(['document', 'fare', 'preference', 'seat'].map((name) => fields?.getAll(name))).toEqual([
+      ['AAAAA1', 'BBBBB2'],
+      [`:${FARE}`, `child:${FARE / 2}`],
+      ['window', ''],
+      ['1-2A'],
+    ]);
+    expect(alice.text).toContain('Total ¥829.50');
+    for (const _ of [3, 4, 5]) await alice.press('Add a passenger');
+    expect(alice.text).not.toContain('Add a passenger');
+  });
+
+  it('marks invalid and repeated numbers and a wrong number of seats, and orders nothing', async () => {
+    await openForm();
+    await alice.press(RESERVE, { document: ['e1234-5678', 'E12345678', 'x'], seat: '1-1A' });
+    expect(alice.status).toBe(400);
+    expect(alice.text).toMatch(
+      /Passenger 2.*same number.*Passenger 3.*5 to 32 letters.*Choose exactly 3 seats, or none/,
+    );
+    expect(await ordersOfAlice()).toEqual([]);
+  });
+
+  it('orders the chosen seats and fares once, however often it is submitted', async () => {
+    const values = {
+      document: ['AAAAA1', 'BBBBB2'],
+      fare: [`:${FARE}`, `child:${FARE / 2}`],
+      seat: ['1-3D', '1-3F'],
+    };
+    const request = (await openForm()).form(RESERVE, values);
+    await Promise.all([alice.open(...request), visitor().open(...request)]);
+    expect(alice.text).toMatch(/AAA1 Adult.*seat 3D.*BBB2 Child.*seat 3F.*Pay by \d\d:\d\d.*Pay ¥829.50/);
+    expect(await ordersOfAlice()).toHaveLength(1);
+  });
+
+  it('gives a free passenger a seat only beside a paying one, also after a refund', async () => {
+    await (await openForm()).press(RESERVE, { document: 'AAAAA1', fare: 'infant:0' });
+    expect([alice.status, alice.text]).toEqual([400, expect.stringContaining('needs a paying passenger')]);
+    await alice.press(RESERVE, { fare: 'infant:1' });
+    expect(await ordersOfAlice()).toEqual([]);
+    const order = (
+      await alice.press(RESERVE, { document: ['AAAAA1', 'BBBBB2'], fare: ['infant:0', `:${FARE}`] })
+    ).url;
+    await sim.payAtBank((await alice.follow('Pay ¥')).url);
+    expect((await alice.open(`${order}/refund?ticket=1`)).text).toContain('needs a paying passenger');
+    const passenger = (await ordersOfAlice())[0]!.tickets[1]!.passengerId;
+    await alice.open(`${order}/refund`, new URLSearchParams({ back: String(FARE), passenger }));
+    expect(await ordersOfAlice()).toMatchObject([{ tickets: [{ state: 'sold' }, { state: 'sold' }] }]);
+  });
+
+  it('starts with the number of passengers of the search', async () => {
+    const { url } = await openForm();
+    for (const [asked, rows] of [
+      ['3', 3],
+      ['99', 5],
+      ['-1', 1],
+      ['x', 1],
+    ] as const)
+      expect(typedIn(await alice.open(`${url}&passengers=${asked}`))).toHaveLength(rows);
+  });
+
+  it('keeps each seat with its passenger, and lists who sits where', async () => {
+    await (await openForm()).press('Add a passenger', { document: 'AAAAA1', seat: '1-5F' });
+    await alice.press('Add a passenger', { document: ['AAAAA1', 'BBBBB2'], seat: ['1-1A', '1-5F'] });
+    await alice.press('Update the summary', {
+      document: ['AAAAA1', 'BBBBB2', 'CCCCC3'],
+      seat: ['1-1A', '1-2B', '1-5F'],
+    });
+    expect(alice.text).toMatch(
+      /Passenger 1 Coach 1, seat 5F.*Passenger 2 Coach 1, seat 1A.*Passenger 3 Coach 1, seat 2B/,
+    );
+    expect(alice.markup).toContain('data-passenger="2">1A');
+    await alice.press('Remove Passenger 2');
+    await alice.press(RESERVE, { seat: ['1-2B', '1-3A', '1-5F'] });
+    expect(alice.text).toContain('Choose exactly 2 seats');
+    expect((await alice.press(RESERVE)).text).toMatch(/AAA1.*seat 5F.*CCC3.*seat 2B/);
+  });
+
+  it('states the refund fees and the conditions of reduced fares, as the payment page does', async () => {
+    const fees =
+      'refundFee: [{ before: 30d, percent: 0 }, { before: 2h, percent: 5 }, { before: 0m, percent: 20 }]';
+    sim.services.rules = readRules(
+      `${fees}\nreducedFares: { child: 50% }\nfareConditions: { child: { en: Under 14, zh: 未满十四 } }`,
+      'rules',
+    );
+    const terms =
+      /Refund terms Until 2 Dec 16:02 5% fee Until departure 20% fee After departure No refund.*Child Under 14/;
+    expect((await openForm()).text).toMatch(terms);
+    expect((await alice.press(RESERVE, { document: 'AAAAA1', fare: `child:${FARE / 2}` })).text).toMatch(
+      terms,
+    );
+    expect((await alice.open(alice.link('中文'))).text).toContain('未满十四');
+  });
+
+  it('takes a new key after a refusal, so that a corrected order succeeds', async () => {
+    const refused = keyOf(await openForm());
+    await (await openForm(bob())).press(RESERVE, { document: 'BBBBB2', seat: '1-1A' });
+    await alice.press(RESERVE, { document: 'AAAAA1', seat: '1-1A' });
+    expect([alice.status, alice.text]).toEqual([
+      409,
+      expect.stringContaining('Seat 1-1A has just been taken'),
+    ]);
+    expect(alice.markup).not.toContain('value="1-1A"');
+    expect(keyOf(alice)).not.toBe(refused);
+    expect((await alice.press(RESERVE, { seat: '1-1B' })).text).toContain('Your seats are reserved');
+  });
+
+  it('asks again if the price has changed', async () => {
+    await openForm();
+    sim.services.fares = flatFares(60_000);
+    await alice.press(RESERVE, { document: 'AAAAA1' });
+    expect(alice.text).toMatch(/The price has changed to ¥600.*Total ¥600/);
+    expect((await alice.press(RESERVE)).text).toContain('Pay ¥600');
+  });
+
+  it('gives a document one seat on a train, across the shop, the API and the SDK', async () => {
+    await buy('e1234-5678');
+    const offer = (await sim.sales.search(JOURNEY)).offers[0]!;
+    const order = { class: 'second', price: FARE };
+    const response = await apiApp(sim.gateway, sim.sales, headerIdentity).request('/v1/orders', {
+      method: 'POST',
+      headers: {
+        'content-type': 'application/json',
+        'idempotency-key': 'bobs-key',
+        'x-railkv-caller': 'bob',
+      },
+      body: JSON.stringify({ ...order, offer: offer.id, passengers: [{ document: 'E 12345678' }] }),
+    });
+    expect(await response.json()).toMatchObject({ status: 409, reason: 'PASSENGER_HOLDS_TRAIN' });
+    const { orders } = sim.gateway.railkv;
+    const passengers = (await orders.passengerIds(['E12345678'])).map((id) => ({ id }));
+    await expect(orders.place({ ...order, offer, passengers, buyer: 'carol' })).rejects.toMatchObject({
+      reason: 'PASSENGER_HOLDS_TRAIN',
+    });
+    const other = await (await openForm(bob())).press(RESERVE, { document: 'E12345678' });
+    expect(other.text).toContain('5678 already has a seat on this train');
+  });
+
+  it('links to the unpaid order that blocks another one', async () => {
+    const unpaid = await reserve('AAAAA1');
+    await (await (await alice.open(TRAINS)).follow('G3 Second class')).press(RESERVE, { document: 'BBBBB2' });
+    expect(alice.text).toContain('You have an unpaid order');
+    expect(alice.link('View the order')).toBe(unpaid);
+  });
+
+  it('keeps the input and the key while the cluster is unavailable', async () => {
+    const key = keyOf(await openForm());
+    vi.spyOn(sim.sales, 'place').mockRejectedValue(failure('NO_LEADER'));
+    vi.spyOn(sim.sales, 'offer').mockRejectedValue(failure('NO_LEADER'));
+    await alice.press(RESERVE, { document: 'AAAAA1' });
+    expect([alice.status, keyOf(alice, 'Try again')]).toEqual([503, key]);
+    vi.restoreAllMocks();
+    expect((await alice.press('Try again')).text).toMatch(/Your seats are reserved.*AAA1/);
+  });
+
+  it('sends the same key until an unknown outcome is settled', async () => {
+    const key = keyOf(await openForm());
+    const place = sim.sales.place.bind(sim.sales);
+    vi.spyOn(sim.sales, 'place')
+      .mockImplementationOnce((...request) =>
+        place(...request).then(() => Promise.reject(failure('UNKNOWN'))),
+      )
+      .mockRejectedValueOnce(failure('UNREACHABLE'))
+      .mockRejectedValueOnce(failure('PERMISSION_DENIED'));
+    await alice.press(RESERVE, { document: 'AAAAA1', seat: '1-4C' });
+    for (const _ of [1, 2, 3]) {
+      expect(alice.text).toContain('We are checking your order');
+      expect(keyOf(alice, 'Check again')).toBe(key);
+      await alice.press('Check again');
+    }
+    expect(alice.text).toContain('seat 4C');
+    expect(await ordersOfAlice()).toHaveLength(1);
+  });
+});
+
+describe('a waiting room', () => {
+  const QUEUE = 'You are in the queue';
+  beforeEach(async () => {
+    await sim.railway.operations.setSettings({ sales: pb.SalesMode.SALES_MODE_PAID });
+    const opensMs = sim.gateway.clock.wallMs() + 20_000;
+    await sim.railway.rooms.create({ id: 'spring', date: JOURNEY.date, opensMs, endsMs: opensMs + 600_000 });
+    sim.services.rooms.start();
+    await sim.cluster.run(3_000);
+  });
+  /** Returns what the page's script would fetch. */
+  async function poll(who: Visitor): Promise<string> {
+    const script = visitor();
+    for (const cookie of who.cookies) script.cookies.set(...cookie);
+    return (await script.open(/data-queue="([^"]*)"/.exec(who.markup)![1]!.replace('&amp;', '&'))).markup;
+  }
+
+  it('gives a pass when the form opens, and keeps the order and its key until the turn', async () => {
+    const key = keyOf(await openForm());
+    const pass = alice.cookies.get('railkv-pass-spring');
+    expect(pass).toMatch(/^spring\./);
+    await alice.press(RESERVE, { document: 'AAAAA1', seat: '1-4C' });
+    expect(alice.text).toMatch(/The sale opens.*Seats left 25.*by lot/);
+    expect(await poll(alice)).not.toContain('data-submit');
+    expect((await alice.press('Check again')).text).toContain(QUEUE);
+    await sim.cluster.run(25_000);
+    expect(await poll(alice)).toContain('data-submit');
+    expect([keyOf(alice, 'Check again'), alice.cookies.get('railkv-pass-spring')]).toEqual([key, pass]);
+    expect((await alice.press('Check again')).text).toContain('seat 4C');
+  });
+
+  it('shows the place of a late buyer, and lets the order through when the room ends', async () => {
+    await sim.railway.rooms.pause('spring');
+    await sim.cluster.run(25_000);
+    await openForm(bob());
+    await reserve('AAAAA1');
+    expect(alice.text).toMatch(/Your place 2.*The queue is paused/);
+    await sim.railway.rooms.end('spring');
+    await sim.cluster.run(3_000);
+    expect(await poll(alice)).toContain('data-submit');
+    expect((await alice.press('Check again')).text).toContain('Your seats are reserved');
+  });
+
+  it("replaces another buyer's pass", async () => {
+    const pass = (await openForm(bob())).cookies.get('railkv-pass-spring') ?? '';
+    alice.cookies.set('railkv-pass-spring', pass);
+    await reserve('AAAAA1');
+    expect(alice.text).toContain(QUEUE);
+    expect(alice.cookies.get('railkv-pass-spring')).not.toBe(pass);
+  });
+
+  it('gives the next buyer at the same browser a pass when the form opens', async () => {
+    const pass = (await openForm(bob())).cookies.get('railkv-pass-spring') ?? '';
+    alice.cookies.set('railkv-pass-spring', pass);
+    expect((await openForm()).cookies.get('railkv-pass-spring')).not.toBe(pass);
+  });
+
+  it('keeps waiting through a change of language and a failure', async () => {
+    await reserve('AAAAA1', 'BBBBB2');
+    expect((await alice.open(alice.link('中文'))).text).toContain('正在排队');
+    await alice.open(alice.link('English'));
+    await sim.cluster.run(25_000);
+    vi.spyOn(sim.sales, 'offer').mockRejectedValueOnce(failure('NO_LEADER'));
+    vi.spyOn(sim.sales, 'place').mockRejectedValueOnce(failure('SERVICES_AWAY'));
+    expect((await alice.press('Check again')).markup).toMatch(/data-queue.*data-submit/s);
+    expect((await alice.press('Check again')).text).toMatch(/Your seats are reserved.*AAA1.*BBB2/);
+  });
+
+  it('places exactly the submitted order after the session has ended, but not after a sign-out', async () => {
+    const { browser, session } = signedIn();
+    await (await openForm(browser)).press(RESERVE, { document: 'AAAAA1' });
+    const request = browser.form('Check again', { document: 'FORGED9' });
+    await sim.cluster.run(25_000);
+    session.buyer = undefined;
+    const cookie = browser.cookies.get('railkv-draft')!;
+    browser.cookies.delete('railkv-draft');
+    await browser.open(...request);
+    expect([await ordersOfAlice(), browser.cookies.has('railkv-draft')]).toEqual([[], false]);
+    browser.cookies.set('railkv-draft', cookie);
+    await browser.open(...request);
+    expect(await ordersOfAlice()).toMatchObject([
+      { tickets: [{ passengerId: expect.stringMatching(/^AAA1/) }] },
+    ]);
+  });
+
+  it('leads a buyer whose class has sold out to the prepaid waitlist, and promises no other place', async () => {
+    await openForm();
+    await sim.cluster.run(25_000);
+    const others = await Promise.all(
+      [1, 2, 3, 4, 5].map((n) => openForm(visitor({ 'x-railkv-caller': `b${n}` }))),
+    );
+    await sim.cluster.run(3_000);
+    for (const [n, other] of others.entries()) {
+      const document = [1, 2, 3, 4, 5].map((at) => `OTHER${n}${at}`);
+      await other.press(RESERVE, { document, fare: document.map(() => `:${FARE}`) });
+    }
+    await alice.press(RESERVE, { document: 'AAAAA1' });
+    expect(alice.text).not.toContain('Your place');
+    await (await alice.follow('Join the waitlist')).press('Join the waitlist');
+    await (await others[0]!.follow('Cancel the order')).press('Yes, cancel');
+    expect((await alice.open(alice.url)).text).toMatch(/Your seats are reserved.*AAA1/);
+  });
+
+  it('keeps only the newest eight passes', async () => {
+    for (let room = 0; room < 9; room++) alice.cookies.set(`railkv-pass-${room}`, 'pass');
+    const kept = [...(await openForm()).cookies].filter(([name, value]) => name.includes('pass') && value);
+    expect(kept.map(([name]) => name.slice('railkv-pass-'.length))).toEqual([...'2345678', 'spring']);
+  });
+
+  it("leads a buyer who returns to a sold-out class to the prepaid waitlist, ahead of the room's own", async () => {
+    const { url } = await openForm();
+    await sim.cluster.run(25_000);
+    const [late, ...others] = await Promise.all(
+      [0, 1, 2, 3, 4, 5].map((n) => openForm(visitor({ 'x-railkv-caller': `b${n}` }))),
+    );
+    await sim.cluster.run(3_000);
+    for (const [n, other] of [...others, late!].entries()) {
+      const document = [1, 2, 3, 4, 5].map((at) => `OTHER${n}${at}`);
+      await other.press(RESERVE, { document, fare: document.map(() => `:${FARE}`) });
+    }
+    await sim.cluster.run(1_500);
+    await (await alice.open(url)).press('Join the waitlist', { document: 'AAAAA1' });
+    await (await others[0]!.follow('Cancel the order')).press('Yes, cancel');
+    expect((await sim.sales.orders({ name: 'b0' })).orders).toEqual([]);
+    expect((await alice.open(alice.url)).text).toContain('Your seats are reserved');
+  });
+});

@@ -1,0 +1,233 @@
+/**
+ * Turns a draft (the filled-in passenger form) into an order. Every POST ends in a redirect, so Back and a reload never repeat one.
+ *
+ * A retry keeps the idempotency key as long as an earlier attempt may have placed the order. After a definite refusal the key is
+ * replaced, because the store would repeat that refusal for the old key.
+ */
+import { RailkvError, type Reason } from '../../../../client/index.js';
+import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { isLanguage } from '../../../sales/texts/language.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder } from '../../sales/sales.js';
+import { kindOf, ridesOf } from '../booking-form.js';
+import { mayUseAddress } from '../pages/contact.js';
+import { logFault } from '../pages/errors.js';
+import { draftLink } from '../parts/booking-link.js';
+import { isRefusal, isUncertain } from '../texts/error-texts.js';
+import { optional, type View } from '../view.js';
+import { changeQuotePage } from './change-quote.js';
+import {
+  checkDraft,
+  editDraft,
+  failureOf,
+  formOf,
+  isBlank,
+  NEW_TRAVELLER,
+  readDraft,
+  seatOf,
+} from './draft.js';
+import { isSameForm } from './draft-store.js';
+import type { Draft } from './draft-types.js';
+import { passengersPage } from './passengers.js';
+import { joinEarly, pendingPage, placeWithPass, roomsOf } from './waiting-room.js';
+
+/**
+ * The refusals after which the idempotency key is kept. A waiting room returns them before the key is looked up, so an earlier
+ * attempt with that key may still have placed the order.
+ */
+const LEAVE_KEY_OPEN: ReadonlySet<Reason> = new Set(['PASS_REQUIRED', 'ROOM_NOT_FOUND']);
+/** The refusals that a new key overcomes. They do not end a wait. */
+const NEED_NEW_KEY: ReadonlySet<Reason> = new Set(['ABANDONED', 'REQUEST_EXPIRED', 'RUN_CHANGING']);
+/** The least pause before a waiting order is sent again after a failure. */
+const RETRY_MS = 3_000;
+/** The script sets this request header to `submit`, or to `wait` if the waiting page sends the order by itself. */
+const SCRIPT_HEADER = 'railkv-script';
+
+export async function showBooking(view: View): Promise<Response> {
+  const buyer = await view.buyer();
+  const { draft, held } = await openDraft(view, buyer);
+  for (const room of await roomsOf(view, draft.rides ?? ridesOf(draft))) await joinEarly(view, buyer, room);
+  return await formPage(view, buyer, draft, view.context.req.query('check') !== undefined, held);
+}
+
+const formPage = (
+  view: View,
+  buyer: Buyer,
+  draft: Draft,
+  showsErrors: boolean,
+  held?: BuyerOrder,
+): Promise<Response> =>
+  kindOf(draft) === 'change'
+    ? changeQuotePage(view, buyer, draft, showsErrors)
+    : passengersPage(view, buyer, draft, { held, showsErrors });
+
+export async function showPending(view: View): Promise<Response> {
+  const draft = keptDraft(view, (await view.buyer()).name);
+  return draft?.pending ? await pendingPage(view, draft) : goTo(view, draftLink(view, formOf(view)));
+}
+
+const keptDraft = (view: View, owner: string): Draft | undefined =>
+  view.shop.drafts.of(view.context, owner).find((draft) => isSameForm(draft, { ...formOf(view), owner }));
+
+/** Returns the draft that the form shows, with the unpaid order that it corrects. */
+async function openDraft(view: View, buyer: Buyer): Promise<{ draft: Draft; held?: BuyerOrder | undefined }> {
+  const kept = keptDraft(view, buyer.name);
+  const id = view.context.req.query('change') ?? kept?.replaces;
+  if (id === undefined) return { draft: kept ?? newDraft(view, buyer) };
+  const placed = await optional(view.shop.sales.order(buyer, id));
+  if (placed === undefined) return { draft: kept ?? newDraft(view, buyer) };
+  const { state, tickets } = placed.order;
+  if (state === 'sold' || state === 'refunded' || placed.status === 'served')
+    return { draft: newDraft(view, buyer) };
+  // If the order was placed in another browser, its passengers are known only by their ids.
+  const travellers = tickets.map((ticket) => ({
+    ...NEW_TRAVELLER,
+    id: ticket.passengerId,
+    kind: ticket.kind,
+    seat: seatOf(ticket),
+  }));
+  const draft =
+    kept && (kept.replaces === id || state !== 'held')
+      ? kept
+      : { ...newDraft(view, buyer), travellers, replaces: id };
+  return { draft, held: placed };
+}
+
+/** A new form starts with the passengers of the newest draft that was not ordered, such as that of a class that has sold out. */
+function newDraft(view: View, { name: owner }: Buyer): Draft {
+  const { gateway, drafts } = view.shop;
+  const earlier = drafts
+    .of(view.context, owner)
+    .find((draft) => draft.replaces === undefined && kindOf(draft) !== 'change');
+  const typed = earlier?.travellers.filter((traveller) => !isBlank(traveller)) ?? [];
+  const asked = Number.parseInt(view.context.req.query('passengers') ?? '', 10) || 1;
+  const length = Math.min(Math.max(asked, typed.length, 1), PASSENGERS_MAX);
+  const travellers = Array.from({ length }, (_, at) => ({
+    ...(typed[at] ?? NEW_TRAVELLER),
+    seat: undefined,
+  }));
+  return { ...formOf(view), owner, key: gateway.newKey(), travellers, email: earlier?.email };
+}
+
+export async function submitBooking(view: View): Promise<Response> {
+  const form = await view.form();
+  const posted = readDraft(view, form);
+  const draft = posted.owner === '' ? { ...posted, owner: (await view.buyer()).name } : posted;
+  // An edit does not read the session, because it must be kept after the session has ended, and must not count as a change.
+  const edit = form.get('edit');
+  if (edit !== null)
+    return await toForm(view, editDraft(draft, edit), { language: /^language:(.*)/.exec(edit)?.[1] });
+  if (checkDraft(view, draft) !== undefined) return await toForm(view, draft, { showsErrors: true });
+  const isPending = form.has('pending');
+  let buyer: Buyer | undefined;
+  try {
+    buyer = await view.visitor();
+  } catch (error) {
+    // The script retries by itself. Storing the draft here would lose the proof that its buyer was signed in.
+    if (!(error instanceof RailkvError) || view.context.req.header(SCRIPT_HEADER) !== undefined) throw error;
+    return await afterFailure(view, draft, error, false);
+  }
+  if (buyer?.name === draft.owner) return await order(view, buyer, draft);
+  if (!isPending) return await toForm(view, draft);
+  // The waiting page's own fields are ignored without a session, so that it cannot restore a draft that a sign-out has deleted.
+  const kept = buyer === undefined ? keptDraft(view, draft.owner) : undefined;
+  const waiting = kept && view.shop.drafts.buyerOf(kept);
+  return kept && waiting ? await order(view, waiting, kept) : goTo(view, draftLink(view, draft, '/wait'));
+}
+
+async function order(view: View, buyer: Buyer, submitted: Draft): Promise<Response> {
+  const { gateway, drafts } = view.shop;
+  const rooms = (await roomsOf(view, submitted.rides ?? ridesOf(submitted))).map(({ id }) => id);
+  const room = rooms[0] ?? submitted.room;
+  let draft = { ...submitted, room };
+  try {
+    if (!draft.isSaved) await saveDetails(view, buyer, draft);
+    draft = { ...draft, isSaved: true };
+    const { id, order: placed } = await placeWithPass(view, buyer, draft, rooms);
+    const travellers = draft.travellers.map((each, at) => ({
+      ...each,
+      seat: kindOf(draft) === 'single' ? placed.tickets[at] && seatOf(placed.tickets[at]) : undefined,
+    }));
+    drafts.keep(view.context, {
+      ...formOf(view),
+      owner: draft.owner,
+      key: gateway.newKey(),
+      travellers,
+      rides: draft.rides,
+      replaces: id,
+    });
+    return goTo(view, view.link(`/orders/${id}`));
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    return await afterFailure(view, draft, error, true);
+  }
+}
+
+/** Saves the e-mail address and the labelled passengers. This precedes the order, so that its first notification is delivered. */
+async function saveDetails(view: View, buyer: Buyer, { email, travellers }: Draft): Promise<void> {
+  const { sales } = view.shop;
+  if (email !== undefined && email.wanted !== email.stored && mayUseAddress(view, buyer, email.wanted))
+    await sales.updateContact(buyer, { email: email.wanted, language: view.language });
+  const save = travellers.flatMap(({ label, document, id, kind }) =>
+    label && !id ? [{ label, document, kind }] : [],
+  );
+  if (save.length === 0) return;
+  // A label that is used again names the same person, whose number was mistyped or whose document is new.
+  const renamed = (await sales.savedPassengers(buyer)).filter(({ label }) =>
+    save.some((each) => each.label === label),
+  );
+  await sales.updateSavedPassengers(buyer, { save, remove: renamed.map(({ id }) => id) });
+}
+
+async function afterFailure(
+  view: View,
+  draft: Draft,
+  error: RailkvError,
+  wasSignedIn: boolean,
+): Promise<Response> {
+  logFault(view, error);
+  const { reason, metadata, retryAfterMs } = error;
+  const room = (reason === 'NOT_YOUR_TURN' ? metadata['room'] : undefined) ?? draft.room;
+  const isFinal = isRefusal(error) && !LEAVE_KEY_OPEN.has(reason);
+  const next = isFinal
+    ? { ...draft, key: view.shop.gateway.newKey(), uncertain: false }
+    : { ...draft, uncertain: draft.uncertain || isUncertain(error) };
+  if (isFinal && !(room !== undefined && NEED_NEW_KEY.has(reason)))
+    return await toForm(
+      view,
+      { ...next, room: undefined, pending: undefined, refusal: failureOf(error) },
+      { showsErrors: true },
+    );
+  const retryAtMs = view.nowMs + Math.max(retryAfterMs, RETRY_MS);
+  const waiting = { ...next, room, pending: { ...failureOf(error), retryAtMs, wasSignedIn } };
+  const isKept = view.shop.drafts.keep(view.context, waiting);
+  // The waiting page updates itself from the response, because loading it again would need a session.
+  if (!isKept || view.context.req.header(SCRIPT_HEADER) === 'wait') return await pendingPage(view, waiting);
+  return goTo(view, draftLink(view, waiting, '/wait'));
+}
+
+/** Stores the draft and redirects to its form. A draft that is too large for the cookie is shown in the response instead. */
+async function toForm(
+  view: View,
+  draft: Draft,
+  {
+    language,
+    showsErrors = false,
+  }: { readonly language?: string | undefined; readonly showsErrors?: boolean } = {},
+): Promise<Response> {
+  if (!view.shop.drafts.keep(view.context, draft))
+    return await formPage(view, await view.buyer(), draft, showsErrors);
+  const link = draftLink(view, draft, '', showsErrors ? { check: '1' } : {});
+  const prefix = view.link('');
+  return goTo(
+    view,
+    isLanguage(language) ? `${view.shop.gateway.basePath}/${language}${link.slice(prefix.length)}` : link,
+  );
+}
+
+/** The script gets status 204 instead of a redirect, so that it can decide whether the next page adds a history entry. */
+function goTo({ context }: View, location: string): Response {
+  return context.req.header(SCRIPT_HEADER) === undefined
+    ? context.redirect(location, 303)
+    : context.body(null, 204, { location });
+}

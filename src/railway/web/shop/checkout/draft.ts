@@ -1,0 +1,323 @@
+/**
+ * An order that the buyer is still preparing. Every form of the checkout posts the whole draft, the gateway stores it in a cookie
+ * (`draft-store.ts`), and a redirect leads to the page that shows it. Document numbers thus stay out of addresses and logs.
+ */
+import { html } from 'hono/html';
+import { normalizeDocument, RailkvError, type Ticket } from '../../../../client/index.js';
+import { CHOICES_MAX, LEGS_MAX } from '../../../../proto/order-links.js';
+import { PASSENGER_KIND, PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import {
+  checkPayingPassenger,
+  checkPayingPassengerStays,
+  isLabel,
+  lacksPayingPassenger,
+} from '../../../sales/rules/passenger-rules.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder } from '../../sales/sales.js';
+import {
+  type BookingForm,
+  FORM_PARAMETERS,
+  formatRide,
+  kindOf,
+  outwardOf,
+  parseRide,
+  ridesOf,
+} from '../booking-form.js';
+import { draftLink } from '../parts/booking-link.js';
+import { hidden } from '../parts/layout.js';
+import type { Html, View } from '../view.js';
+import type { Draft, Failure, Traveller } from './draft-types.js';
+
+export interface DraftErrors {
+  readonly documents: readonly (string | undefined)[];
+  readonly labels: readonly (string | undefined)[];
+  readonly fares: string | undefined;
+  readonly seats: string | undefined;
+}
+
+export const TYPED_LENGTH_MAX = 64;
+const METADATA_LENGTH_MAX = 200;
+
+export const NEW_TRAVELLER: Traveller = { document: '', label: '', amount: 0 };
+
+export const isBlank = ({ document, id, label }: Traveller): boolean => !document && !id && !label;
+
+export const seatOf = ({ coach, seat }: Ticket): string => `${coach}-${seat}`;
+export const coachOf = (seat: string): number => Number.parseInt(seat, 10);
+
+export const failureOf = ({ reason, metadata }: RailkvError): Failure => ({
+  reason,
+  metadata: Object.fromEntries(
+    Object.entries(metadata).map(([name, text]) => [name, text.slice(0, METADATA_LENGTH_MAX)]),
+  ),
+});
+
+export const errorOf = ({ reason, metadata }: Failure): RailkvError =>
+  new RailkvError(reason, '', { metadata });
+
+/** The value of the field `fare`, such as `child:27650`. The script reads the amount from it to show the total. */
+export const fareValue = (kind: string | undefined, amount: number): string => `${kind ?? ''}:${amount}`;
+
+/** The form that the request's address names. */
+export const formOf = ({ context: { req } }: View): BookingForm => ({
+  ...Object.fromEntries(FORM_PARAMETERS.map((name) => [name, req.query(name) || undefined])),
+  offer: req.param('offer') ?? '',
+  class: req.query('class') ?? '',
+});
+
+/** Reads the draft of a posted form. */
+export function readDraft(view: View, form: URLSearchParams): Draft {
+  const travellers = form
+    .getAll('document')
+    .slice(0, PASSENGERS_MAX)
+    .map((_, at): Traveller => {
+      const given = (name: string): string => (form.getAll(name)[at] ?? '').slice(0, TYPED_LENGTH_MAX);
+      const [, kind, amount = 0] = /^([a-z0-9-]+)?:(\d{1,14})$/.exec(given('fare')) ?? [];
+      return {
+        document: given('document'),
+        id: given('passenger') || undefined,
+        label: given('label').trim(),
+        kind,
+        amount: Number(amount),
+        preference: (['window', 'aisle'] as const).find((each) => each === given('preference')),
+        seat: given('assigned') || undefined,
+      };
+    });
+  const stored = form.get('stored-email');
+  const integer = (name: string): number | undefined =>
+    /^\d{1,15}$/.test(form.get(name) ?? '') ? Number(form.get(name)) : undefined;
+  const draft: Draft = {
+    ...formOf(view),
+    ...(form.has('ride') && { rides: form.getAll('ride').slice(0, LEGS_MAX).map(parseRide) }),
+    ...(form.has('to-pay') && { quote: { toPay: integer('to-pay') ?? 0, back: integer('refund') ?? 0 } }),
+    ...(form.has('seat-leg') && {
+      seatLeg: Math.min(integer('seat-leg') ?? 0, ridesOf(formOf(view)).length - 1),
+      legSeats: form
+        .getAll('leg-seats')
+        .slice(0, LEGS_MAX)
+        .map((seats) => seats.slice(0, TYPED_LENGTH_MAX).split(',', PASSENGERS_MAX)),
+    }),
+    choiceDate: form.get('choice-date')?.slice(0, TYPED_LENGTH_MAX),
+    waitUntilMs: integer('wait-until'),
+    owner: form.get('owner') ?? '',
+    key: form.get('key') ?? view.shop.gateway.newKey(),
+    travellers: travellers.length > 0 ? travellers : [NEW_TRAVELLER],
+    email: stored === null ? undefined : { wanted: (form.get('email') ?? '').trim(), stored },
+    replaces: form.get('replaces') ?? undefined,
+    room: form.get('room') ?? undefined,
+    ...(form.has('saved') && { isSaved: true }),
+    ...(form.has('uncertain') && { uncertain: true }),
+  };
+  return form.has('coach') ? assignSeats(draft, Number(form.get('coach')), form.getAll('seat')) : draft;
+}
+
+/**
+ * Gives the ticked seats of the shown coach to passengers. A passenger keeps a seat that is still ticked or is in another coach. Newly
+ * ticked seats go to the passengers without a seat, and then to those in other coaches. The script assigns each seat when it is
+ * clicked, so this function finds new seats only in a form that was filled in without script.
+ */
+function assignSeats(draft: Draft, coach: number, ticked: readonly string[]): Draft {
+  const seats = draft.travellers.map(({ seat }) =>
+    seat !== undefined && (ticked.includes(seat) || coachOf(seat) !== coach) ? seat : undefined,
+  );
+  let hasExtraSeats = false;
+  for (const seat of new Set(ticked)) {
+    if (seats.includes(seat)) continue;
+    const at = seats.includes(undefined)
+      ? seats.indexOf(undefined)
+      : seats.findIndex((other) => !ticked.includes(other ?? ''));
+    if (at < 0) hasExtraSeats = true;
+    else seats[at] = seat;
+  }
+  const travellers = draft.travellers.map((traveller, at) => ({ ...traveller, seat: seats[at] }));
+  return { ...draft, travellers, coach, ...(hasExtraSeats && { hasExtraSeats }) };
+}
+
+/** Returns the seat of each traveller on each leg, with an empty text for none. */
+export const seatsByLeg = (draft: Draft): string[][] =>
+  ridesOf(draft).map((_, leg) =>
+    draft.travellers.map(
+      ({ seat }, at) => (leg === (draft.seatLeg ?? 0) ? seat : draft.legSeats?.[leg]?.[at]) ?? '',
+    ),
+  );
+
+/** Returns the first leg on which only some travellers have a seat, or -1. */
+export const partlySeatedLeg = (draft: Draft): number =>
+  seatsByLeg(draft).findIndex((seats) => seats.includes('') && seats.some(Boolean));
+
+/** Turns the seat map to a leg. The draft stays as it is if it has no such leg. */
+export function showSeatsOf(draft: Draft, seatLeg: number): Draft {
+  const legSeats = seatsByLeg(draft);
+  const seats = legSeats[seatLeg];
+  if (seats === undefined || seatLeg === (draft.seatLeg ?? 0)) return draft;
+  const travellers = draft.travellers.map((each, at) => ({ ...each, seat: seats[at] || undefined }));
+  return { ...draft, travellers, seatLeg, legSeats, coach: undefined };
+}
+
+/**
+ * Applies a button of the form that orders nothing: `add`, `remove:INDEX`, `retype:INDEX`, `pick:KIND:ID`, `coach:NUMBER`, `unseat`,
+ * `seats:LEG`, `ride:OFFER.CLASS`, `drop:OFFER` or `clear`. Any other button leaves the draft as it is.
+ */
+export function editDraft(draft: Draft, edit: string): Draft {
+  const [action, argument = '', ...rest] = edit.split(':');
+  const { travellers, rides = ridesOf(draft) } = draft;
+  const withTravellers = (changed: readonly Traveller[]): Draft => ({
+    ...draft,
+    travellers: changed.length > 0 ? changed.slice(0, PASSENGERS_MAX) : [NEW_TRAVELLER],
+  });
+  switch (action) {
+    case 'add':
+      return withTravellers([...travellers, NEW_TRAVELLER]);
+    case 'remove': {
+      const stays = (_: unknown, at: number): boolean => at !== Number(argument);
+      return {
+        ...withTravellers(travellers.filter(stays)),
+        legSeats: draft.legSeats?.map((seats) => seats.filter(stays)),
+      };
+    }
+    case 'seats':
+      return showSeatsOf(draft, Number(argument));
+    case 'retype':
+      return withTravellers(
+        travellers.map((each, at) => (at === Number(argument) ? { ...each, id: undefined } : each)),
+      );
+    case 'pick': {
+      const picked = {
+        id: rest.join(':').slice(0, TYPED_LENGTH_MAX),
+        kind: PASSENGER_KIND.test(argument) ? argument : undefined,
+      };
+      if (travellers.some(({ id }) => id === picked.id)) return draft;
+      const rows = travellers.some(isBlank) ? travellers : [...travellers, NEW_TRAVELLER];
+      const blank = rows.findIndex(isBlank);
+      return withTravellers(rows.map((each, at) => (at === blank ? { ...each, ...picked } : each)));
+    }
+    case 'ride': {
+      const ride = parseRide([argument, ...rest].join(':'));
+      if (kindOf(draft) === 'waitlist' && !rides.some(({ offer }) => offer === ride.offer))
+        return { ...draft, rides: [...rides, ride].slice(0, CHOICES_MAX) };
+      const unseated = editDraft(
+        showSeatsOf(
+          draft,
+          rides.findIndex(({ offer }) => offer === ride.offer),
+        ),
+        'unseat',
+      );
+      return { ...unseated, rides: rides.map((each) => (each.offer === ride.offer ? ride : each)) };
+    }
+    case 'drop':
+      return { ...draft, rides: rides.filter(({ offer }, at) => at === 0 || offer !== argument) };
+    case 'coach':
+      return { ...draft, coach: Number(argument) };
+    case 'unseat':
+      return withTravellers(travellers.map((each) => ({ ...each, seat: undefined })));
+    case 'clear':
+      return { ...withTravellers([]), legSeats: undefined, replaces: undefined };
+    default:
+      return draft;
+  }
+}
+
+/** Validates the draft. Returns the errors of its fields, or undefined if it can be ordered. */
+export function checkDraft({ texts }: View, draft: Draft): DraftErrors | undefined {
+  if (kindOf(draft) === 'change') return undefined;
+  const { travellers, hasExtraSeats } = draft;
+  const names = travellers.map(({ document, id }) => id ?? normalizeDocument(document));
+  const documents = names.map((name, at) => {
+    if (name === undefined) return texts.invalidDocument;
+    return names.indexOf(name) < at ? texts.repeatedDocument : undefined;
+  });
+  const labels = travellers.map(({ label }) =>
+    label === '' || isLabel(label) ? undefined : texts.invalidLabel,
+  );
+  // The amounts come from the form, but the order service refuses the order unless their sum is its price.
+  const fares = lacksPayingPassenger(travellers.map(({ amount }) => amount))
+    ? texts.freeNeedsPaying
+    : undefined;
+  const seatsFit = !hasExtraSeats && partlySeatedLeg(draft) < 0;
+  const seats = seatsFit ? undefined : texts.wrongSeatCount(travellers.length);
+  return [...documents, ...labels, fares, seats].some(Boolean)
+    ? { documents, labels, fares, seats }
+    : undefined;
+}
+
+/** @throws RailkvError INVALID_REQUEST if a change would leave only free passengers on the old or on the new train. */
+export function checkChangingParty({ order, tickets }: BuyerOrder, passengers: readonly string[]): void {
+  checkPayingPassengerStays(order, passengers);
+  checkPayingPassenger(
+    tickets.filter(({ passengerId }) => passengers.includes(passengerId)).map(({ fare }) => fare),
+  );
+}
+
+/** @param passes The buyer's passes for waiting rooms. A single train takes the last one. */
+export async function placeDraft(
+  { shop: { sales } }: View,
+  buyer: Buyer,
+  draft: Draft,
+  passes: readonly string[],
+): Promise<BuyerOrder> {
+  const { key, travellers, replaces, waitUntilMs, rides = ridesOf(draft) } = draft;
+  const ride = { offer: draft.offer, class: draft.class };
+  const passengers = travellers.map(({ document, id, kind, preference, seat }) => ({
+    ...(id === undefined ? { document } : { id }),
+    kind,
+    ...(seat === undefined || kindOf(draft) === 'itinerary' ? { preference } : { seat }),
+  }));
+  const price = travellers.reduce((sum, { amount }) => sum + amount, 0);
+  const order = { key, passengers, price };
+  switch (kindOf(draft)) {
+    case 'single':
+      return await sales.place(buyer, { ...order, ...ride, replaces, pass: passes.at(-1) });
+    case 'itinerary': {
+      const { length } = outwardOf(draft);
+      const seats = seatsByLeg(draft);
+      const legs = rides.map((each, at) =>
+        seats[at]?.every(Boolean) ? { ...each, seats: seats[at] } : each,
+      );
+      return await sales.placeItinerary(buyer, {
+        ...order,
+        passes,
+        legs: legs.slice(0, length),
+        returnLegs: legs.slice(length),
+      });
+    }
+    case 'waitlist':
+      return await sales.placeWaiting(buyer, { ...order, passes, choices: rides, waitUntilMs });
+    case 'change': {
+      const change = { ...ride, key, passes, passengers: travellers.flatMap(({ id }) => id ?? []) };
+      checkChangingParty(await sales.order(buyer, draft.order ?? ''), change.passengers);
+      return await sales.change(buyer, draft.order ?? '', draft.quote ?? { toPay: 0, back: 0 }, change);
+    }
+  }
+}
+
+/** A button that changes the draft without ordering. @param target The id of the element that gets the focus afterwards. */
+export const editButton = (
+  view: View,
+  draft: Draft,
+  kind: string,
+  edit: string,
+  target: string,
+  text: Html | string,
+): Html =>
+  html`<button class="${kind}" name="edit" value="${edit}" formaction="${draftLink(view, draft)}#${target}" formnovalidate>${text}</button>`;
+
+/** The hidden fields that every form of the checkout has. */
+export const stateFields = ({ owner, key, replaces, uncertain, rides, seatLeg, legSeats }: Draft): Html =>
+  html`${hidden('owner', owner)}${hidden('key', key)}${replaces && hidden('replaces', replaces)}${uncertain && hidden('uncertain', 1)}
+${rides?.map((ride) => hidden('ride', formatRide(ride)))}${seatLeg !== undefined && hidden('seat-leg', seatLeg)}${legSeats?.map((seats) => hidden('leg-seats', seats.join()))}`;
+
+/** The whole draft as hidden fields, for the pages that submit it again unchanged. */
+export function draftFields(draft: Draft): Html {
+  const { travellers, email, room, isSaved, waitUntilMs, quote } = draft;
+  const rows = travellers.map(({ document, id, label, kind, amount, preference, seat }) => [
+    hidden('document', document),
+    hidden('passenger', id ?? ''),
+    hidden('label', label),
+    hidden('fare', fareValue(kind, amount)),
+    hidden('preference', preference ?? ''),
+    hidden('assigned', seat ?? ''),
+  ]);
+  return html`${stateFields(draft)}${hidden('pending', 1)}${rows}${email && [hidden('email', email.wanted), hidden('stored-email', email.stored)]}
+${waitUntilMs && hidden('wait-until', waitUntilMs)}${quote && [hidden('to-pay', quote.toPay), hidden('refund', quote.back)]}
+${room && hidden('room', room)}${isSaved && hidden('saved', 1)}`;
+}

@@ -1,0 +1,408 @@
+/** The form in which a buyer enters the passengers, chooses their fares and seats, reads the terms and sees the total. */
+
+import { html } from 'hono/html';
+import { currencyDigits } from '../../../../client/currency.js';
+import type { CoachSeats, OrderContact, RailkvError, SavedPassenger } from '../../../../client/index.js';
+import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { timeIn } from '../../../../text/time-zones.js';
+import { LABEL_LENGTH_MAX } from '../../../sales/rules/passenger-rules.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder, OfferDetail } from '../../sales/sales.js';
+import { kindOf, outwardOf } from '../booking-form.js';
+import { takesAnyAddress } from '../pages/contact.js';
+import { pageStatusOf } from '../pages/errors.js';
+import { obstacleOf } from '../pages/trains.js';
+import { draftLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
+import { icon } from '../parts/icons.js';
+import {
+  departureDate,
+  type Journey,
+  remarks,
+  routeOf,
+  timeline,
+  timezoneOf,
+  trainsLink,
+} from '../parts/journey.js';
+import { errorNotice, field, hidden, notice, render, select, steps } from '../parts/layout.js';
+import { errorText } from '../texts/error-texts.js';
+import { type Html, optional, type View } from '../view.js';
+import { alternatives } from './alternatives.js';
+import {
+  checkDraft,
+  coachOf,
+  type DraftErrors,
+  editButton,
+  errorOf,
+  fareValue,
+  isBlank,
+  partlySeatedLeg,
+  seatOf,
+  seatsByLeg,
+  showSeatsOf,
+  stateFields,
+  TYPED_LENGTH_MAX,
+} from './draft.js';
+import type { Draft, Traveller } from './draft-types.js';
+import { seatMap } from './seat-map.js';
+import {
+  type ChosenTrain,
+  choiceSection,
+  chosenTrains,
+  type Fares,
+  fareOf,
+  faresOf,
+  legSection,
+} from './selection.js';
+import { termsCard } from './terms.js';
+
+interface FormOptions {
+  /** The order that the draft corrects. It may have been cancelled or have expired since. */
+  readonly held?: BuyerOrder | undefined;
+  /** Whether the buyer has just submitted the draft, so that its invalid fields and its refusal are shown. */
+  readonly showsErrors: boolean;
+}
+
+interface Booking {
+  readonly draft: Draft;
+  readonly trains: readonly ChosenTrain[];
+  /** The first train. */
+  readonly offer: ChosenTrain;
+  readonly priced: Fares;
+  readonly errors: DraftErrors | undefined;
+  /** Undefined if the saved passengers cannot be read. */
+  readonly saved: readonly SavedPassenger[] | undefined;
+}
+
+const FORM_ID = 'booking';
+
+export async function passengersPage(
+  view: View,
+  buyer: Buyer,
+  kept: Draft,
+  { held, showsErrors }: FormOptions,
+): Promise<Response> {
+  const { texts } = view;
+  const { sales } = view.shop;
+  const faultyLeg =
+    kept.refusal?.reason === 'SEAT_TAKEN' ? Number(kept.refusal.metadata['leg']) : partlySeatedLeg(kept);
+  const typed = showsErrors ? showSeatsOf(kept, faultyLeg) : kept;
+  const kind = kindOf(typed);
+  const trains = await chosenTrains(view, typed);
+  const offer = trains[0]!;
+  const priced = faresOf(typed, trains);
+  const mapped = trains[typed.seatLeg ?? 0] ?? offer;
+  const [map, terms, contact, saved] = await Promise.all([
+    kind === 'waitlist' ? undefined : optional(sales.seats(mapped.id)),
+    optional(sales.terms()),
+    optional(sales.contact(buyer)),
+    view.loadPassengers(buyer),
+    view.translate(kind === 'single' ? callingPoints(offer) : trains.flatMap(({ from, to }) => [from, to])),
+  ]);
+  const failure = showsErrors && typed.refusal ? errorOf(typed.refusal) : undefined;
+  // The seats of the order that is being corrected are free for its buyer.
+  const own = held?.order.state === 'held' ? held.order.tickets.map(seatOf) : [];
+  for (const train of kind === 'itinerary' ? trains : [offer]) {
+    // The form of an itinerary offers every class of a leg, and the waitlist needs no free seat.
+    const extra = kind === 'waitlist' && hasWaitlist(view, train, train.priced) ? 1 : own.length;
+    const obstacles = [train.priced, ...(kind === 'itinerary' ? train.classes : [])].map((each) =>
+      obstacleOf(view, train, { ...each, seatsLeft: each.seatsLeft + extra }),
+    );
+    if (obstacles.every(Boolean))
+      return await unavailablePage(view, typed, trains, train, obstacles[0]!, failure);
+  }
+  const coaches = (map?.coaches ?? [])
+    .filter((coach) => coach.class === mapped.priced.class)
+    .map((coach) => ({
+      ...coach,
+      free: [
+        ...new Set([
+          ...coach.free,
+          ...own.filter((seat) => kind === 'single' && coachOf(seat) === coach.number),
+        ]),
+      ],
+    }));
+  const isLost = ({ seat }: Traveller): boolean =>
+    seat !== undefined && map !== undefined && !coaches.some(({ free }) => free.includes(seat));
+  const hasEnded = held !== undefined && own.length === 0;
+  const draft = {
+    ...typed,
+    ...(kind !== 'single' && {
+      rides: trains.map((train) => ({ offer: train.id, class: train.priced.class })),
+    }),
+    travellers: typed.travellers.map((each) => (isLost(each) ? { ...each, seat: undefined } : each)),
+    ...((hasEnded || typed.refusal?.reason === 'ORDER_NOT_FOUND') && { replaces: undefined }),
+  };
+  const errors = showsErrors ? checkDraft(view, typed) : undefined;
+  const isBadEmail = failure?.metadata['field'] === 'email';
+  const booking = { draft, trains, offer, priced, errors, saved };
+  const title = kind === 'waitlist' ? texts.joinWaitlist : texts.whoTravels;
+  const atFault = trains[Number(failure?.metadata['leg'])];
+  const card = termsCard(view, offer, terms ?? {}, priced.reduced, trains.length > 1);
+  const offersOthers = kind === 'single' && failure?.reason === 'SOLD_OUT';
+  view.formId = FORM_ID;
+  const content = html`<div class="wrap page stack">
+${steps(view, 'stepPassengers')}
+${heading(view, title, trains.slice(0, outwardOf(draft).length))}
+${kind === 'waitlist' && notice('plain', html`${offer.priced.seatsLeft === 0 && html`<b>${texts.soldOut}</b><br>`}${texts.waitlistIntro}`)}
+${errors || isBadEmail ? notice('bad', texts.correctFields) : failure && errorNotice(view, failure, atFault?.run.train)}
+${draft.replaces && notice('plain', html`${kind === 'single' ? texts.correcting : texts.alreadyOrdered} <a href="${view.link(`/orders/${encodeURIComponent(draft.replaces)}`)}">${kind === 'single' ? texts.backToPayment : texts.viewOrder}</a>`)}
+${hasEnded && notice('warn', texts.reservationEnded)}
+${failure?.reason !== 'SEAT_TAKEN' && typed.travellers.some(isLost) && notice('warn', texts.seatsLost)}
+${offersOthers && (await alternatives(view, offer, draft))}
+<form class="columns" id="${FORM_ID}" method="post" action="${draftLink(view, draft)}" autocomplete="off" data-checkout data-autosave>
+${stateFields(draft)}
+<div class="stack">
+${kind === 'itinerary' && legSection(view, draft, trains)}${kind === 'waitlist' && (await choiceSection(view, draft, trains))}
+${passengerSection(view, booking)}
+${(coaches.length > 0 || kind === 'itinerary') && seatSection(view, booking, coaches)}
+${emailSection(view, buyer, draft, contact, isBadEmail)}
+${card}
+</div>
+${summary(view, booking, card !== undefined)}
+</form>
+</div>`;
+  const status = failure ? pageStatusOf(failure) : errors && 400;
+  return await render(view, {
+    title,
+    content,
+    needs: ['checkout', kind === 'itinerary' && 'legs', offersOthers && 'search'],
+    status: status ?? 200,
+  });
+}
+
+/** The journey from the start of the first leg to the end of the last. */
+const spanOf = (legs: readonly Journey[]): Journey => ({ ...legs[0]!, to: legs.at(-1)!.to });
+
+function heading(view: View, title: string, legs: readonly Journey[]): Html {
+  const journey = spanOf(legs);
+  return html`<div><h1>${title}</h1><p class="lead">${legs.map(({ run }) => run.train).join(', ')} · ${routeOf(view, journey)} · <span class="together">${view.format.moment(timezoneOf(journey), journey.departureMs)}</span></p></div>`;
+}
+
+/** The address of the search that has led to this draft. */
+function searchLink(view: View, draft: Draft, trains: readonly Journey[]): string {
+  const { length } = outwardOf(draft);
+  const back = draft.back && trains[length];
+  return trainsLink(view, spanOf(trains.slice(0, length)), back ? { return: departureDate(back) } : {});
+}
+
+async function unavailablePage(
+  view: View,
+  draft: Draft,
+  trains: readonly ChosenTrain[],
+  offer: ChosenTrain,
+  obstacle: string,
+  failure: RailkvError | undefined,
+): Promise<Response> {
+  const { texts } = view;
+  // A buyer who has only just opened a sold-out class goes straight to its waitlist.
+  if (kindOf(draft) === 'single' && draft.travellers.every(isBlank) && hasWaitlist(view, offer, offer.priced))
+    return view.context.redirect(waitlistLink(view, draft, draft.travellers.length), 303);
+  const content = html`<div class="wrap page stack">
+${steps(view, 'stepPassengers')}
+${heading(view, obstacle, [offer])}
+${notice('bad', failure ? errorText(failure, view.language) : texts.notBookable)}
+${!draft.travellers.every(isBlank) && notice('good', texts.passengersKept)}
+${kindOf(draft) !== 'itinerary' && (await alternatives(view, offer, draft))}
+<div class="row actions"><a class="button" href="${searchLink(view, draft, trains)}">${icon('search')}${texts.otherTrains}</a>
+${offer.currency === '' && html`<a class="button primary" href="${draftLink(view, draft)}">${texts.tryAgain}</a>`}</div>
+</div>`;
+  return await render(view, { title: obstacle, content, needs: ['checkout', 'search'], status: 409 });
+}
+
+const callingPoints = ({ stops, from, to }: OfferDetail): OfferDetail['stops'] =>
+  stops.slice(from.stop, to.stop + 1);
+
+function passengerSection(view: View, booking: Booking): Html {
+  const { texts } = view;
+  const { draft, errors, saved = [] } = booking;
+  const { travellers } = draft;
+  const hasRoom = travellers.length < PASSENGERS_MAX;
+  const chips = saved
+    .filter(() => hasRoom || travellers.some(isBlank))
+    .filter(({ id, label }) => !travellers.some((each) => each.id === id || each.label === label))
+    .map(({ id, label, kind = '' }) =>
+      editButton(
+        view,
+        draft,
+        'chip',
+        `pick:${kind}:${id}`,
+        'passengers',
+        html`${icon('plus')}<span class="unseen">${texts.addSaved}</span> <bdi>${label}</bdi>`,
+      ),
+    );
+  return html`<section class="card stack" id="passengers" tabindex="-1"><div><h2>${texts.passengers}</h2><p class="hint">${texts.documentHint}</p></div>
+${
+  chips.length > 0 &&
+  html`<div role="group" aria-labelledby="saved"><div class="row spread"><span class="label" id="saved">${texts.savedPassengers}</span><a class="link" href="${view.link('/passengers')}">${texts.manageSaved}</a></div>
+<div class="row">${chips}</div></div>`
+}
+${travellers.map((traveller, at) => travellerFields(view, booking, traveller, at))}
+${errors?.fares && html`<p class="field-error">${errors.fares}</p>`}
+<div class="row spread">${hasRoom && editButton(view, draft, 'button', 'add', `document-${travellers.length}`, html`${icon('plus')}${texts.addPassenger}`)}
+${!travellers.every(isBlank) && editButton(view, draft, 'link', 'clear', 'document-0', texts.clearForm)}</div>
+</section>`;
+}
+
+function travellerFields(view: View, booking: Booking, traveller: Traveller, at: number): Html {
+  const { texts, format } = view;
+  const { draft, offer, priced } = booking;
+  const fare = fareOf(priced, traveller);
+  const value = fareValue(fare.kind, fare.amount);
+  const fares = [{ kind: undefined, amount: priced.price ?? 0 }, ...priced.reduced].map(
+    ({ kind, amount }) =>
+      [
+        fareValue(kind, amount),
+        `${format.fareKind(kind)} · ${amount === 0 ? texts.free : format.money(amount, offer.currency)}`,
+      ] as const,
+  );
+  return html`<fieldset class="traveller"><legend>${texts.passengerNumber(at + 1)}</legend>
+${hidden('passenger', traveller.id ?? '')}${hidden('assigned', traveller.seat ?? '')}
+<div class="traveller-fields">
+${identityFields(view, booking, traveller, at)}
+${fares.length > 1 ? select({ id: `fare-${at}`, name: 'fare', label: texts.fareKind, value, options: fares }) : hidden('fare', value)}
+${select({
+  id: `preference-${at}`,
+  name: 'preference',
+  label: texts.preference,
+  value: traveller.preference ?? '',
+  options: [
+    ['', texts.anySeat],
+    ['window', texts.window],
+    ['aisle', texts.aisle],
+  ],
+})}
+</div>
+${(draft.travellers.length > 1 || traveller.id) && editButton(view, draft, 'link', `remove:${at}`, 'passengers', html`${texts.remove} <span class="unseen">${texts.passengerNumber(at + 1)}</span>`)}
+</fieldset>`;
+}
+
+/** The fields for a document number and a label, or the name of a passenger who is known by an id. */
+function identityFields(
+  view: View,
+  { draft, errors, saved }: Booking,
+  { id, document, label }: Traveller,
+  at: number,
+): Html {
+  const { texts } = view;
+  if (id !== undefined)
+    return html`<div class="known wide">${icon('person')}<p><b><bdi>${view.passenger(id)}</bdi></b></p>${hidden('document', '')}${hidden('label', '')}
+${editButton(view, draft, 'link', `retype:${at}`, `document-${at}`, texts.otherNumber)}</div>`;
+  const number = field({
+    id: `document-${at}`,
+    name: 'document',
+    label: texts.document,
+    value: document,
+    attributes: html`required maxlength="${TYPED_LENGTH_MAX}" autocomplete="off" placeholder="${texts.documentExample}" autocapitalize="characters" spellcheck="false"`,
+    error: errors?.documents[at],
+  });
+  const name = field({
+    id: `label-${at}`,
+    name: 'label',
+    label: texts.label,
+    value: label,
+    attributes: html`maxlength="${LABEL_LENGTH_MAX}" autocomplete="off" placeholder="${texts.labelExample}"`,
+    error: errors?.labels[at],
+  });
+  return html`<div class="wide identity">${number}${saved === undefined && label === '' ? hidden('label', '') : name}</div>`;
+}
+
+function seatSection(view: View, { draft, errors, trains }: Booking, coaches: readonly CoachSeats[]): Html {
+  const { texts } = view;
+  const seats = draft.travellers.map(({ seat }) => seat);
+  const legs = trains.map(({ run }, at) =>
+    at === (draft.seatLeg ?? 0)
+      ? html`<span class="chip" aria-current="true">${texts.seatsOnTrain(run.train)}</span>`
+      : editButton(
+          view,
+          draft,
+          'chip',
+          `seats:${at}`,
+          'seats',
+          html`${seatsByLeg(draft)[at]?.every(Boolean) && icon('check')}${texts.seatsOnTrain(run.train)}`,
+        ),
+  );
+  return html`<section class="card stack" id="seats" tabindex="-1">
+<div><div class="row spread"><h2>${texts.chooseSeats}</h2>${seats.some(Boolean) ? editButton(view, draft, 'link', 'unseat', 'seats', texts.clearSeats) : html`<a class="link" href="#after-seats">${texts.skipSeats}</a>`}</div>
+<p class="hint">${texts.chooseSeatsHint}</p></div>
+${legs.length > 1 && html`<div class="row">${legs}</div>`}
+${errors?.seats && html`<p class="field-error">${errors.seats}</p>`}
+${seatMap(view, coaches, { coach: draft.coach, seats }, `${draftLink(view, draft)}#seats`)}
+<span class="anchor" id="after-seats" tabindex="-1"></span>
+</section>`;
+}
+
+/** After a sign-in, only the account's verified address is offered. It is ticked unless the buyer has chosen to get no e-mail. */
+function emailSection(
+  view: View,
+  buyer: Buyer,
+  draft: Draft,
+  contact: OrderContact | undefined,
+  isInvalid: boolean,
+): Html | undefined {
+  const { texts } = view;
+  const stored = contact === undefined ? draft.email?.stored : (contact.email ?? '');
+  if (stored === undefined) return undefined;
+  const offered = buyer.email ?? stored;
+  const hasDeclined = stored === '' && contact?.language !== undefined;
+  // The choice in the draft is outdated if the stored address has changed since it was made.
+  const wanted = draft.email?.stored === stored ? draft.email.wanted : hasDeclined ? '' : offered;
+  const control = takesAnyAddress(view)
+    ? field({
+        id: 'email',
+        name: 'email',
+        label: texts.email,
+        value: wanted,
+        attributes: html`type="email" autocomplete="email" maxlength="254"`,
+        error: isInvalid ? texts.invalidEmail : undefined,
+      })
+    : offered === ''
+      ? notice('warn', texts.noVerifiedEmail)
+      : html`<label class="choice"><input type="checkbox" name="email" value="${offered}" ${wanted !== '' && 'checked'}>${texts.emailTo(offered)}</label>`;
+  return html`<section class="card stack"><div><h2>${texts.emailHeading}</h2><p class="hint">${texts.emailWhy}</p></div>
+${hidden('stored-email', stored)}${control}</section>`;
+}
+
+function summary(view: View, { draft, trains, offer, priced }: Booking, hasTerms: boolean): Html {
+  const { texts, format } = view;
+  const { currency } = offer;
+  const total = draft.travellers.reduce((sum, traveller) => sum + fareOf(priced, traveller).amount, 0);
+  const stops = callingPoints(offer).map(
+    (stop) =>
+      html`<li><b>${timeIn(stop.timezone, stop.stop === offer.to.stop ? stop.arrivalMs : stop.departureMs)}</b> ${view.nameOf(stop)}</li>`,
+  );
+  const places = draft.travellers.map(({ id, label, seat }, at) => {
+    const place = seat && texts.seatInCoach(coachOf(seat), seat.slice(seat.indexOf('-') + 1));
+    const name = id === undefined ? label || texts.passengerNumber(at + 1) : view.passenger(id);
+    return html`<li><span class="number">${at + 1}</span> <bdi data-name="${id === undefined && texts.passengerNumber(at + 1)}">${name}</bdi> <span data-place>${place ?? texts.noSeatChosen}</span></li>`;
+  });
+  // The script puts a seat's coach and name into this text, in the place of the 0 and of the question mark.
+  const placeText = texts.seatInCoach(0, '?');
+  const kind = kindOf(draft);
+  const rides = trains.map(
+    (train) =>
+      html`<li><b>${train.run.train}</b> · ${format.moment(timezoneOf(train), train.departureMs)}<br><span class="hint">${routeOf(view, train)} · ${format.seatClass(train.priced.class)}</span></li>`,
+  );
+  const journey =
+    kind === 'single'
+      ? html`<div><h2>${texts.yourJourney}</h2><p class="hint">${format.date(departureDate(offer))} · ${format.seatClass(offer.priced.class)}</p></div>
+${timeline(view, offer)}${remarks(view, offer)}
+${stops.length > 2 && html`<details class="disclosure"><summary>${texts.stopsBetween(stops.length - 2)}</summary><ol class="history stops">${stops}</ol></details>`}`
+      : html`<h2>${texts.yourJourney}</h2><ol class="stack">${rides}</ol>`;
+  const action =
+    kind === 'waitlist'
+      ? texts.joinWaitlist
+      : kind === 'single' && draft.replaces
+        ? texts.updateReservation
+        : texts.reserve;
+  const hint = kind === 'waitlist' ? texts.prepayHint : texts.reserveHint;
+  return html`<section class="card stack summary" id="summary" tabindex="-1">
+${journey}${kind === 'itinerary' && html`<p class="label">${texts.seatsOnTrain((trains[draft.seatLeg ?? 0] ?? offer).run.train)}</p>`}
+<ol class="places" aria-live="polite" data-places="${placeText}" data-none="${texts.noSeatChosen}">${places}</ol>
+<dl class="sums"><div class="total"><dt>${kind === 'waitlist' ? texts.prepayment : texts.total}</dt><dd><output data-total data-currency="${currency}" data-digits="${currencyDigits(currency)}">${format.money(total, currency)}</output></dd></div></dl>
+${editButton(view, draft, 'link without-script', 'total', 'summary', texts.updateSummary)}
+<div data-retrying role="status" hidden>${notice('warn', texts.stillTrying)}</div>
+<button class="button primary">${action}</button>
+<p class="hint">${trains.some(({ room }) => room) ? texts.reserveInRoomHint : hint}<br>
+${hasTerms && html`<a class="link" href="#terms">${texts.readTerms}</a><br>`}<a class="link" href="${searchLink(view, draft, trains)}">${texts.otherTrains}</a></p>
+</section>`;
+}

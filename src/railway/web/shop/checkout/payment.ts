@@ -1,0 +1,157 @@
+/** The pages of an order that holds seats and is not paid yet: its payment, and the question before its cancellation. */
+import { html } from 'hono/html';
+import type { Order, OrderContact, RailkvError } from '../../../../client/index.js';
+import { isoIn, timeIn } from '../../../../text/time-zones.js';
+import { offerIdOf } from '../../../sales/ids.js';
+import { sum } from '../../../sales/rules/refund-quote.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder } from '../../sales/sales.js';
+import { pageStatusOf } from '../pages/errors.js';
+import { draftLink } from '../parts/booking-link.js';
+import { icon } from '../parts/icons.js';
+import { departureDate, remarks, timeline, timezoneOf } from '../parts/journey.js';
+import { errorNotice, message, notice, render, steps } from '../parts/layout.js';
+import { choiceList } from '../parts/order-status.js';
+import { directions } from '../parts/timeline.js';
+import { type Html, optional, type View } from '../view.js';
+import { termsCard } from './terms.js';
+
+/** The link to the form that corrects an order. Linked and waiting orders cannot be corrected. */
+function correction(view: View, { id, order, links }: BuyerOrder): Html | undefined {
+  if (order.money === undefined || links.length > 0 || order.waitUntilMs !== undefined) return undefined;
+  const link = draftLink(view, { offer: offerIdOf(order), class: order.class }, '', { change: id });
+  return html`<a class="button" href="${link}">${view.texts.changePassengers}</a>`;
+}
+
+/** The orders that the payment is for. The booking of a change is the itinerary that it belongs to, which is already paid. */
+const ordersOf = ({ order, booking }: BuyerOrder): readonly Order[] =>
+  booking?.reference === order.reference ? booking.orders : [order];
+
+/** @param news The notices about the railway's changes to the train. */
+export async function paymentPage(
+  view: View,
+  buyer: Buyer,
+  placed: BuyerOrder,
+  news: Html,
+  failure: RailkvError | undefined,
+): Promise<Response> {
+  const { texts } = view;
+  const { sales } = view.shop;
+  const { order } = placed;
+  const { money } = order;
+  const orders = ordersOf(placed);
+  const old = placed.links.find(({ relation }) => relation === 'replaces');
+  const missing = old ? 0 : (placed.booking?.unanswered.length ?? 0);
+  const title = order.waiting ? texts.titlePrepay : texts.titleHeld;
+  const [terms, contact] = await Promise.all([
+    optional(sales.terms()),
+    optional(sales.contact(buyer)),
+    view.loadPassengers(buyer),
+    view.translate(orders.flatMap(({ from, to }) => [from, to])),
+  ]);
+  const reduced = placed.tickets.flatMap(({ kind, fare = 0 }) => (kind ? [{ kind, amount: fare }] : []));
+  // The refund terms that are stored with the order apply, even if the railway has changed its rules since.
+  const card =
+    money &&
+    termsCard(
+      view,
+      order,
+      { ...terms, ...(money.refundTerms && { refund: money.refundTerms }) },
+      reduced,
+      orders.length > 1,
+    );
+  const content = html`<div class="wrap page stack">
+${steps(view, 'stepPayment')}
+<h1>${title}</h1>
+${failure && errorNotice(view, failure)}${news}${missing > 0 && notice('warn', texts.ordersUnanswered(missing))}
+${order.waiting && notice('plain', texts.waitlistIntro)}
+${old && money && notice('plain', texts.paysInFull(view.format.money(old.refund ?? 0, money.currency)))}
+<div class="columns paying">${reservation(view, placed)}${payment(view, placed, contact, card !== undefined)}${card}</div>
+</div>`;
+  return await render(view, {
+    title,
+    needs: ['checkout', orders.length > 1 && 'legs'],
+    content,
+    status: failure ? pageStatusOf(failure) : 200,
+  });
+}
+
+function reservation(view: View, placed: BuyerOrder): Html {
+  const { texts, format } = view;
+  const { order, price } = placed;
+  const { money } = order;
+  const legs = order.waitUntilMs === undefined ? ordersOf(placed) : [order];
+  const rows = order.tickets.map(
+    ({ passengerId, kind, coach, seat }, at) =>
+      html`<div><dt><b><bdi>${view.passenger(passengerId)}</bdi></b><br><span class="hint">${format.fareKind(kind)}${legs.length === 1 && seat && ` · ${texts.seatInCoach(coach, seat)}`}</span></dt>
+<dd>${money && format.money(sum(legs.map((leg) => leg.money?.fares[at] ?? 0)), money.currency)}</dd></div>`,
+  );
+  const seats = (leg: Order): Html =>
+    html`<ul><li>${format.seatClass(leg.class)} · ${format.money(sum(leg.money?.fares ?? []), money?.currency ?? '')}</li>${leg.tickets.map(({ coach, seat }) => html`<li>${texts.seatInCoach(coach, seat)}</li>`)}</ul>`;
+  const several = order.waiting
+    ? html`${choiceList(view, ordersOf(placed))}<p class="hint">${texts.waitUntil} <b>${format.moment(placed.fromZone, order.waiting.untilMs)}</b><br>${texts.prepayHint}</p>`
+    : legs.length > 1 && directions(view, legs, placed.booking?.returnFrom, seats);
+  const correct = correction(view, placed);
+  return html`<section class="card stack">
+<div><h2>${texts.orderDetails}</h2>${!several && html`<p class="hint">${format.date(departureDate(order))} · ${format.seatClass(order.class)}</p>`}</div>
+${several || [timeline(view, order), remarks(view, order)]}
+<dl class="sums">${rows}${money && html`<div class="total"><dt>${texts.total}</dt><dd>${format.money(price, money.currency)}</dd></div>`}</dl>
+${correct && html`<div class="row actions">${correct}</div>`}
+</section>`;
+}
+
+function payment(
+  view: View,
+  { id, order, price, payByMs = 0 }: BuyerOrder,
+  contact: OrderContact | undefined,
+  hasTerms: boolean,
+): Html {
+  const { texts, format, nowMs } = view;
+  const { money } = order;
+  const link = view.link(`/orders/${id}`);
+  const timezone = timezoneOf(order);
+  const canPay = money !== undefined && nowMs < payByMs;
+  const awaitsBank = money?.payment !== undefined && (!canPay || view.context.req.query('from') === 'bank');
+  const again = html`<a href="${link}?from=bank" data-awaits-bank>${texts.checkAgain}</a>`;
+  const mail = contact?.email
+    ? html`<p class="hint">${texts.mailGoesTo(contact.email)}</p>`
+    : contact &&
+      notice('warn', html`${texts.noMailWarning} <a href="${view.link('/contact')}">${texts.setEmail}</a>`);
+  return html`<section class="card stack summary">
+${awaitsBank && notice('plain', html`${texts.awaitingBank} ${again}`)}
+${
+  canPay &&
+  html`<div><h2>${texts.payBy(timeIn(timezone, payByMs))} <span class="hint">UTC${isoIn(timezone, payByMs).slice(-6)}</span></h2>
+<p class="row with-script lead">${icon('clock')}${texts.timeLeft} <span class="countdown" role="timer" data-left-ms="${payByMs - nowMs}"></span></p></div>
+<a class="button primary" href="${link}/pay" rel="nofollow">${texts.payAmount(format.money(price, money.currency))}</a>
+<p class="hint">${texts.payHint}${hasTerms && html`<br><a class="link" href="#terms">${texts.readTerms}</a>`}</p>`
+}
+${mail}
+<div class="apart"><p class="hint">${texts.reference}<br><span class="reference">${order.reference}</span></p>
+<a class="link" href="${link}/cancel">${texts.cancelOrder}</a></div>
+</section>`;
+}
+
+export async function confirmCancellation(view: View): Promise<Response> {
+  const { texts, context } = view;
+  const placed = await view.shop.sales.order(await view.buyer(), context.req.param('id') ?? '');
+  const link = view.link(`/orders/${placed.id}`);
+  if (!placed.can.cancel) return context.redirect(link, 303);
+  const correct = correction(view, placed);
+  const [title, detail, stay, leave] =
+    placed.status === 'waiting'
+      ? [texts.leaveQuestion, texts.leaveDetail, texts.backToOrder, texts.leaveWaitlist]
+      : [
+          texts.cancelQuestion,
+          correct ? texts.cancelDetail : texts.cancelBookingDetail,
+          texts.backToPayment,
+          texts.cancelNow,
+        ];
+  const actions = html`<form class="stack answers" method="post" action="${link}"><a class="button primary" href="${link}">${stay}</a>
+${correct}<button class="button danger">${leave}</button></form>`;
+  return await render(view, {
+    title,
+    content: message('alert', title, detail, actions),
+    needs: ['checkout'],
+  });
+}

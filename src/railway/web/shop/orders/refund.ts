@@ -1,0 +1,235 @@
+/** The refund of a journey: the buyer chooses passengers and trains, and then confirms one amount. A sole passenger starts at the confirmation. */
+
+import { html } from 'hono/html';
+import { RailkvError, type RefundQuote, type Ticket } from '../../../../client/index.js';
+import { byWaiver, refundedTogether } from '../../../sales/booking/journey.js';
+import { checkPayingPassengerStays } from '../../../sales/rules/passenger-rules.js';
+import { sum } from '../../../sales/rules/refund-quote.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder } from '../../sales/sales.js';
+import { pageStatusOf } from '../pages/errors.js';
+import { departureDate, routeOf, timeline } from '../parts/journey.js';
+import { errorNotice, hidden, notice, render, sumRow } from '../parts/layout.js';
+import { WAIVERS } from '../parts/order-status.js';
+import { errorText } from '../texts/error-texts.js';
+import type { Html, View } from '../view.js';
+import { journeyOf } from './linked.js';
+import { actOnOrder, orderIdOf, redirectToOrder } from './order.js';
+
+/** The tickets to refund on one train. */
+interface Part {
+  readonly leg: BuyerOrder;
+  readonly passengers: readonly string[];
+}
+
+interface QuotedPart extends Part {
+  readonly quote: RefundQuote;
+}
+
+export const showRefund = (view: View): Promise<Response> =>
+  actOnOrder(view, (buyer) => refundPage(view, buyer));
+
+/**
+ * Each train is its own order, so the refunds cannot be atomic. All amounts are therefore checked before the first refund, and a
+ * repeated request continues with the tickets that are still sold.
+ */
+export const confirmRefund = (view: View): Promise<Response> =>
+  actOnOrder(view, async (buyer) => {
+    const { sales } = view.shop;
+    const form = await view.form();
+    const [amounts, party] = [form.getAll('back'), form.getAll('passenger')];
+    const ids = form.has('train') ? form.getAll('train') : [orderIdOf(view)];
+    if (
+      amounts.length !== ids.length ||
+      !amounts.every((back) => /^\d{1,15}$/.test(back)) ||
+      party.length === 0
+    )
+      throw new RailkvError('INVALID_REQUEST', 'the form lacks the quoted amount or the passengers');
+    const placed = await sales.order(buyer, orderIdOf(view));
+    const parts = partsOf(
+      (await journeyOf(view, buyer, placed)).filter(({ id }) => ids.includes(id)),
+      party,
+    );
+    const confirmed = ({ leg }: Part): number =>
+      sum(amounts.filter((_, at) => ids[at] === leg.id).map(Number));
+    const done: string[] = [];
+    try {
+      const quoted = ids.length > 1 ? (await quoteParts(view, buyer, parts)).quoted : undefined;
+      if (quoted && parts.some((part) => backOf(quoted, part.leg) !== confirmed(part)))
+        throw new RailkvError('PRICE_CHANGED', 'the refund differs from its quote', {
+          metadata: {
+            back: String(sum(quoted.map(({ quote }) => quote.back))),
+            currency: placed.currency ?? '',
+          },
+        });
+      const refunds = quoted ?? parts.map((part) => ({ ...part, quote: { back: confirmed(part) } }));
+      for (const [at, { leg, quote, passengers }] of refunds.entries()) {
+        await sales.refund(buyer, leg.id, quote.back, passengers);
+        if (refunds[at + 1]?.leg !== leg) done.push(leg.order.run.train);
+      }
+      return redirectToOrder(view, placed);
+    } catch (error) {
+      if (!(error instanceof RailkvError) || (error.reason !== 'PRICE_CHANGED' && done.length === 0))
+        throw error;
+      return await refundPage(view, buyer, error, done).catch(() => Promise.reject(error));
+    }
+  });
+
+/** The amount that a train's tickets get back, or undefined if they have no quote. */
+function backOf(quoted: readonly QuotedPart[], leg: BuyerOrder): number | undefined {
+  const own = quoted.filter((part) => part.leg === leg);
+  return own.length > 0 ? sum(own.map(({ quote }) => quote.back)) : undefined;
+}
+
+const soldOf = ({ order }: BuyerOrder): Ticket[] => order.tickets.filter(({ state }) => state === 'sold');
+
+/** @throws RailkvError INVALID_REQUEST if only passengers who travel free would stay on a train. */
+const partsOf = (legs: readonly BuyerOrder[], party: readonly string[]): Part[] =>
+  legs.flatMap((leg) => {
+    const passengers = soldOf(leg)
+      .map(({ passengerId }) => passengerId)
+      .filter((id) => party.includes(id));
+    checkPayingPassengerStays(leg.order, passengers);
+    return passengers.length > 0 ? { leg, passengers } : [];
+  });
+
+/**
+ * Quotes each part, with a notice for each train whose tickets are used.
+ * @throws RailkvError if no part can be refunded, or a quote is unavailable.
+ */
+async function quoteParts(
+  view: View,
+  buyer: Buyer,
+  parts: readonly Part[],
+): Promise<{ quoted: QuotedPart[]; used: Html[] }> {
+  const quoted: QuotedPart[] = [];
+  const used: Html[] = [];
+  const withQuote = async (part: Part): Promise<QuotedPart> => ({
+    ...part,
+    quote: await view.shop.sales.quoteRefund(buyer, part.leg.id, part.passengers),
+  });
+  for (const part of parts) {
+    try {
+      quoted.push(await withQuote(part));
+    } catch (error) {
+      const isUsed = error instanceof RailkvError && ['DEPARTED', 'ALREADY_CHECKED'].includes(error.reason);
+      if (!isUsed || used.length + 1 === parts.length) throw error;
+      used.push(notice('warn', html`<b>${part.leg.order.run.train}</b> ${errorText(error, view.language)}`));
+    }
+  }
+  const divided = quoted.flatMap(
+    (part) =>
+      byWaiver(part.leg.order, part, quoted)?.map((passengers) => withQuote({ ...part, passengers })) ??
+      Promise.resolve(part),
+  );
+  return { quoted: refundedTogether(await Promise.all(divided)), used };
+}
+
+/**
+ * Renders the refund page. Its URL identifies passengers by their position, which keeps their ids out of logs.
+ * @param done The trains that were refunded before the failure.
+ */
+async function refundPage(
+  view: View,
+  buyer: Buyer,
+  failure?: RailkvError,
+  done: readonly string[] = [],
+): Promise<Response> {
+  const { texts, format } = view;
+  const { req } = view.context;
+  const placed = await view.shop.sales.order(buyer, orderIdOf(view));
+  const journey = await journeyOf(view, buyer, placed);
+  const legs = journey.filter((leg) => soldOf(leg).length > 0);
+  if (legs.length === 0) return redirectToOrder(view, placed);
+  const everyone = [
+    ...new Set([placed, ...journey].flatMap(({ tickets }) => tickets.map(({ passengerId }) => passengerId))),
+  ];
+  const travelling = everyone.flatMap(
+    (id) => legs.flatMap(soldOf).find(({ passengerId }) => passengerId === id) ?? [],
+  );
+  const positionOf = ({ passengerId }: Ticket): string => String(everyone.indexOf(passengerId));
+  const isSubmitted = req.query('chosen') !== undefined;
+  const party = travelling.filter(
+    (ticket) =>
+      req.queries('ticket')?.includes(positionOf(ticket)) ?? (!isSubmitted && travelling.length === 1),
+  );
+  const trains = legs.filter(
+    ({ id }) => req.queries('train')?.includes(id) ?? (!isSubmitted || legs.length === 1),
+  );
+  const parts = req.query('choose')
+    ? []
+    : partsOf(
+        trains,
+        party.map(({ passengerId }) => passengerId),
+      );
+  const { quoted, used } = await quoteParts(view, buyer, parts);
+  await Promise.all([
+    view.translate(legs.flatMap(({ order }) => [order.from, order.to])),
+    view.loadPassengers(buyer),
+  ]);
+
+  const link = view.link(`/orders/${placed.id}/refund`);
+  const describe = (ticket: Ticket): Html =>
+    legs.length > 1 ? html`<b>${view.passenger(ticket.passengerId)}</b>` : describeTicket(view, ticket);
+  const box = (name: string, value: string, isChecked: boolean, label: Html): Html =>
+    html`<label class="choice"><input type="checkbox" name="${name}" value="${value}" ${isChecked && 'checked'}>${label}</label>`;
+  const isQuoted = quoted.length > 0;
+  const form = isQuoted
+    ? html`<form class="card stack" method="post">
+<ul>${party.map((ticket) => html`<li>${hidden('passenger', ticket.passengerId)}${describe(ticket)}</li>`)}</ul>
+${amountList(view, quoted, legs.length > 1)}${journey.some((leg) => leg.order.state === 'held' || (legs.includes(leg) && !trains.includes(leg))) && notice('plain', texts.keepsOtherTrains)}
+${legs.length > 1 && html`<p><a class="link" href="${link}?choose=1">${texts.refundPart}</a></p>`}
+<p class="hint">${texts.refundIsFinal}</p>${buttons(view, placed.id, texts.refundNow)}</form>`
+    : html`<form class="card stack" action="${link}">${hidden('chosen', 1)}
+<fieldset><legend><h2>${texts.chooseRefund}</h2></legend>${travelling.map((ticket) => box('ticket', positionOf(ticket), party.includes(ticket), describe(ticket)))}</fieldset>
+${legs.length > 1 && html`<fieldset><legend><h2>${texts.chooseRefundTrains}</h2></legend>${legs.map((leg) => box('train', leg.id, trains.includes(leg), describeLeg(view, leg)))}</fieldset>`}
+${buttons(view, placed.id, texts.showRefund)}</form>`;
+  const { order } = legs[0]!;
+  const choseNone = !isQuoted && isSubmitted;
+  const title = isQuoted ? texts.confirmRefund : texts.refundTickets;
+  const content = html`<div class="wrap narrow page stack">
+<h1>${title}</h1>
+${done.length > 0 && notice('warn', texts.refundedSoFar(done.join(', ')))}${failure && errorNotice(view, failure)}${choseNone && notice('bad', texts.chooseOneTicket)}${used}
+${legs.length === 1 && html`<section class="card stack"><h2>${format.date(departureDate(order))}</h2>${timeline(view, order)}</section>`}
+${form}
+</div>`;
+  return await render(view, {
+    title,
+    content,
+    status: failure ? pageStatusOf(failure) : choseNone ? 400 : 200,
+  });
+}
+
+const describeLeg = (view: View, { order, fromZone }: BuyerOrder): Html =>
+  html`<span><b>${order.run.train}</b> · ${view.format.moment(fromZone, order.departureMs)}<br><span class="hint">${routeOf(view, order)}</span></span>`;
+
+export const describeTicket = (view: View, { passengerId, kind, coach, seat }: Ticket): Html =>
+  html`<span><b>${view.passenger(passengerId)}</b> <span class="hint">${view.format.fareKind(kind)} · ${view.texts.seatInCoach(coach, seat)}</span></span>`;
+
+const buttons = (view: View, id: string, text: string): Html =>
+  html`<div class="row actions"><button class="button primary">${text}</button><a class="button" href="${view.link(`/orders/${id}`)}">${view.texts.keepTickets}</a></div>`;
+
+function amountList(view: View, parts: readonly QuotedPart[], namesTrains: boolean): Html {
+  const { texts, format } = view;
+  const quotes = parts.map(({ quote }) => quote);
+  const { currency, feePercent, nextFeePercent } = quotes[0]!;
+  const total = (of: 'paid' | 'fee' | 'back'): string =>
+    format.money(sum(quotes.map((quote) => quote[of])), currency);
+  const common = (of: 'feePercent' | 'waiver'): boolean =>
+    quotes.every((quote) => quote[of] === quotes[0]![of]);
+  const waiverOf = ({ waiver }: RefundQuote): string | undefined => waiver && texts[WAIVERS[waiver]];
+  const untilMs = Math.min(...quotes.map(({ goodUntilMs }) => goodUntilMs || Infinity));
+  const terms = [
+    common('waiver') && waiverOf(quotes[0]!),
+    untilMs < Infinity && texts.quoteValid(format.moment(parts[0]!.leg.fromZone, untilMs)),
+    parts.length === 1 && nextFeePercent && texts.laterFee(nextFeePercent),
+  ].filter(Boolean);
+  const trains = parts.map(
+    ({ leg, quote }) =>
+      html`<div><dt>${describeLeg(view, leg)}${!common('waiver') && html`<br><span class="hint">${waiverOf(quote)}</span>`}</dt><dd>${format.money(quote.paid, currency)}</dd></div>`,
+  );
+  const fee = `${texts.fee}${feePercent && common('feePercent') ? ` (${feePercent}%)` : ''}`;
+  return html`${parts.map(({ leg, quote }) => [hidden('train', leg.id), hidden('back', quote.back)])}
+${currency !== '' && html`<dl class="sums">${namesTrains && trains}${sumRow(texts.paid, total('paid'), namesTrains ? 'subtotal' : undefined)}${sumRow(fee, total('fee'))}${sumRow(texts.back, total('back'), 'total')}</dl>`}
+${terms.length > 0 && notice('plain', terms.join(view.language === 'zh' ? '' : ' '))}`;
+}

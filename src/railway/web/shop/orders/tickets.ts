@@ -1,0 +1,229 @@
+/** The page of an order that is sold or has ended, and the files with which a buyer keeps its tickets. */
+
+import { html } from 'hono/html';
+import type { Order, RailkvError, Ticket } from '../../../../client/index.js';
+import { addDays } from '../../../../proto/dates.js';
+import { hasArrived } from '../../../../proto/expected-times.js';
+import { dateIn } from '../../../../text/time-zones.js';
+import { movedAmount } from '../../../sales/booking/links.js';
+import { bookingCode } from '../../../sales/booking-code.js';
+import { isChanged } from '../../../sales/order-view.js';
+import { sum } from '../../../sales/rules/refund-quote.js';
+import { calendarEntry } from '../../../sales/ticket/calendar-entry.js';
+import { type TicketFile, type TicketStyle, ticketFile } from '../../../sales/ticket/ticket-document.js';
+import type { Buyer } from '../../gateway.js';
+import { downloadResponse } from '../../http/download.js';
+import type { BuyerOrder, PricedOffer } from '../../sales/sales.js';
+import { pageStatusOf } from '../pages/errors.js';
+import { icon } from '../parts/icons.js';
+import { departureDate, remarks, routeOf, timeline, trainsLink } from '../parts/journey.js';
+import { errorNotice, notice, render, steps, sumRow } from '../parts/layout.js';
+import { alertOf, brokenAlert, STATES, stateBadge } from '../parts/order-status.js';
+import { ticketCard } from '../parts/ticket.js';
+import { CHANGE_NAMES } from '../texts/texts.js';
+import { type Html, optional, type View } from '../view.js';
+import { itineraryCard, journeyOf, legsOf, legTabs, linkNotices } from './linked.js';
+
+const NEXT_TRAINS_MAX = 3;
+
+export async function ticketsPage(
+  view: View,
+  buyer: Buyer,
+  placed: BuyerOrder,
+  failure?: RailkvError,
+): Promise<Response> {
+  const { texts } = view;
+  const { order } = placed;
+  const isSold = order.state === 'sold';
+  const state = placed.status;
+  const legs = legsOf(placed);
+  const broken = brokenAlert(view, placed);
+  const own = await alertOf(view, placed);
+  const alert = broken ?? own;
+  const others = own?.tone === 'bad' ? await nextTrains(view, placed) : [];
+  const journey = placed.booking?.unanswered.length
+    ? undefined
+    : await optional(journeyOf(view, buyer, placed));
+  const stops = [order, ...legs, ...(journey ?? []).map((each) => each.order), ...others].flatMap(
+    ({ from, to }) => [from, to],
+  );
+  await Promise.all([view.translate(stops), view.loadPassengers(buyer)]);
+  const isOver = isSold && hasArrived(order, view.nowMs);
+  const title =
+    alert?.title ??
+    (isOver ? texts.titleTravelled : texts[STATES[isSold && placed.confirming ? 'confirming' : state].title]);
+  const isReseated = isSold && placed.changes.some(({ kind }) => kind === 'reseated');
+  const content = html`<div class="wrap narrow page stack">
+${isSold && view.context.req.query('from') === 'bank' && steps(view, 'stepTicket')}
+<div class="row spread screen-only"><h1 class="${alert && `says-${alert.tone}`}">${title}</h1>${!alert && stateBadge(view, state)}</div>
+${failure && errorNotice(view, failure)}
+${broken && [notice(broken.tone, broken.detail), itineraryCard(view, placed)]}
+${own && notice(own.tone, own.detail)}${linkNotices(view, placed)}
+${isReseated && notice('warn', texts.reseated)}
+${refundNotices(view, ...(journey ?? [placed]))}
+${isSold && [legTabs(view, placed), tickets(view, placed, own !== undefined)]}${!broken && itineraryCard(view, placed)}
+${others.length > 0 && nextTrainList(view, placed, others)}
+${details(view, placed, journey)}
+${history(view, placed)}
+</div>`;
+  return await render(view, {
+    title,
+    content,
+    needs: [legs.length > 1 && 'legs'],
+    status: failure ? pageStatusOf(failure) : 200,
+  });
+}
+
+export const downloadTicket = (view: View): Promise<Response> =>
+  download(view, (journey, style) => ticketFile(journey, style, view.nowMs));
+
+export const downloadCalendarEntry = (view: View): Promise<Response> => download(view, calendarEntry);
+
+async function download(
+  view: View,
+  fileOf: (journey: readonly BuyerOrder[], style: TicketStyle) => TicketFile,
+): Promise<Response> {
+  const { sales } = view.shop;
+  const buyer = await view.buyer();
+  const placed = await sales.order(buyer, view.context.req.param('id') ?? '');
+  if (placed.order.state !== 'sold') return view.context.redirect(view.link(`/orders/${placed.id}`), 303);
+  const journey = await sales.journey(buyer, placed);
+  const [style] = await Promise.all([sales.ticketStyle(journey, view.language), view.loadPassengers(buyer)]);
+  return downloadResponse(fileOf(journey, { ...style, passengerOf: (id) => view.passenger(id) }));
+}
+
+/** Refunds in the same state are added up, because the buyer has returned one journey and not several orders. */
+export function refundNotices({ texts, format }: View, ...orders: readonly BuyerOrder[]): Html[] {
+  const totals = new Map<string, BuyerOrder['refunds'][number]>();
+  for (const refund of orders.flatMap(({ refunds }) => refunds)) {
+    const key = `${refund.state} ${refund.currency} ${refund.note === undefined}`;
+    totals.set(key, { ...refund, amount: refund.amount + (totals.get(key)?.amount ?? 0) });
+  }
+  return [...totals.values()].map(({ state, note, amount, currency }) => {
+    const total = format.money(amount, currency);
+    if (state === 'failed' && note !== undefined) return notice('plain', texts.refundSettled(total));
+    if (state === 'failed') return notice('warn', texts.refundFailed(total));
+    return state === 'back'
+      ? notice('good', texts.refundPaid(total))
+      : notice('plain', texts.refundPending(total));
+  });
+}
+
+/** @param hasAlert True if the top of the page already reports the delay or the suspension. */
+function tickets(view: View, placed: BuyerOrder, hasAlert: boolean): Html {
+  const { texts } = view;
+  const { id, order, barcodes } = placed;
+  const { delay: _delay, suspension: _suspension, ...onTime } = order;
+  const link = view.link(`/orders/${id}`);
+  // The page has the tickets of one leg, so a longer journey is printed from its file.
+  const isDirect = legsOf(placed).length < 2;
+  return html`${!hasAlert && html`<p class="lead">${barcodes ? texts.showTicket : texts.showId}</p>`}
+${remarks(view, hasAlert ? onTime : order)}
+${placed.tickets.map((ticket) => ticket.state === 'sold' && ticketCard(view, placed, ticket))}
+<div class="row actions screen-only">
+<a class="button primary" href="${link}/ticket">${icon('download')}${texts.download}</a>
+<a class="button" href="${link}/calendar">${icon('calendar')}${texts.addToCalendar}</a>
+${isDirect && html`<button class="button with-script" type="button" data-print>${icon('print')}${texts.print}</button>`}
+${placed.can.change && html`<a class="button" href="${link}/change">${icon('swap')}${texts.changeTickets}</a>`}
+<a class="button" href="${link}/refund">${icon('refund')}${texts.refundTickets}</a>
+</div>
+<p class="hint screen-only">${isDirect ? texts.downloadHint : texts.journeyDownloadHint}</p>`;
+}
+
+/** Returns the next trains on which the order's passengers can buy seats. The list is empty if the search fails. */
+async function nextTrains({ shop, nowMs }: View, { order, fromZone }: BuyerOrder): Promise<PricedOffer[]> {
+  const date = dateIn(fromZone, Math.max(order.departureMs, nowMs));
+  const journey = { from: order.from.station, to: order.to.station };
+  const days = await Promise.all(
+    [date, addDays(date, 1)].map((day) => optional(shop.sales.search({ ...journey, date: day }))),
+  );
+  const hasSeats = ({ classes }: PricedOffer): boolean =>
+    classes.some(({ price, seatsLeft }) => price !== undefined && seatsLeft >= order.tickets.length);
+  const isOwn = ({ run }: PricedOffer): boolean =>
+    run.train === order.run.train && run.date === order.run.date;
+  return days
+    .flatMap((day) => day?.offers ?? [])
+    .filter(
+      (offer) =>
+        offer.sale === 'open' && offer.departureMs >= order.departureMs && !isOwn(offer) && hasSeats(offer),
+    )
+    .slice(0, NEXT_TRAINS_MAX);
+}
+
+function nextTrainList(view: View, { order }: BuyerOrder, offers: readonly PricedOffer[]): Html {
+  const { texts, format } = view;
+  const rows = offers.map((offer) => {
+    const open = offer.classes.filter(
+      ({ price, seatsLeft }) => price !== undefined && seatsLeft >= order.tickets.length,
+    );
+    const { class: name = '', price = 0 } = open.find((each) => each.class === order.class) ?? open[0] ?? {};
+    return html`<li class="card stack order">${timeline(view, offer)}
+<div class="row spread"><p class="hint">${format.date(departureDate(offer), 'short')}</p>
+<a class="link" href="${view.link(`/book/${offer.id}`, { class: name })}"><span class="unseen">${offer.run.train}</span> ${format.seatClass(name)} · ${format.money(price, offer.currency)}${icon('arrow')}</a></div></li>`;
+  });
+  return html`<section class="stack screen-only"><div class="row spread"><h2>${texts.otherTrainsWithSeats}</h2><a class="link" href="${trainsLink(view, order)}">${texts.allTrains}</a></div>
+<ol class="stack">${rows}</ol></section>`;
+}
+
+/**
+ * The passengers and fares of every train, and one total. A sold order shows its journey on the tickets instead.
+ * @param journey Undefined if a leg cannot be read. The total is then omitted, because it would be too low.
+ */
+function details(view: View, placed: BuyerOrder, journey: readonly BuyerOrder[] | undefined): Html {
+  const { texts, format } = view;
+  const { order, currency } = placed;
+  const { state } = order;
+  const legs = journey ?? [placed];
+  const money = (amount: number): string | undefined => currency && format.money(amount, currency);
+  const badgeOf = (leg: Order, ticket: Ticket): Html | false =>
+    isChanged(leg, ticket)
+      ? stateBadge(view, 'changed')
+      : ticket.state !== state && stateBadge(view, ticket.state === 'held' ? 'confirming' : ticket.state);
+  const rows = legs.flatMap(({ order: leg, tickets: all }) => {
+    const train = legs.length > 1 && html`<b>${leg.run.train} · ${routeOf(view, leg)}</b><br>`;
+    // The seats on another train are on its own page.
+    if (leg.reference !== order.reference)
+      return html`<div><dt>${train}<span class="hint">${format.seatClass(leg.class)}${all.map((ticket) => html` · ${view.passenger(ticket.passengerId)} ${badgeOf(leg, ticket)}`)}</span></dt>
+<dd>${money(sum(all.map(({ fare }) => fare)))}</dd></div>`;
+    return all.map(
+      (ticket, at) =>
+        html`<div><dt>${at === 0 && train}<b>${view.passenger(ticket.passengerId)}</b> ${badgeOf(leg, ticket)}<br>
+<span class="hint">${format.fareKind(ticket.kind)} · ${format.seatClass(leg.class)}${ticket.seat && html` · <span class="nowrap">${texts.seatInCoach(ticket.coach, ticket.seat)}</span>`}</span></dt>
+<dd>${money(ticket.fare)}</dd></div>`,
+    );
+  });
+  const total = (of: 'price' | 'paid' | 'refunded'): number => sum(legs.map((leg) => leg[of]));
+  const [paid, refunded] = [total('paid'), total('refunded')];
+  // Within a journey, the money of a changed ticket counts for the new order, which is listed too.
+  const moved = legs.length > 1 ? 0 : movedAmount(order);
+  const price = legs.some((leg) => movedAmount(leg.order) > 0) ? paid : total('price');
+  const less = (name: string, amount: number): Html | false =>
+    amount > 0 && sumRow(name, `−${money(amount)}`);
+  const totals =
+    refunded + moved === 0
+      ? sumRow(texts.total, money(price), 'total')
+      : html`${sumRow(texts.amountPaid, money(paid + moved), 'subtotal')}${less(texts.amountMoved, moved)}${less(texts.amountRefunded, refunded)}${sumRow(texts.amountKept, money(paid - refunded), 'total')}`;
+  return html`<section class="card stack screen-only">
+<div class="row spread"><h2>${texts.orderDetails}</h2><span class="lead">${format.date(departureDate(order))}</span></div>
+${state !== 'sold' && legs.length === 1 && timeline(view, order)}
+<dl class="sums">${rows}${currency && journey && totals}</dl>
+<p class="hint">${texts.bookingCode} <b class="reference">${bookingCode(order.orderId)}</b><br>${texts.reference} <span class="reference">${order.reference}</span></p>
+${state !== 'sold' && html`<div class="row actions"><a class="button" href="${trainsLink(view, order)}">${icon('search')}${texts.findTrains}</a></div>`}
+</section>`;
+}
+
+function history(
+  { texts, format, language }: View,
+  { order, changes, fromZone }: BuyerOrder,
+): Html | undefined {
+  const entries = changes.flatMap(({ kind, amount, currency, atMs, reason }) => {
+    const name = CHANGE_NAMES.get(kind)?.[language];
+    if (name === undefined || (kind === 'held' && order.waitUntilMs !== undefined)) return [];
+    const money = amount ? ` · ${format.money(amount, currency)}` : '';
+    return [
+      html`<li>${name}${money}<br><span class="hint">${format.moment(fromZone, atMs)}${reason && ` · ${reason}`}</span></li>`,
+    ];
+  });
+  if (entries.length < 2) return undefined;
+  return html`<section class="card stack screen-only"><h2>${texts.history}${order.links && ` · ${order.run.train}`}</h2><ol class="history">${entries}</ol></section>`;
+}

@@ -1,0 +1,67 @@
+/** The pages of a held order that takes no payment: it is prepaid and waits for seats, or it waits for a linked order. */
+import { html } from 'hono/html';
+import type { RailkvError } from '../../../../client/index.js';
+import type { Buyer } from '../../gateway.js';
+import type { BuyerOrder } from '../../sales/sales.js';
+import { pageStatusOf } from '../pages/errors.js';
+import { errorNotice, notice, render, sumRow } from '../parts/layout.js';
+import { choiceList } from '../parts/order-status.js';
+import type { View } from '../view.js';
+import { itineraryCard, legsOf, pollingLink } from './linked.js';
+
+export async function waiterPage(
+  view: View,
+  buyer: Buyer,
+  placed: BuyerOrder,
+  failure?: RailkvError,
+): Promise<Response> {
+  const { texts, format } = view;
+  const { id, order, booking, fromZone, price, currency = '' } = placed;
+  const choices = booking?.orders ?? [order];
+  await Promise.all([
+    view.translate(choices.flatMap(({ from, to }) => [from, to])),
+    view.loadPassengers(buyer),
+  ]);
+  const link = view.link(`/orders/${id}`);
+  const content = html`<div class="wrap narrow page stack">
+<h1>${texts.titleWaiting}</h1>
+${failure && errorNotice(view, failure)}
+<section class="card stack"><dl class="figures">${sumRow(texts.waitUntil, format.moment(fromZone, order.waiting?.untilMs ?? 0))}${sumRow(texts.prepayment, format.money(price, currency))}</dl>
+<p>${texts.waitingDetail}</p>
+<div class="row actions"><a class="button primary" href="${link}">${texts.checkAgain}</a><a class="button" href="${link}/cancel">${texts.leaveWaitlist}</a></div></section>
+<section class="card stack"><h2>${texts.yourChoices}</h2>${choiceList(view, choices)}</section>
+<section class="card stack"><h2>${texts.passengers}</h2>
+<ul>${order.tickets.map(({ passengerId, kind }) => html`<li><b><bdi>${view.passenger(passengerId)}</bdi></b> <span class="hint">${format.fareKind(kind)}</span></li>`)}</ul>
+<p class="hint">${texts.reference} <span class="reference">${order.reference}</span></p></section>
+</div>`;
+  return await render(view, {
+    title: texts.titleWaiting,
+    content,
+    status: failure ? pageStatusOf(failure) : 200,
+  });
+}
+
+/** Promises tickets only if the money is known to have arrived. The linked order may also have ended, or be unavailable. */
+export async function confirmingPage(
+  view: View,
+  placed: BuyerOrder,
+  failure?: RailkvError,
+): Promise<Response> {
+  const { texts } = view;
+  await view.translate(legsOf(placed).flatMap(({ from, to }) => [from, to]));
+  const [title, detail] = placed.confirming
+    ? [texts.titleConfirming, texts.confirmingDetail]
+    : [texts.checkingOrder, texts.awaitsLinkedOrder];
+  const content = html`<div class="wrap narrow page stack">
+<h1>${title}</h1>
+${failure && errorNotice(view, failure)}${notice('plain', html`${detail} ${pollingLink(view, placed)}`)}
+${itineraryCard(view, placed)}
+<p class="hint">${texts.reference} <span class="reference">${placed.order.reference}</span></p>
+</div>`;
+  return await render(view, {
+    title,
+    content,
+    needs: ['legs'],
+    status: failure ? pageStatusOf(failure) : 200,
+  });
+}

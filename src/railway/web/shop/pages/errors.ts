@@ -1,0 +1,82 @@
+/** The pages for a wrong address, a missing sign-in, and a request that failed. */
+import { html } from 'hono/html';
+import type { ContentfulStatusCode } from 'hono/utils/http-status';
+import { RailkvError } from '../../../../client/index.js';
+import { describe } from '../../../../env/describe.js';
+import { DEFAULT_BRAND } from '../../../sales/brand.js';
+import { LANGUAGES, LOCALES } from '../../../sales/texts/language.js';
+import { statusOf } from '../../api/reasons.js';
+import type { Gateway } from '../../gateway.js';
+import { logoUrlOf } from '../../http/brand-assets.js';
+import type { Refusal } from '../../http/request-guard.js';
+import { message, render } from '../parts/layout.js';
+import { errorText, isRefusal } from '../texts/error-texts.js';
+import { TEXTS_IN } from '../texts/texts.js';
+import { type Html, SignInRequired, type View } from '../view.js';
+
+/**
+ * Returns the HTTP status of an error page. An error that the buyer has not caused gets a 5xx status. For example,
+ * PERMISSION_DENIED for the gateway's own certificate becomes 503 and not 403.
+ */
+export function pageStatusOf(error: RailkvError): ContentfulStatusCode {
+  const status = statusOf(error.reason);
+  return (isRefusal(error) || status === 429 || status >= 500 ? status : 503) as ContentfulStatusCode;
+}
+
+const button = (href: string, text: string, kind = ''): Html =>
+  html`<a class="button ${kind}" href="${href}">${text}</a>`;
+
+export function notFoundPage(view: View): Response | Promise<Response> {
+  const { notFound: title, notFoundDetail, findTrains } = view.texts;
+  const content = message('search', title, notFoundDetail, button(view.link('/'), findTrains, 'primary'));
+  return render(view, { title, content, status: 404 });
+}
+
+export function errorPage(view: View, thrown: unknown): Response | Promise<Response> {
+  const { texts, context } = view;
+  if (thrown instanceof SignInRequired) {
+    // The visitor gets a link to the sign-in and not a redirect, because the content security policy would block a form
+    // submission that is redirected to the identity provider.
+    const link = button(view.signInUrl() ?? view.link('/'), texts.signIn, 'primary');
+    return render(view, {
+      title: texts.signInFirst,
+      content: message('person', texts.signInFirst, texts.signInDetail, link),
+    });
+  }
+  const error = thrown instanceof RailkvError ? thrown : new RailkvError('INTERNAL', describe(thrown));
+  const status = pageStatusOf(error);
+  logFault(view, error);
+  const again =
+    !isRefusal(error) &&
+    context.req.method === 'GET' &&
+    button(view.link(view.here), texts.tryAgain, 'primary');
+  const actions = html`${again}${button(view.link('/'), texts.findTrains)}${button(view.link('/orders'), texts.myOrders)}`;
+  const content = message('alert', texts.failed, errorText(error, view.language), actions);
+  return render(view, { title: texts.failed, content, status });
+}
+
+/** Logs an error for which the buyer sees only a general text, and which will not go away by itself. */
+export function logFault({ shop }: View, error: RailkvError): void {
+  if (isRefusal(error) || error.retry === 'later' || error.retry === 'elsewhere') return;
+  shop.gateway.log.error({ reason: error.reason, error: error.message }, 'shop request failed');
+}
+
+/** The page for a request that the listener refused before the shop saw it. Its language is unknown, so the page has both. */
+export async function refusalPage(gateway: Gateway, { cause, status, error }: Refusal): Promise<Response> {
+  const { basePath, brand = DEFAULT_BRAND } = gateway;
+  const parts = LANGUAGES.map((language) => {
+    const texts = TEXTS_IN[language];
+    const detail =
+      cause === 'rate' || cause === 'busy' || cause === 'cluster'
+        ? errorText(error, language)
+        : texts.requestRefused;
+    return html`<p lang="${LOCALES[language].tag}">${detail} <a href="${basePath}/${language}/">${texts.buyTickets}</a></p>`;
+  });
+  const page = await html`<!doctype html>
+<html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${brand.name.en}</title><link rel="icon" href="${logoUrlOf(gateway)}"><link rel="stylesheet" href="${basePath}/assets/shop.css">
+${brand.colors && html`<link rel="stylesheet" href="${basePath}/assets/brand.css">`}
+<script src="${basePath}/assets/shop.js"></script>
+<main class="wrap narrow page" ${error.retryAfterMs > 0 && 'data-refused'}><div class="card stack message"><h1>${brand.name.en}</h1>${parts}</div></main></html>`;
+  return new Response(page.toString(), { status, headers: { 'content-type': 'text/html; charset=utf-8' } });
+}

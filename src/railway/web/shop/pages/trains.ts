@@ -1,0 +1,253 @@
+/** The journeys of one day between two stations, direct or with changes, with the price and the seats left in each class. */
+
+import { html } from 'hono/html';
+import { stationName } from '../../../../client/index.js';
+import { addDays } from '../../../../proto/dates.js';
+import { dateIn, timeIn } from '../../../../text/time-zones.js';
+import type { CancelledTrain } from '../../../sales/search/cancelled-trains.js';
+import { cityName, ENDS, type Place } from '../../../sales/search/places.js';
+import {
+  durationOf,
+  type OfferedJourney,
+  selectCancelled,
+  selectJourneys,
+} from '../../../sales/search/selection.js';
+import type { OfferQuery, PricedClass, PricedOffer } from '../../sales/sales.js';
+import { bookingLink, hasWaitlist, waitlistLink } from '../parts/booking-link.js';
+import { connectionRow, FEW_SEATS } from '../parts/connections.js';
+import { icon } from '../parts/icons.js';
+import { remarks, timeline, timezoneOf } from '../parts/journey.js';
+import { badge, CURRENT, notice, render, steps } from '../parts/layout.js';
+import { type DaySearch, noTrainsCard } from '../parts/no-trains.js';
+import { type ReturnStep, returnStep, type TripQuery } from '../parts/return-trip.js';
+import {
+  type SearchErrors,
+  STATION_LENGTH_MAX,
+  searchForm,
+  unknownStation,
+  whichPlace,
+} from '../parts/search-form.js';
+import { filterForm, parametersOf, selectionOf, trainsLink } from '../parts/train-filters.js';
+import { type Html, optional, type View } from '../view.js';
+import { type Starters, searchPage } from './search.js';
+
+const NEAR_NAMES_MAX = 5;
+const PAGE_SIZE = 10;
+
+export async function showTrains(view: View, starters: Starters): Promise<Response> {
+  await view.visitor();
+  const given = (name: string): string =>
+    (view.context.req.query(name) ?? '').trim().slice(0, STATION_LENGTH_MAX);
+  const journey = { from: given('from'), to: given('to'), date: given('date') };
+  const out = view.context.req.query('out');
+  const query: TripQuery = {
+    ...journey,
+    ...(out ? { out } : given('return') && { return: given('return') }),
+  };
+  const errors = checkQuery(view, query);
+  const named = await resolveNames(view, query, errors);
+  if (Object.keys(errors).length > 0) return await searchPage(view, named, await starters.journeys(), errors);
+  const { passengers = 1 } = selectionOf(view);
+  const asked = { ...journey, direct: false, passengers };
+  const [direct, connections, step] = await Promise.all([
+    view.shop.sales.search(journey),
+    optional(view.shop.sales.itineraries(asked)),
+    returnStep(view, query),
+  ]);
+  const journeys = [
+    ...direct.offers.filter(({ sale }) => sale !== 'departed').map((offer) => [offer]),
+    ...(connections?.itineraries ?? []).map(({ legs }) => legs),
+  ];
+  const reachable = journeys.filter((legs) => legs[0]!.departureMs >= (step?.afterMs ?? 0));
+  return await trainsPage(view, query, named, { asked, direct, connections, journeys, reachable }, step);
+}
+
+function checkQuery({ texts }: View, { from, to, date, return: back }: TripQuery): SearchErrors {
+  // `addDays(date, 0)` normalises a date that does not exist, such as 30 February, so such a date fails the comparison.
+  const isDate = (text: string): boolean =>
+    /^2\d{3}-(0[1-9]|1[0-2])-(0[1-9]|[12]\d|3[01])$/.test(text) && addDays(text, 0) === text;
+  return {
+    ...(from === '' && { from: texts.enterStation }),
+    ...(from === to && { to: texts.sameStations }),
+    ...(to === '' && { to: texts.enterStation }),
+    ...(!isDate(date) && { date: texts.enterDate }),
+    ...(back && back < date && { return: texts.returnTooEarly }),
+    ...(back && !isDate(back) && { return: texts.enterDate }),
+  };
+}
+
+/** Returns the query with the names of its places. Adds to `errors` if a name fits no place, or several. */
+async function resolveNames(view: View, query: OfferQuery, errors: SearchErrors): Promise<OfferQuery> {
+  const { sales } = view.shop;
+  const named = { ...query };
+  for (const end of ENDS.filter((each) => query[each] !== '')) {
+    const place = await sales.locate(query[end]);
+    if (place.stations.length === 0) {
+      const { stations } = await sales.stations(query[end]);
+      errors[end] ??= unknownStation(view, query, end, stations.slice(0, NEAR_NAMES_MAX));
+    } else if (place.elsewhere.length > 0) errors[end] ??= whichPlace(view, query, end, place);
+    else named[end] = labelOf(view, place) ?? query[end];
+  }
+  return named;
+}
+
+/** Returns undefined for stations that have only the beginning of their names in common. */
+function labelOf({ language }: View, { stations: [station], isCity }: Place): string | undefined {
+  if (!isCity) return station && stationName(station, language);
+  return station?.city === undefined ? undefined : cityName(station, language);
+}
+
+async function trainsPage(
+  view: View,
+  query: OfferQuery,
+  named: OfferQuery,
+  day: DaySearch,
+  step: ReturnStep | undefined,
+): Promise<Response> {
+  const { texts } = view;
+  const { direct, connections } = day;
+  const title = texts.journey(named.from, named.to);
+  const journeys = selectJourneys(day.reachable, selectionOf(view));
+  const trains = journeys.filter((legs) => legs.length === 1).length;
+  const withChanges = journeys.length - trains;
+  const departed = direct.offers.filter(({ sale }) => sale === 'departed').length;
+  const first = direct.offers[0] ?? day.journeys[0]?.[0];
+  const today = dateIn(first ? timezoneOf(first) : 'UTC', view.nowMs);
+  const back = trainsLink(view, { ...query, from: query.to, to: query.from }, { time: undefined });
+  const empty =
+    trains === 0 && direct.unanswered.length === 0 && (await noTrainsCard(view, query, day, withChanges > 0));
+  const counts = [
+    trains === 0 && withChanges > 0 ? texts.noDirectTrains : texts.trainCount(trains),
+    withChanges > 0 && texts.connectionCount(withChanges),
+    departed > 0 && texts.departedCount(departed),
+  ];
+  const content = html`<div class="wrap page stack">
+${steps(view, 'stepTrain')}
+<div><h1>${title}</h1>
+<p class="lead">${view.format.date(query.date)} · ${counts.filter(Boolean).join(' · ')}</p></div>
+<div class="refine"><details class="disclosure"><summary>${texts.changeSearch}</summary>${searchForm(view, named, {}, true)}</details>
+${!step && html`<a class="link" href="${back}">${icon('swap')}${texts.returnJourney}</a>`}</div>${step?.notice}
+${days(view, query, today)}
+${(first !== undefined || Object.keys(parametersOf(selectionOf(view))).length > 0) && filterForm(view, query)}
+${direct.unanswered.length + (connections?.unanswered.length ?? 0) > 0 && notice('warn', texts.someUnanswered)}
+${direct.pricesMissing && notice('warn', texts.pricesMissing)}
+${await journeyList(view, query, day, journeys)}${empty}
+${!connections && notice('warn', texts.connectionsMissing)}
+</div>`;
+  return await render(view, { title, content, needs: ['search', withChanges > 0 && 'legs'] });
+}
+
+type Row = OfferedJourney | CancelledTrain;
+
+const departureOf = (row: Row): number => ('run' in row ? row : row[0]!).departureMs;
+
+/**
+ * Renders one screenful of the selected journeys, from the position in the query parameter `start`. Cancelled trains have their place
+ * in the order of departure, and come last in any other order.
+ */
+async function journeyList(
+  view: View,
+  query: OfferQuery,
+  { direct, reachable }: DaySearch,
+  selected: readonly OfferedJourney[],
+): Promise<Html | false> {
+  const { texts } = view;
+  const selection = selectionOf(view);
+  const isByDeparture = (selection.sort ?? 'departure') === 'departure';
+  const rows: Row[] = [...selected, ...selectCancelled(direct, selection)];
+  if (isByDeparture) rows.sort((a, b) => departureOf(a) - departureOf(b));
+  if (rows.length === 0) return false;
+  const asked = Number(view.context.req.query('start'));
+  const start = Number.isInteger(asked) && asked > 0 && asked < rows.length ? asked : 0;
+  const wholeDay = { ...selection, time: undefined };
+  const beforeTime =
+    isByDeparture && selection.time
+      ? selectJourneys(reachable, wholeDay).length + direct.cancelled.length - rows.length
+      : 0;
+  const earlier =
+    start > 0
+      ? trainsLink(view, query, {}, start - PAGE_SIZE)
+      : beforeTime > 0 && trainsLink(view, query, wholeDay, beforeTime - PAGE_SIZE);
+  const later = start + PAGE_SIZE < rows.length && trainsLink(view, query, {}, start + PAGE_SIZE);
+  const link = (href: string | false, text: string): Html | false =>
+    href !== false && html`<a class="button" href="${href}">${text}</a>`;
+  const page = rows.slice(start, start + PAGE_SIZE);
+  await view.translate(
+    page.flatMap((row) => ('run' in row ? [] : row.flatMap(({ from, to }) => [from, to]))),
+  );
+  const durations = selected.map(durationOf);
+  const fastestMs = new Set(durations).size > 1 && Math.min(...durations);
+  const shown = page.map((row) => {
+    if ('run' in row) return cancelledRow(view, row);
+    return row.length === 1
+      ? trainRow(view, row[0]!)
+      : connectionRow(view, row, durationOf(row) === fastestMs);
+  });
+  return html`${link(earlier, isByDeparture ? texts.earlierTrains : texts.previousTrains)}
+<ol class="stack trains">${shown}</ol>
+${link(later, isByDeparture ? texts.laterTrains : texts.moreTrains)}`;
+}
+
+/** Renders links to the week of dates around the searched day. A phone shows only the day before and the day after. */
+function days(view: View, query: OfferQuery, today: string): Html {
+  const cells = [-3, -2, -1, 0, 1, 2, 3].map((offset) => {
+    const date = addDays(query.date, offset);
+    const label = html`<small>${view.format.date(date, 'weekday')}</small> ${view.format.date(date, 'short')}`;
+    const kind = Math.abs(offset) > 1 && 'far';
+    if (offset === 0) return html`<span ${CURRENT}>${label}</span>`;
+    if (date < today) return html`<span class="${kind}">${label}</span>`;
+    return html`<a class="${kind}" href="${trainsLink(view, { ...query, date })}">${label}</a>`;
+  });
+  return html`<nav class="card days" aria-label="${view.texts.otherDays}">${cells}</nav>`;
+}
+
+function trainRow(view: View, offer: PricedOffer): Html {
+  const { texts, format } = view;
+  const { sale, opensMs } = offer;
+  const opening =
+    sale === 'not-yet-open' &&
+    opensMs !== undefined &&
+    badge('plain', texts.opensAt(format.moment(timezoneOf(offer), opensMs)));
+  const room = offer.room && badge('plain', texts.hasWaitingRoom);
+  const classes = offer.classes.toSorted((a, b) => (a.price ?? Infinity) - (b.price ?? Infinity));
+  return html`<li class="card train"><h2 class="unseen">${offer.run.train}</h2>
+<div class="stack">${timeline(view, offer)}${remarks(view, offer)}${(opening || room) && html`<p class="row">${opening} ${room}</p>`}</div>
+<ul class="fares">${classes.map((each) => html`<li>${fare(view, offer, each)}</li>`)}</ul></li>`;
+}
+
+/** Returns why the class cannot be ordered, or undefined if it can. A waiting room takes orders before the sale opens. */
+export function obstacleOf(
+  { texts }: View,
+  offer: PricedOffer,
+  { price, seatsLeft }: PricedClass,
+): string | undefined {
+  if (offer.sale === 'departed') return texts.departed;
+  if (offer.sale === 'closed') return texts.saleClosed;
+  if (offer.sale === 'not-yet-open' && offer.room === undefined) return texts.notYetOnSale;
+  if (seatsLeft === 0) return texts.soldOut;
+  if (offer.currency === '') return texts.priceUnknown;
+  return price === undefined ? texts.noFare : undefined;
+}
+
+function fare(view: View, offer: PricedOffer, priced: PricedClass): Html {
+  const { texts, format } = view;
+  const { price, seatsLeft } = priced;
+  const label = html`<span>${format.seatClass(priced.class)}</span> <b>${price === undefined ? '–' : format.money(price, offer.currency)}</b>`;
+  const { passengers = 1 } = selectionOf(view);
+  const obstacle =
+    obstacleOf(view, offer, priced) ?? (seatsLeft < passengers ? texts.tooFewSeats(seatsLeft) : undefined);
+  const ride = { offer: offer.id, class: priced.class };
+  // A leg of a return trip cannot wait for seats.
+  const isOneWay = !view.context.req.query('return') && !view.context.req.query('out');
+  if (obstacle !== undefined && isOneWay && hasWaitlist(view, offer, priced))
+    return html`<a class="fare full" href="${waitlistLink(view, ride, passengers)}"><span class="unseen">${offer.run.train}</span> ${label} <span>${obstacle}</span> <u>${texts.joinWaitlist}</u></a>`;
+  if (obstacle !== undefined) return html`<div class="fare">${label} <span>${obstacle}</span></div>`;
+  const seats =
+    seatsLeft > FEW_SEATS
+      ? html`<span class="plenty">${texts.available}</span>`
+      : html`<span class="few">${texts.seatsLeft(seatsLeft)}</span>`;
+  return html`<a class="fare" href="${bookingLink(view, [ride])}"><span class="unseen">${offer.run.train}</span> ${label} ${seats}</a>`;
+}
+
+const cancelledRow = ({ texts }: View, { run, departureMs, timezone, reason }: CancelledTrain): Html =>
+  html`<li class="card row cancelled"><span class="time">${timeIn(timezone, departureMs)}</span> <h2>${run.train}</h2> ${badge('bad', texts.trainCancelled)} <span class="hint">${reason}</span></li>`;

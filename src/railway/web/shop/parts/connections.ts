@@ -1,0 +1,79 @@
+/** The row of a journey with changes in the list of journeys. */
+
+import { html } from 'hono/html';
+import { LONG_WAIT_MS } from '../../../../proto/itinerary-limits.js';
+import { lowestPrice, type OfferedJourney } from '../../../sales/search/selection.js';
+import type { PricedOffer } from '../../sales/sales.js';
+import type { Html, View } from '../view.js';
+import { bookingLink } from './booking-link.js';
+import { remarks, timeline, timezoneOf } from './journey.js';
+import { badge } from './layout.js';
+import { legsTimeline } from './timeline.js';
+import { selectionOf } from './train-filters.js';
+
+/** Above this number of seats, a class is simply shown as available. */
+export const FEW_SEATS = 20;
+
+export function connectionRow(view: View, legs: OfferedJourney, isFastest: boolean): Html {
+  const { texts } = view;
+  const [first, last] = [legs[0]!, legs.at(-1)!];
+  const trains = legs.map(({ run }) => run.train).join(', ');
+  const whole = {
+    run: { ...first.run, train: texts.changeCount(legs.length - 1) },
+    from: first.from,
+    to: { ...last.to, timezone: timezoneOf(last, last.to) },
+    timezone: first.timezone,
+    departureMs: first.departureMs,
+    arrivalMs: last.arrivalMs,
+  };
+  const signs = legs
+    .map(({ run, lineName }) => [...new Set([lineName ?? run.train, run.train])].join(' '))
+    .join(', ');
+  const hasWarning = legs.some((leg, at) => {
+    const before = legs[at - 1];
+    return (
+      remarks(view, leg).length > 0 ||
+      (before &&
+        (before.to.station !== leg.from.station || leg.departureMs - before.arrivalMs > LONG_WAIT_MS))
+    );
+  });
+  return html`<li class="card train connection"><h2 class="unseen">${trains}</h2>
+<div class="stack"><p class="row hint">${signs} ${isFastest && badge('good', texts.fastestConnection)}</p>${timeline(view, whole)}</div>
+<ul class="fares"><li>${fare(view, legs, trains)}</li></ul>
+<details class="disclosure" ${hasWarning && 'open'}><summary>${texts.changeAt(
+    legs
+      .slice(0, -1)
+      .map(({ to }) => view.nameOf(to))
+      .join(', '),
+  )}</summary>${legsTimeline(view, legs, (leg) => fares(view, leg))}</details></li>`;
+}
+
+/** Returns the link to the checkout, or the reason why there is none. A waiting room takes orders before the sale opens. */
+function fare(view: View, legs: OfferedJourney, trains: string): Html {
+  const { texts, format } = view;
+  const price = lowestPrice(legs, selectionOf(view).passengers);
+  if (price === undefined) return html`<div class="fare">${texts.noFare}</div>`;
+  const label = html`<span>${texts.wholeJourney}</span> <b>${texts.connectionPrice(format.money(price, legs[0]!.currency))}</b>`;
+  const opensMs = Math.max(
+    ...legs.map((leg) => (leg.sale === 'not-yet-open' && leg.room === undefined ? (leg.opensMs ?? 0) : 0)),
+  );
+  if (opensMs > 0)
+    return html`<div class="fare">${label} <span>${texts.opensAt(format.moment(timezoneOf(legs[0]!), opensMs))}</span></div>`;
+  const rides = legs.map(({ id }) => ({ offer: id, class: '' }));
+  return html`<a class="fare" href="${bookingLink(view, rides)}">${label} <span class="plenty">${texts.chooseConnection}</span> <span class="unseen">${trains}</span></a>`;
+}
+
+function fares({ texts, format }: View, { classes, currency }: PricedOffer): Html {
+  const items = classes
+    .toSorted((a, b) => (a.price ?? 0) - (b.price ?? 0))
+    .map(({ class: name, price, seatsLeft }) => {
+      const seats =
+        seatsLeft <= FEW_SEATS &&
+        html` <small>${seatsLeft === 0 ? texts.soldOut : texts.seatsLeft(seatsLeft)}</small>`;
+      return (
+        price !== undefined &&
+        html`<li>${format.seatClass(name)} ${format.money(price, currency)}${seats}</li>`
+      );
+    });
+  return html`<ul>${items}</ul>`;
+}

@@ -1,0 +1,70 @@
+/** Draws a journey as a timeline from its departure to its arrival, with its delay. Offers, orders and tickets all use it. */
+import { html } from 'hono/html';
+import type { Offer, OfferStop } from '../../../../client/index.js';
+import { expectedMs } from '../../../../proto/expected-times.js';
+import { dateIn, timeIn } from '../../../../text/time-zones.js';
+import type { Html, View } from '../view.js';
+import { badge } from './layout.js';
+
+export type Journey = Pick<
+  Offer,
+  'run' | 'from' | 'to' | 'departureMs' | 'arrivalMs' | 'delay' | 'suspension' | 'lineName' | 'headsign'
+> & {
+  readonly timezone?: string;
+};
+
+const DAY_MS = 86_400_000;
+
+export const timezoneOf = (journey: Journey, stop: OfferStop = journey.from): string =>
+  stop.timezone || journey.timezone || 'UTC';
+
+/** The local date of departure, which a search takes. It is later than the run's date for a stop after midnight. */
+export const departureDate = (journey: Journey): string => dateIn(timezoneOf(journey), journey.departureMs);
+
+export const routeOf = (view: View, { from, to }: Journey): string =>
+  view.texts.journey(view.nameOf(from), view.nameOf(to));
+
+/** Returns the address of the list of trains that this journey is in. */
+export const trainsLink = (view: View, journey: Journey, more: Record<string, string> = {}): string =>
+  view.link('/trains', {
+    from: journey.from.station,
+    to: journey.to.station,
+    date: departureDate(journey),
+    ...more,
+  });
+
+export function timeline(view: View, journey: Journey): Html {
+  const { texts, format } = view;
+  const { run, from, to, departureMs, arrivalMs, delay } = journey;
+  const stop = (label: string, at: OfferStop, ms: number, delayS = 0): Html => {
+    const timezone = timezoneOf(journey, at);
+    const days = (Date.parse(dateIn(timezone, ms)) - Date.parse(departureDate(journey))) / DAY_MS;
+    return html`<p class="stop"><span class="unseen">${label}</span> <span class="time">${timeIn(timezone, ms)}</span> <span>${view.nameOf(at)}</span>${platformOf(view, at)}
+${days > 0 && html`<small>${texts.daysLater(days)}</small>`}
+${delayS >= 60 && html`<small>${texts.expected(timeIn(timezone, expectedMs(ms, delayS)))}</small>`}</p>`;
+  };
+  const sign = format.sign(journey);
+  return html`<div class="journey">${sign && html`<p class="hint sign">${sign}</p>`}${stop(texts.departs, from, departureMs, delay?.departureS)}
+<p class="track"><b>${run.train}</b> <span class="rail"></span> ${format.duration(arrivalMs - departureMs)}</p>
+${stop(texts.arrives, to, arrivalMs, delay?.arrivalS)}</div>`;
+}
+
+export const platformOf = ({ texts }: View, { platform }: OfferStop): Html | undefined =>
+  platform ? html` <span class="hint">${texts.platform(platform)}</span>` : undefined;
+
+/** The suspension or the delay with its reason, and what a passenger must do at a request stop. */
+export function remarks(view: View, { delay, suspension, from, to }: Journey): Html[] {
+  const { texts, format } = view;
+  const found = [from, to].flatMap((stop) => {
+    const text = stop.onRequest === 'phone' ? texts.requestStopPhone : texts.requestStopDriver;
+    return stop.onRequest ? [html`<p class="hint">${text(view.nameOf(stop))}</p>`] : [];
+  });
+  if (suspension)
+    return [
+      html`<p class="row hint">${badge('bad', texts.reportedCancelled)} <span>${suspension.reason}</span></p>`,
+    ];
+  const minutes = Math.floor(Math.max(delay?.departureS ?? 0, delay?.arrivalS ?? 0) / 60);
+  if (minutes === 0) return found;
+  const late = badge('warn', texts.delayed(format.duration(60_000 * minutes)));
+  return [html`<p class="row hint">${late} <span>${delay?.reason}</span></p>`, ...found];
+}

@@ -1,0 +1,85 @@
+/** The filters of the list of trains: their query parameters and their form. */
+import { html } from 'hono/html';
+import { PASSENGERS_MAX } from '../../../../proto/passenger-choices.js';
+import { type Selection, SORT_ORDERS, TIME_OF_DAY } from '../../../sales/search/selection.js';
+import type { OfferQuery } from '../../sales/sales.js';
+import type { Html, View } from '../view.js';
+import { select } from './layout.js';
+
+const HOURS = Array.from({ length: 23 }, (_, at) => `${String(at + 1).padStart(2, '0')}:00`);
+const COUNTS = Array.from({ length: PASSENGERS_MAX }, (_, at) => at + 1);
+const SORT_TEXTS = {
+  departure: 'byDeparture',
+  arrival: 'byArrival',
+  duration: 'byDuration',
+  price: 'byPrice',
+} as const;
+
+/** A value that the form cannot send counts as the default, which the form then shows. */
+export function selectionOf({ context }: View): Selection {
+  const { time = '', sort, seats, passengers } = context.req.query();
+  return {
+    time: TIME_OF_DAY.test(time) ? time : undefined,
+    sort: SORT_ORDERS.find((each) => each === sort),
+    withSeats: seats === '1',
+    passengers: COUNTS.find((each) => String(each) === passengers),
+  };
+}
+
+export const parametersOf = ({
+  time,
+  sort = 'departure',
+  withSeats,
+  passengers = 1,
+}: Selection): Record<string, string> => ({
+  ...(time && { time }),
+  ...(sort !== 'departure' && { sort }),
+  ...(withSeats && { seats: '1' }),
+  ...(passengers > 1 && { passengers: String(passengers) }),
+});
+
+/** Links to a search with this page's filters, apart from the changed ones. */
+export const trainsLink = (view: View, query: OfferQuery, changed: Selection = {}, skip = 0): string =>
+  view.link('/trains', {
+    ...query,
+    ...parametersOf({ ...selectionOf(view), ...changed }),
+    ...(skip > 0 && { start: String(skip) }),
+  });
+
+export const hiddenFields = (values: Record<string, string>): Html[] =>
+  Object.entries(values).map(([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`);
+
+/** The fields for the earliest departure and the number of passengers. */
+export function timeAndParty(view: View): Html[] {
+  const { texts } = view;
+  const { time = '', passengers = 1 } = selectionOf(view);
+  const times = [...new Set(['', time, ...HOURS])]
+    .sort()
+    .map((each) => [each, each || texts.anyTime] as const);
+  const counts = COUNTS.map((each) => [String(each), String(each)] as const);
+  return [
+    select({ id: 'time', name: 'time', label: texts.leavingFrom, value: time, options: times }),
+    select({
+      id: 'passengers',
+      name: 'passengers',
+      label: texts.passengers,
+      value: String(passengers),
+      options: counts,
+    }),
+  ];
+}
+
+export function filterForm(view: View, query: OfferQuery): Html {
+  const { texts } = view;
+  const selection = selectionOf(view);
+  const { sort = 'departure', withSeats } = selection;
+  const options = SORT_ORDERS.map((each) => [each, texts[SORT_TEXTS[each]]] as const);
+  const fields = [
+    ...timeAndParty(view),
+    select({ id: 'sort', name: 'sort', label: texts.sortBy, value: sort, options }),
+  ];
+  return html`<details class="disclosure" ${Object.keys(parametersOf(selection)).length > 0 && 'open'}><summary>${texts.filters}</summary>
+<form class="card filters" action="${view.link('/trains')}">${hiddenFields({ ...query })}${fields}
+<label><input type="checkbox" name="seats" value="1" ${withSeats && 'checked'}>${texts.onlyWithSeats}</label>
+<button class="button">${texts.applyFilters}</button></form></details>`;
+}

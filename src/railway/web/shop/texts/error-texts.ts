@@ -1,0 +1,230 @@
+/**
+ * What a buyer reads about an error. The texts are written from the reason and the metadata, and never from the error's message,
+ * because a message is in English and may name internal addresses.
+ */
+import type { RailkvError, Reason } from '../../../../client/index.js';
+import { WAIT_CLOSES_BEFORE_MS } from '../../../../proto/order-links.js';
+import { WAITING_REQUESTS_MAX } from '../../../sales/rules/booking-limits.js';
+import { FORMAT_IN, type Format } from '../../../sales/texts/format.js';
+import { both, type Language, type Translated } from '../../../sales/texts/language.js';
+
+type ErrorText = Translated<string | ((metadata: RailkvError['metadata'], format: Format) => string)>;
+
+const detailed = both<[RailkvError['metadata'], Format]>;
+
+const NO_SUCH_JOURNEY = both(
+  'This journey is not in the timetable any more. Please search again.',
+  '该行程已不在时刻表中，请重新查询。',
+);
+const SUBMIT_AGAIN = both(
+  'The order was not placed. Please submit it again.',
+  '订单未提交成功，请重新提交。',
+);
+
+/**
+ * Returns the text for ORDER_LIMIT. An older order service does not send `limit`. Its limit on unpaid orders is recognised by
+ * `reference`, which its other limits do not set.
+ */
+function limitOf({ limit, reference }: RailkvError['metadata']): Translated<string> {
+  if (limit === 'room')
+    return both(
+      'Each buyer gets one order in this sale, and you already have one.',
+      '本次发售每人限购一单，您已有订单。',
+    );
+  if (limit === 'waiting')
+    return both(
+      `You can have ${WAITING_REQUESTS_MAX} waitlist requests at a time. Please leave one of them first.`,
+      `最多可同时有 ${WAITING_REQUESTS_MAX} 个候补订单，请先取消其中一个。`,
+    );
+  if (reference !== undefined)
+    return both(
+      'You have an unpaid order. Please pay or cancel it first.',
+      '您有未支付的订单，请先支付或取消。',
+    );
+  return both(
+    'Too many of your orders were cancelled or not paid today. You can order again tomorrow.',
+    '您今天取消或未支付的订单已达上限，请明天再购票。',
+  );
+}
+
+/** Returns the text for INVALID_REQUEST. */
+function faultOf({ rule, field }: RailkvError['metadata']): Translated<string> {
+  if (rule === 'freeNeedsPaying')
+    return both(
+      'A passenger who travels free needs a paying passenger in the same order.',
+      '免费乘车人须与付费乘车人在同一订单中同行。',
+    );
+  if (rule === 'savedPassengers')
+    return both(
+      'Your list of saved passengers is full. Remove one from it, or leave the new names empty.',
+      '常用乘车人已达上限。请先删除部分乘车人，或不填写新的称呼。',
+    );
+  if (field === 'legs' || field === 'choices')
+    return both(
+      'These trains cannot be booked together. Please choose different trains, or order them separately.',
+      '这些车次无法一并预订，请选择其他车次或分别购票。',
+    );
+  return both('Some of your details were not accepted. Please check them.', '填写的信息有误，请检查后重试。');
+}
+
+/** Returns the fault of a BAD_CONNECTION. */
+function connectionOf({ cause }: RailkvError['metadata']): Translated<string> {
+  if (cause === 'too-short') return both('There is too little time to change trains.', '换乘时间不足。');
+  if (cause === 'no-transfer')
+    return both('You cannot change trains between these stations.', '这两个车站之间无法换乘。');
+  if (cause === 'too-long')
+    return both('This journey takes too long for one booking.', '全程用时过长，无法一并预订。');
+  return both(
+    'One train of your journey would leave before the previous one arrives.',
+    '后一程列车将在前一程到达之前发车。',
+  );
+}
+
+/** The refusals that a buyer can meet. Each one means for certain that the request changed nothing. */
+const REFUSALS: Partial<Record<Reason, ErrorText>> = {
+  SOLD_OUT: both(
+    'Too few seats are left in this class. Please choose another class or train.',
+    '该席别余票不足，请选择其他席别或车次。',
+  ),
+  SALE_CLOSED: both('Tickets for this train are not on sale any more.', '该车次已停止售票。'),
+  NOT_YET_ON_SALE: both('Tickets for this train are not on sale yet.', '该车次尚未起售。'),
+  DEPARTED: both(
+    'This train has departed. Please ask the railway’s staff for help.',
+    '列车已发车，如需帮助请联系车站工作人员。',
+  ),
+  RUN_CANCELLED: detailed(
+    ({ why }) => `This train is cancelled.${why ? ` Reason: ${why}` : ''}`,
+    ({ why }) => `该车次已停运。${why ? `原因：${why}` : ''}`,
+  ),
+  RUN_CHANGING: both(
+    'The railway is changing this train. Please try again in a few seconds.',
+    '该车次正在调整，请几秒后重试。',
+  ),
+  RUN_RETIRED: both('This journey is over and has been archived.', '该行程已结束并归档。'),
+  RUN_NOT_FOUND: NO_SUCH_JOURNEY,
+  LINE_NOT_FOUND: NO_SUCH_JOURNEY,
+  STATION_NOT_FOUND: NO_SUCH_JOURNEY,
+  STATION_MISMATCH: NO_SUCH_JOURNEY,
+  FROM_NOT_BEFORE_TO: NO_SUCH_JOURNEY,
+  CLASS_NOT_FOUND: both('This train has no such class.', '该车次没有此席别。'),
+  NO_FARE: both('This journey is not sold online in this class.', '该行程的此席别暂不支持网上购票。'),
+  SEAT_NOT_FOUND: detailed(
+    ({ seat = '' }) => `This class has no seat ${seat}. Please choose another.`,
+    ({ seat = '' }) => `该席别没有座位 ${seat}，请重新选座。`,
+  ),
+  SEAT_TAKEN: detailed(
+    ({ seat = '' }) => `Seat ${seat} has just been taken. Please choose another.`,
+    ({ seat = '' }) => `座位 ${seat} 刚刚被占用，请重新选座。`,
+  ),
+  PASSENGER_HOLDS_TRAIN: detailed(
+    ({ passenger = '' }, format) =>
+      `Passenger ${format.passenger(passenger)} already has a seat on this train.`,
+    ({ passenger = '' }, format) => `乘车人 ${format.passenger(passenger)} 已有本车次的车票。`,
+  ),
+  PRICE_CHANGED: detailed(
+    ({ price = 0, back, toPay, currency = '' }, format) =>
+      toPay !== undefined
+        ? 'The cost of the change is different now, and your tickets are unchanged. Please check the new amounts.'
+        : back === undefined
+          ? `The price has changed to ${format.money(Number(price), currency)}. Nothing was ordered.`
+          : `The refund has changed to ${format.money(Number(back), currency)}. Nothing was refunded.`,
+    ({ price = 0, back, toPay, currency = '' }, format) =>
+      toPay !== undefined
+        ? '改签费用已变化，尚未改签。请核对新的金额。'
+        : back === undefined
+          ? `票价已变为 ${format.money(Number(price), currency)}，订单未提交。`
+          : `应退金额已变为 ${format.money(Number(back), currency)}，尚未退票。`,
+  ),
+  ORDER_LIMIT: detailed(
+    (metadata) => limitOf(metadata).en,
+    (metadata) => limitOf(metadata).zh,
+  ),
+  BAD_CONNECTION: detailed(
+    (metadata) => `${connectionOf(metadata).en} Please choose another train.`,
+    (metadata) => `${connectionOf(metadata).zh}请选择其他车次。`,
+  ),
+  ALREADY_CHANGED: both(
+    'These tickets have already been changed. To take another train, refund the new tickets and buy others.',
+    '车票已改签过，不能再次改签。如需乘坐其他车次，请退票后重新购买。',
+  ),
+  TRANSFER_REFUSED: both(
+    'Nothing was changed, because the tickets were refunded, changed or checked meanwhile, or the time ran out. Please check your order.',
+    '改签未完成：原票已退票、改签、检票，或已超过办理时间。请查看订单。',
+  ),
+  WAITLIST_FULL: both(
+    'The waitlist of this train is full. Please choose another train, or try again later.',
+    '该车次的候补人数已满，请选择其他车次或稍后再试。',
+  ),
+  WAITLIST_CLOSED: detailed(
+    (_, format) =>
+      `The time to wait has passed. A waitlist closes ${format.duration(WAIT_CLOSES_BEFORE_MS)} before departure. Please choose another time or a later train.`,
+    (_, format) =>
+      `已超过候补截止时间。候补最晚于发车前${format.duration(WAIT_CLOSES_BEFORE_MS)}截止，请选择其他时间或更晚的车次。`,
+  ),
+  LINKED_ORDER: both(
+    'This train was ordered together with another one. Please open the booking from “My orders”.',
+    '本车次与其他车次一并预订，请在“我的订单”中办理。',
+  ),
+  VERSION_TOO_OLD: both(
+    'This is not available while the shop is being updated. Please try again later.',
+    '系统升级期间暂时无法办理，请稍后再试。',
+  ),
+  PASS_REQUIRED: SUBMIT_AGAIN,
+  ROOM_NOT_FOUND: SUBMIT_AGAIN,
+  REQUEST_ID_REUSED: both(
+    'This form has already been submitted. Check “My orders” before you submit it again.',
+    '该表单已提交过。再次提交前，请先查看“我的订单”。',
+  ),
+  REQUEST_EXPIRED: SUBMIT_AGAIN,
+  ABANDONED: SUBMIT_AGAIN,
+  ORDER_NOT_FOUND: both('You have no such order.', '没有找到该订单。'),
+  HOLD_EXPIRED: both('The time to pay has run out. Please order again.', '已超过支付时间，请重新购票。'),
+  NOT_A_HOLD: both('This order is already paid.', '该订单已支付。'),
+  NO_PRICE: both('There is nothing to pay for this order.', '该订单无需支付。'),
+  ALREADY_CANCELLED: both('This order is already cancelled.', '该订单已取消。'),
+  NOT_SOLD: both('This order was not paid, so there is nothing to refund.', '该订单未支付，无需退票。'),
+  ALREADY_REFUNDED: both('This ticket is already refunded.', '该车票已退票。'),
+  ALREADY_CHECKED: detailed(
+    ({ passenger = '' }, format) =>
+      `The ticket of ${format.passenger(passenger)} has been checked, so only the railway’s staff can refund it.`,
+    ({ passenger = '' }, format) =>
+      `乘车人 ${format.passenger(passenger)} 的车票已检票，退票请联系车站工作人员。`,
+  ),
+  TOO_MANY_DEBTS: both('Only the railway’s staff can refund this order.', '该订单退票请联系车站工作人员。'),
+  INVALID_REQUEST: detailed(
+    (metadata) => faultOf(metadata).en,
+    (metadata) => faultOf(metadata).zh,
+  ),
+};
+
+const TOO_FAST = both(
+  'That was too many requests at once. Please wait a few seconds.',
+  '操作过于频繁，请几秒后重试。',
+);
+const BUSY = both('We are very busy at the moment. Please try again shortly.', '系统繁忙，请稍后重试。');
+const UNCERTAIN = both(
+  'We could not confirm the result. Please check your order before you try again.',
+  '暂时无法确认操作结果，请先查看订单再重试。',
+);
+const GENERAL = both(
+  'Something went wrong on our side. Please try again later.',
+  '系统出现问题，请稍后重试。',
+);
+
+/** True if the request was refused for a reason that concerns the buyer, and so has certainly changed nothing. */
+export const isRefusal = ({ reason }: RailkvError): boolean => REFUSALS[reason] !== undefined;
+
+/** True if the request may have had an effect although it failed. */
+export const isUncertain = ({ reason, retry }: RailkvError): boolean =>
+  retry === 'same-id' || reason === 'DEADLINE_EXCEEDED';
+
+function textOf(error: RailkvError): ErrorText {
+  if (error.reason === 'RATE_LIMITED') return TOO_FAST;
+  if (error.reason === 'UNKNOWN') return UNCERTAIN;
+  return REFUSALS[error.reason] ?? (error.retry === 'later' || error.retry === 'elsewhere' ? BUSY : GENERAL);
+}
+
+export function errorText(error: RailkvError, language: Language): string {
+  const text = textOf(error)[language];
+  return typeof text === 'string' ? text : text(error.metadata, FORMAT_IN[language]);
+}

@@ -1,0 +1,146 @@
+/** What the shop's handlers and templates know about one request: its language, its visitor, and how to link to other pages. */
+import type { Context } from 'hono';
+import type { html } from 'hono/html';
+import { RailkvError, type SavedPassenger, type Station, stationName } from '../../../client/index.js';
+import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
+import { acceptedLanguage, isLanguage, type Language } from '../../sales/texts/language.js';
+import type { Buyer, Gateway, Identity } from '../gateway.js';
+import type { Sales } from '../sales/sales.js';
+import type { DraftStore } from './checkout/draft-store.js';
+import { TEXTS_IN, type Texts } from './texts/texts.js';
+
+/** Markup made by the `html` template tag, which escapes every string that is put into it. */
+export type Html = ReturnType<typeof html>;
+
+export interface Shop {
+  readonly gateway: Gateway;
+  readonly sales: Sales;
+  readonly identity: Identity;
+  readonly drafts: DraftStore;
+}
+
+/** Thrown when a page needs a buyer and the visitor has not signed in. */
+export class SignInRequired extends Error {}
+
+/** Awaits a read that a page can do without. Returns undefined if the cluster refuses it or does not respond. */
+export async function optional<Value>(read: Promise<Value>): Promise<Value | undefined> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof RailkvError) return undefined;
+    throw error;
+  }
+}
+
+/** A stop of a train, whose name is in the timetable's language. */
+interface NamedStop {
+  readonly station: string;
+  readonly name: string;
+}
+
+/**
+ * The maximum number of a train's stops whose names are translated, because each costs one cached lookup. Later stops stay
+ * untranslated.
+ */
+const TRANSLATED_STATIONS_MAX = 64;
+
+export class View {
+  readonly language: Language;
+  readonly texts: Texts;
+  readonly format: Format;
+  /** The path and query of this page after its language, such as `/orders?cursor=20`. */
+  readonly here: string;
+  /** Undefined until the session has been read. */
+  isSignedIn: boolean | undefined;
+  /** True if the page has prices, and they are trial fares. */
+  hasTrialFares = false;
+  /** The id of the page's form, if the language switch must submit it to keep its input. */
+  formId: string | undefined;
+  #saved: readonly SavedPassenger[] = [];
+  /** Notices about the visitor's trips, which come before the page's own content. */
+  alerts: Html | undefined;
+  #stations: ReadonlyMap<string, Station> = new Map();
+
+  constructor(
+    readonly shop: Shop,
+    readonly context: Context,
+  ) {
+    const { pathname, search } = new URL(context.req.url);
+    const first = pathname.split('/')[1];
+    this.language = isLanguage(first)
+      ? first
+      : (acceptedLanguage(context.req.header('accept-language')) ?? 'en');
+    this.texts = TEXTS_IN[this.language];
+    this.format = FORMAT_IN[this.language];
+    this.here = isLanguage(first) ? `${pathname.slice(first.length + 1)}${search}` : '/';
+  }
+
+  get nowMs(): number {
+    return this.shop.gateway.clock.wallMs();
+  }
+
+  /** Returns the address of a page in this language. */
+  link(path: string, query?: Record<string, string> | [string, string][]): string {
+    const search = new URLSearchParams(query).toString();
+    return `${this.shop.gateway.basePath}/${this.language}${path}${search && `?${search}`}`;
+  }
+
+  asset(name: string): string {
+    return `${this.shop.gateway.basePath}/assets/${name}`;
+  }
+
+  /** Returns the link that signs the visitor in and leads back to this page, or undefined if the cluster needs no sign-in. */
+  signInUrl(): string | undefined {
+    return this.shop.identity.signInUrl(`/${this.language}${this.here}`);
+  }
+
+  /**
+   * Reads the session. In a POST, this counts against the buyer's rate limit.
+   * @param countedAs Makes a GET that changes something count too.
+   */
+  async visitor(countedAs?: 'POST'): Promise<Buyer | undefined> {
+    const buyer = await this.shop.identity.buyerOfSession(this.context, countedAs);
+    this.isSignedIn = buyer !== undefined;
+    return buyer;
+  }
+
+  /** @throws SignInRequired */
+  async buyer(countedAs?: 'POST'): Promise<Buyer> {
+    const buyer = await this.visitor(countedAs);
+    if (buyer === undefined) throw new SignInRequired();
+    return buyer;
+  }
+
+  async form(): Promise<URLSearchParams> {
+    return new URLSearchParams(await this.context.req.text());
+  }
+
+  /**
+   * Loads the translated station names that `nameOf` returns. If a station's translations cannot be read, it keeps the
+   * timetable's name.
+   */
+  async translate(stops: readonly NamedStop[]): Promise<void> {
+    const codes = [...new Set(stops.map(({ station }) => station))].slice(0, TRANSLATED_STATIONS_MAX);
+    const found = await Promise.all(codes.map((code) => optional(this.shop.sales.station(code))));
+    const stations = found.filter((each) => each !== undefined);
+    this.#stations = new Map(stations.map((station) => [station.code, station]));
+  }
+
+  /** Loads the buyer's saved passengers, whose labels `passenger` shows. Returns undefined if they cannot be read. */
+  async loadPassengers(buyer: Buyer): Promise<readonly SavedPassenger[] | undefined> {
+    const saved = await optional(this.shop.sales.savedPassengers(buyer));
+    this.#saved = saved ?? [];
+    return saved;
+  }
+
+  /** Names a passenger by the buyer's label, if there is one, and by the end of the document number. */
+  passenger(id: string): string {
+    const label = this.#saved.find((saved) => saved.id === id)?.label;
+    return `${label === undefined ? '' : `${label} `}${this.format.passenger(id)}`;
+  }
+
+  nameOf({ station, name }: NamedStop): string {
+    const known = this.#stations.get(station);
+    return known === undefined ? name || station : stationName(known, this.language);
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * The staff site: pages for conductors, clerks and dispatchers. They are rendered on the server, and only the camera needs JavaScript.
+ * A form posts to the address of its own page, so the language link and a sign-in can always lead back to it.
+ */
+import { type Context, Hono } from 'hono';
+import { html } from 'hono/html';
+import { RailkvError } from '../../../client/index.js';
+import { describe } from '../../../env/describe.js';
+import { LANGUAGES } from '../../sales/texts/language.js';
+import { safeReturnPath } from '../identity/return-path.js';
+import { field, message, notice } from '../shop/parts/layout.js';
+import { showCheck } from './check.js';
+import { cancelTrain, liftSuspension, previewCancellation, reportDelay, showTrain } from './dispatch.js';
+import { correctOrder, downloadTicket, findOrders, showOrder } from './orders.js';
+import { type Handler, Page, type StaffSite, statusOf, type Task } from './page.js';
+import { showPassengers } from './passengers.js';
+import { refund, showRefund } from './refund.js';
+import { Timetable } from './timetable.js';
+import { showTrains } from './trains.js';
+
+const ROUTES: readonly (readonly [path: string, task: Task, get: Handler | undefined, post?: Handler])[] = [
+  ['/trains', 'view', showTrains],
+  ['/trains/run', 'view', showTrain],
+  ['/trains/run', 'dispatch', undefined, reportDelay],
+  ['/trains/resume', 'dispatch', showTrain, liftSuspension],
+  ['/trains/cancel', 'dispatch', previewCancellation, cancelTrain],
+  ['/trains/check', 'check', showCheck, showCheck],
+  ['/trains/passengers', 'list', showPassengers],
+  ['/orders', 'list', findOrders, findOrders],
+  ['/orders/order', 'list', showOrder],
+  ['/orders/order', 'refund', undefined, correctOrder],
+  ['/orders/ticket', 'refund', downloadTicket],
+  ['/orders/refund', 'refund', showRefund, refund],
+];
+
+export function staffApp(site: StaffSite): Hono {
+  const timetable = new Timetable(site.gateway);
+  const serve = (handler: (page: Page) => Response | Promise<Response>) => async (context: Context) => {
+    const form = new URLSearchParams(context.req.method === 'POST' ? await context.req.text() : '');
+    const page = new Page(site, timetable, context, form);
+    try {
+      return await handler(page);
+    } catch (error) {
+      return errorPage(page, error);
+    }
+  };
+  const guarded = (task: Task, handler: Handler) =>
+    serve((page) => {
+      if (page.employee === undefined)
+        return page.redirect('/sign-in', { returnTo: safeReturnPath(page.here, site.gateway) });
+      if (!page.may(task))
+        throw new RailkvError('PERMISSION_DENIED', `the role ${page.employee.role} may not ${task}`);
+      return site.clients.use(page.employee.token, (railkv) => handler(page, railkv));
+    });
+  const first = guarded('view', (page) =>
+    page.redirect(page.employee?.role === 'clerk' ? '/orders' : '/trains'),
+  );
+  const app = new Hono().get('/', first).notFound(serve(notFoundPage));
+  for (const language of LANGUAGES) {
+    app.on('GET', [`/${language}`, `/${language}/`], first);
+    app.on(['GET', 'POST'], `/${language}/sign-in`, serve(signIn));
+    app.post(`/${language}/sign-out`, serve(signOut));
+    for (const [path, task, get, post] of ROUTES) {
+      if (get) app.get(`/${language}${path}`, guarded(task, get));
+      if (post) app.post(`/${language}${path}`, guarded(task, post));
+    }
+  }
+  return app;
+}
+
+function signIn(page: Page): Response {
+  const { texts, site } = page;
+  const token = page.posted('token');
+  if (token === undefined) return signInPage(page);
+  try {
+    site.sessions.signIn(page.context, token);
+    return page.redirect(safeReturnPath(page.query('returnTo'), site.gateway));
+  } catch (error) {
+    if (!(error instanceof RailkvError)) throw error;
+    site.gateway.log.info({ error: error.message }, 'sign-in to the staff site refused');
+    if (error.reason === 'PERMISSION_DENIED') return signInPage(page, texts.tokenOfOtherRole);
+    return signInPage(page, error.reason === 'TOKEN_EXPIRED' ? texts.tokenExpired : texts.tokenInvalid);
+  }
+}
+
+function signInPage(page: Page, error?: string): Response {
+  const { texts } = page;
+  const content = html`<form class="card stack single" method="post">
+<h1>${texts.signIn}</h1><p class="lead">${texts.signInLead}</p>
+${field({ id: 'token', name: 'token', label: texts.token, value: '', error, attributes: html`type="password" autocomplete="current-password" required` })}
+<button class="button primary">${texts.signIn}</button>
+<p class="hint">${texts.tokenHint}<br><code lang="en">railkv cert token NAME --role staff</code></p>
+</form>`;
+  return page.render(texts.signIn, content, error === undefined ? 200 : 403);
+}
+
+function signOut(page: Page): Response {
+  page.site.sessions.signOut(page.context);
+  return page.redirect('/');
+}
+
+function notFoundPage(page: Page): Response {
+  const { texts } = page;
+  const onward = html`<a class="button" href="${page.link('/')}">${texts.toFirstPage}</a>`;
+  return page.render(texts.notFound, message('search', texts.notFound, texts.checkAddress, onward), 404);
+}
+
+function errorPage(page: Page, error: unknown): Response {
+  const { texts } = page;
+  const isExpected = error instanceof RailkvError;
+  if (!isExpected) page.site.gateway.log.error({ error: describe(error) }, 'staff page failed');
+  const status = isExpected ? statusOf(error) : 500;
+  const content = html`<div class="card stack single"><h1>${texts.errorTitle}</h1>
+${isExpected ? page.failure(error) : notice('bad', texts.uncertain)}
+<div class="row actions">${status >= 500 && html`<a class="button" href="${page.link(page.here)}">${texts.reload}</a>`}<a class="button" href="${page.link('/')}">${texts.toFirstPage}</a></div></div>`;
+  return page.render(texts.errorTitle, content, status);
+}

@@ -1,0 +1,147 @@
+/** The stops of a train, where a dispatcher reports a delay, and the cancellation of the train after a preview of its effects. */
+import { html } from 'hono/html';
+import { type AmendmentEffects, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { expectedAt } from '../../../proto/expected-times.js';
+import { DELAY_S_MAX } from '../../../proto/run-limits.js';
+import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { applyDelays } from '../../sales/run-state.js';
+import { field, hidden, notice, select } from '../shop/parts/layout.js';
+import type { Html } from '../shop/view.js';
+import { attempt, fact, hiddenFields, type Page, reasonField, statusOf } from './page.js';
+import { loadMeter, readTrain, type Train, trainHeading } from './train.js';
+
+const DELAY_MINUTES_MAX = DELAY_S_MAX / 60;
+
+export const showTrain = async (page: Page, railkv: RailkvClient): Promise<Response> =>
+  trainPage(page, await readTrain(page, railkv));
+
+/** @param failure The cluster's refusal of a delay, or the fault of the field with the minutes. */
+function trainPage(page: Page, train: Train, failure?: RailkvError | string): Response {
+  const { texts } = page;
+  const { run, cancelled, suspension, delays, effects } = train;
+  const [refusal, fault] = typeof failure === 'string' ? [undefined, failure] : [failure, undefined];
+  const saved = failure === undefined && page.query('saved');
+  const reason = cancelled ? train.amendments?.at(-1)?.reason : (suspension?.reason ?? delays?.reason);
+  const side = cancelled
+    ? html`<section class="card stack"><h2>${texts.trainIsCancelled}</h2>${
+        train.adjusting
+          ? html`<p>${texts.adjusting}</p><a class="button" href="${page.link(page.here)}">${texts.reload}</a>`
+          : effects && effectFacts(page, effects)
+      }</section>`
+    : page.may('dispatch') &&
+      html`<div class="stack">${suspension && liftForm(page, train)}${delayForm(page, train, fault)}${cancelForm(page, train)}</div>`;
+  const content = html`${trainHeading(page, train)}
+${refusal && page.failure(refusal)}${saved && notice('good', texts.delaySaved)}
+${saved === 'kept' && notice('warn', texts.pastStopsKept)}${saved === 'moved' && notice('warn', texts.pastStopsMoved)}
+${reason && notice('warn', texts.reason(reason))}
+<div class="${side && 'split'}">${stopTable(page, train)}${side}</div>`;
+  return page.render(`${run.train} ${texts.stops}`, content, refusal ? statusOf(refusal) : fault ? 400 : 200);
+}
+
+function stopTable(page: Page, train: Train): Html {
+  const { texts, format } = page;
+  const rows = train.stops.map((stop, at) => {
+    const zone = stop.timezone || train.timezone || 'UTC';
+    const clock = (ms: number): string =>
+      dateIn(zone, ms) === train.run.date ? timeIn(zone, ms) : format.moment(zone, ms);
+    const time = (of: 'arrivalS' | 'departureS'): Html => {
+      const [planned, expected] = [
+        clock(train.dayStartMs + 1_000 * stop[of]),
+        clock(expectedAt(train, at, of)),
+      ];
+      return html`${planned}${expected !== planned && !train.cancelled && html` <b class="expected"><span class="unseen">${texts.expected('')}</span>${expected}</b>`}`;
+    };
+    const isLast = at === train.stops.length - 1;
+    const isSkipped = !train.cancelled && stop.boarding === 'none' && stop.alighting === 'none';
+    return html`<tr><th scope="row">${train.nameOf(stop)}${isSkipped && html` <span class="hint">${texts.noStop}</span>`}${!isLast && loadMeter(page, train, at)}</th>
+<td>${at > 0 && time('arrivalS')}</td><td>${!isLast && time('departureS')}</td></tr>`;
+  });
+  return html`<div class="card list"><table><thead><tr><th>${texts.station}</th><th>${texts.arrives}</th><th>${texts.departs}</th></tr></thead><tbody>${rows}</tbody></table></div>`;
+}
+
+function delayForm(page: Page, train: Train, error: string | undefined): Html {
+  const { texts } = page;
+  const stops = train.stops.map((stop, at) => [String(at), train.nameOf(stop)] as const);
+  return html`<form class="card stack" method="post" action="${page.link('/trains/run', { ...train.run })}"><h2>${texts.reportDelay}</h2>
+${field({ id: 'minutes', name: 'minutes', label: texts.minutesLate, value: page.posted('minutes') ?? '', error, attributes: html`type="number" min="0" max="${DELAY_MINUTES_MAX}" required` })}
+${select({ id: 'stop', name: 'stop', label: texts.appliesFrom, value: page.posted('stop') ?? '', options: [['', texts.presentPosition], ...stops] })}
+${reasonField('delay-reason', texts.delayReason, page.posted('reason') ?? train.delays?.reason ?? '', 'optional')}
+<button class="button primary">${texts.saveDelay}</button><p class="hint">${texts.delayHint}</p>
+</form>`;
+}
+
+const liftForm = (page: Page, { run }: Train): Html =>
+  html`<form class="card stack" method="post" action="${page.link('/trains/resume', { ...run })}"><h2>${page.texts.trainRuns}</h2>
+<p>${page.texts.liftDetail}</p><button class="button">${page.texts.liftSuspension}</button></form>`;
+
+export async function liftSuspension(page: Page, railkv: RailkvClient): Promise<Response> {
+  const { run, suspension } = await readTrain(page, railkv);
+  if (suspension) await railkv.tickets.resumeRun(run, { lift: true });
+  return page.redirect('/trains/run', { ...run });
+}
+
+const cancelForm = (page: Page, { run, suspension }: Train): Html =>
+  html`<form class="card stack" action="${page.link('/trains/cancel')}"><h2>${page.texts.cancelTrain}</h2>${hiddenFields({ ...run })}
+${reasonField('cancel-reason', page.texts.cancelReason, suspension?.reason ?? '', 'required')}
+<button class="button">${page.texts.previewCancellation}</button>
+</form>`;
+
+export async function reportDelay(page: Page, railkv: RailkvClient): Promise<Response> {
+  const train = await readTrain(page, railkv);
+  const [minutes, stop] = [page.posted('minutes') ?? '', page.posted('stop') ?? ''];
+  if (!/^\d+$/.test(minutes) || Number(minutes) > DELAY_MINUTES_MAX)
+    return trainPage(page, train, page.texts.invalidMinutes(DELAY_MINUTES_MAX));
+  if (train.stops[Number(stop)] === undefined)
+    return trainPage(page, train, new RailkvError('PLAN_CHANGED', 'the run has no such stop'));
+  const given = new Map([[Number(stop), { delayS: 60 * Number(minutes), isNamed: stop !== '' }]]);
+  const { stops, kept, moved } = applyDelays(train, given, page.nowMs);
+  const isLate = stops.some(({ arrivalS, departureS }) => arrivalS + departureS > 0);
+  const result = await attempt(
+    railkv.tickets.setDelays(train.run, { stops, reason: isLate ? (page.posted('reason') ?? '') : '' }),
+  );
+  if (result instanceof RailkvError) return trainPage(page, train, result);
+  return page.redirect('/trains/run', {
+    ...train.run,
+    saved: kept.length > 0 ? 'kept' : moved.length > 0 ? 'moved' : 'all',
+  });
+}
+
+const effectFacts = ({ texts, format }: Page, { withdrawn, refunds }: AmendmentEffects): Html =>
+  html`<dl class="facts large">${fact(texts.orders, withdrawn.orders)}${fact(texts.passengerCount, withdrawn.passengers)}
+${refunds.map(({ amount, currency }) => fact(texts.refundAmount, format.money(amount, currency)))}</dl>`;
+
+export async function previewCancellation(
+  page: Page,
+  railkv: RailkvClient,
+  failure?: RailkvError,
+): Promise<Response> {
+  const { texts, format } = page;
+  const { run, cancelled, stops, nameOf } = await readTrain(page, railkv);
+  if (cancelled) return page.redirect('/trains/run', { ...run });
+  const reason = page.query('reason').trim();
+  const preview = await railkv.tickets.previewCancelRun({ run, reason });
+  const arrived = preview.checked.passengers - preview.withdrawn.passengers;
+  const title = texts.cancelQuestion(run.train, format.date(run.date));
+  const content = html`<form class="card stack single" method="post">${hidden('version', preview.planVersion)}
+<h1>${title}</h1><p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}<br>${texts.reason(reason)}</p>
+${failure && page.failure(failure)}${effectFacts(page, preview)}
+<p>${preview.notifies ? texts.buyersNotified : texts.buyersNotNotified} ${arrived > 0 && texts.arrivedKeepTickets(arrived)}</p>
+${notice('warn', texts.cancellationIsFinal)}
+<div class="row actions"><button class="button primary danger">${texts.cancelNow(run.train)}</button><a class="button" href="${page.link('/trains/run', { ...run })}">${texts.keepTrain}</a></div>
+</form>`;
+  return page.render(title, content, failure ? statusOf(failure) : 200);
+}
+
+/** The cancellation is rejected if the plan has changed since the preview, which is then shown again. */
+export async function cancelTrain(page: Page, railkv: RailkvClient): Promise<Response> {
+  const { run } = await readTrain(page, railkv);
+  const version = page.posted('version') ?? '';
+  if (!/^\d{1,9}$/.test(version)) return await previewCancellation(page, railkv);
+  const result = await attempt(
+    railkv.tickets.cancelRun({ run, reason: page.query('reason').trim(), baseVersion: Number(version) }),
+  );
+  if (!(result instanceof RailkvError) || result.reason === 'RUN_CANCELLED')
+    return page.redirect('/trains/run', { ...run });
+  if (result.reason !== 'PLAN_CHANGED') throw result;
+  return await previewCancellation(page, railkv, result);
+}

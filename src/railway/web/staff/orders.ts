@@ -1,0 +1,255 @@
+/** The clerk's pages: the search for an order, the order itself, and its ticket file for reprinting. */
+
+import { html } from 'hono/html';
+import {
+  type ListedOrder,
+  normalizeDocument,
+  parseOrderReference,
+  type RailkvClient,
+  RailkvError,
+} from '../../../client/index.js';
+import { forwarded } from '../../../proto/order-links.js';
+import { isCalendarDate } from '../../../text/dates.js';
+import { journeyWithBarcodes, readLinked } from '../../sales/booking/journey.js';
+import { statusOf as orderStatusOf } from '../../sales/booking/status.js';
+import { bookingCode, parseBookingCode } from '../../sales/booking-code.js';
+import { ordersOfReference, searchOrders } from '../../sales/order-lookup.js';
+import { isChanged, type OrderView, type TicketView, viewOrder } from '../../sales/order-view.js';
+import { ticketFile, ticketStyle } from '../../sales/ticket/ticket-document.js';
+import { downloadResponse } from '../http/download.js';
+import { icon } from '../shop/parts/icons.js';
+import { badge, field, hidden, notice, select } from '../shop/parts/layout.js';
+import { STATES } from '../shop/parts/order-status.js';
+import { TEXTS_IN as SHOP_TEXTS_IN } from '../shop/texts/texts.js';
+import type { Html } from '../shop/view.js';
+import { attempt, fact, hiddenFields, type Page, type Query, reasonField, statusOf } from './page.js';
+
+const SEARCH_KINDS = ['byTicket', 'byDocument', 'byPassengerId'] as const;
+
+interface Search {
+  readonly by: (typeof SEARCH_KINDS)[number];
+  readonly text: string;
+  readonly train: string;
+  readonly date: string;
+}
+
+export const addressOf = ({ reference, buyer }: ListedOrder): Query => ({ reference, buyer });
+
+export const orderLink = (page: Page, order: ListedOrder): string =>
+  page.link('/orders/order', addressOf(order));
+
+/** Staff see the same words as the buyer. An order that has ended is red, because it is not valid for travel. */
+export function stateBadge({ language }: Page, order: ListedOrder): Html {
+  const { tone, name } = STATES[orderStatusOf(order)];
+  return badge(tone === 'plain' ? 'bad' : tone, SHOP_TEXTS_IN[language][name]);
+}
+
+/** The search is a POST, which keeps document numbers out of addresses, and therefore out of logs and the browser's history. */
+export async function findOrders(page: Page, railkv: RailkvClient): Promise<Response> {
+  const { texts } = page;
+  const search: Search = {
+    by: SEARCH_KINDS.find((kind) => kind === page.posted('by')) ?? 'byTicket',
+    text: page.posted('text') ?? '',
+    train: (page.posted('train') ?? page.query('train')).normalize('NFKC'),
+    date: page.posted('date') ?? (page.query('date') || (await page.timetable.today())),
+  };
+  const faults = search.text === '' ? undefined : faultsOf(page, search);
+  const form = html`<h1>${texts.findOrder}</h1>${searchForm(page, search, faults)}`;
+  if (search.text === '' || faults) return page.render(texts.findOrder, form, faults ? 400 : 200);
+  const found = await attempt(lookUp(railkv, search));
+  if (found instanceof RailkvError)
+    return page.render(texts.findOrder, html`${form}${page.failure(found)}`, statusOf(found));
+  if (found.length === 1) return page.redirect('/orders/order', addressOf(found[0]!));
+  const none = notice('bad', search.by === 'byTicket' ? texts.noOrder : texts.noOrderOfPassenger);
+  return page.render(
+    texts.findOrder,
+    html`${form}${found.length === 0 ? none : await orderList(page, texts.ordersFound(found.length), found)}`,
+  );
+}
+
+type Faults = Partial<Record<keyof Search, string>>;
+
+function faultsOf({ texts }: Page, { by, text, train, date }: Search): Faults | undefined {
+  if (by === 'byTicket') {
+    if (parseOrderReference(text) !== undefined) return undefined;
+    if (parseBookingCode(text) === undefined) return { text: texts.invalidCode };
+    if (train === '') return { train: texts.trainNeeded };
+  }
+  if (by === 'byDocument' && normalizeDocument(text) === undefined) return { text: texts.invalidDocument };
+  return isCalendarDate(date) ? undefined : { date: texts.invalidDate };
+}
+
+async function lookUp(railkv: RailkvClient, { by, text, train, date }: Search): Promise<ListedOrder[]> {
+  if (by === 'byTicket') {
+    const code = parseBookingCode(text);
+    return await (code === undefined
+      ? ordersOfReference(railkv, text)
+      : searchOrders(railkv, { code, train, date }));
+  }
+  const [passenger = ''] = by === 'byDocument' ? await railkv.orders.passengerIds([text]) : [text];
+  return await searchOrders(railkv, { passenger, train: train || undefined, date });
+}
+
+function searchForm({ texts }: Page, search: Search, faults: Faults = {}): Html {
+  const input = (name: keyof Search, label: string, attributes: Html): Html =>
+    field({ id: name, name, label, value: search[name], error: faults[name], attributes });
+  return html`<form class="card stack" method="post" autocomplete="off">
+<fieldset class="kinds"><legend class="label">${texts.searchBy}</legend>${SEARCH_KINDS.map(
+    (kind) =>
+      html`<label class="choice"><input type="radio" name="by" value="${kind}" ${kind === search.by && 'checked'}>${texts[kind]}</label>`,
+  )}</fieldset>
+<div class="filter">${input('text', texts.codeOrNumber, html`spellcheck="false" autocapitalize="off" required`)}
+${input('date', texts.travelDate, html`type="date"`)}${input('train', texts.train, html`maxlength="64"`)}
+<button class="button primary">${texts.find}</button></div>
+<p class="hint">${texts.searchHint}</p>
+</form>`;
+}
+
+async function orderList(page: Page, title: string, orders: readonly ListedOrder[]): Promise<Html> {
+  const { texts, format } = page;
+  const nameOf = await page.timetable.names(
+    orders.flatMap(({ from, to }) => [from, to]),
+    page.language,
+  );
+  const rows = orders.map(
+    (
+      order,
+    ) => html`<li><a href="${orderLink(page, order)}"><b class="key">${order.run.train}</b> <b>${format.moment(order.from.timezone ?? 'UTC', order.departureMs)}</b>
+${stateBadge(page, order)} <span class="way">${texts.journey(nameOf(order.from), nameOf(order.to))} · ${order.tickets.map(({ passengerId }) => format.passenger(passengerId)).join(', ')}</span></a></li>`,
+  );
+  return html`<h2>${title}</h2><ul class="card list">${rows}</ul>`;
+}
+
+/** Reads the order from its run's list, because that read is audited, needs no order service, and is open to conductors too. */
+export const readOrder = (page: Page, railkv: RailkvClient): Promise<ListedOrder> =>
+  orderOf(railkv, page.query('reference'), page.query('buyer'));
+
+async function orderOf(railkv: RailkvClient, reference: string, buyer: string): Promise<ListedOrder> {
+  const order = (await ordersOfReference(railkv, reference)).find((each) => each.buyer === buyer);
+  if (order === undefined) throw new RailkvError('ORDER_NOT_FOUND', 'the address names no order');
+  return order;
+}
+
+export async function showOrder(page: Page, railkv: RailkvClient, failure?: RailkvError): Promise<Response> {
+  const { texts, format } = page;
+  const order = await readOrder(page, railkv);
+  const view = viewOrder({ order }, page.nowMs);
+  const nameOf = await page.timetable.names([order.from, order.to], page.language);
+  const title = texts.order(bookingCode(order.orderId));
+  const outcome = page.query('outcome');
+  const hasRefund = order.tickets.some(({ state }) => state === 'refunded');
+  const minutes = Math.floor(Math.max(order.delay?.departureS ?? 0, order.delay?.arrivalS ?? 0) / 60);
+  const content = html`<div class="row"><h1>${title}</h1>${stateBadge(page, order)}</div>
+${hasRefund && outcome === 'refunded' && notice('good', texts.refundDone)}${hasRefund && outcome === 'repeated' && notice('plain', texts.refundRepeated)}
+${outcome === 'none' && notice('bad', texts.chooseTicket)}${order.withdrawn && notice('warn', texts.withdrawn(order.withdrawn))}
+${failure && page.failure(failure)}${view.freeRefund && notice('plain', view.freeRefund.untilMs ? texts.freeRefundUntil(format.moment(view.fromZone, view.freeRefund.untilMs)) : texts.freeWhileSuspended)}
+<div class="split"><div class="stack">
+<section class="card stack"><div class="row"><h2>${texts.journey(nameOf(order.from), nameOf(order.to))}</h2>${order.suspension ? badge('bad', texts.reportedCancelled) : minutes > 0 && badge('warn', texts.late(minutes))}</div>
+<dl class="facts">${fact(texts.train, html`<a href="${page.link('/trains/run', { ...order.run })}">${order.run.train}</a> ${format.sign(order)}`)}${fact(texts.seatClass, format.seatClass(order.class))}
+${order.waiting && fact(texts.waitsUntil, format.moment(view.fromZone, order.waiting.untilMs))}
+${fact(texts.departs, format.moment(view.fromZone, order.departureMs))}${fact(texts.arrives, format.moment(view.toZone, order.arrivalMs))}</dl></section>
+${ticketForm(page, order, view)}${waitlistForm(page, view)}${undoForm(page, view)}${await linkedOrders(page, railkv, order)}</div>
+<section class="card stack"><h2>${texts.payment}</h2>${payments(page, view)}
+<dl class="stack hint">${fact(texts.placed, format.moment(view.fromZone, order.createdMs))}${fact(texts.reference, order.reference)}${fact(texts.buyer, order.buyer)}</dl></section>
+</div>`;
+  return page.render(title, content, failure ? statusOf(failure) : 200);
+}
+
+/** Lists the other legs or choices of the order's booking, and the old and new orders of its ticket changes. */
+async function linkedOrders(page: Page, railkv: RailkvClient, order: ListedOrder): Promise<Html | false> {
+  const all = await attempt(
+    readLinked({ order }, async (reference) => ({ order: await orderOf(railkv, reference, order.buyer) })),
+  );
+  if (all instanceof RailkvError) return notice('warn', page.texts.linkedUnavailable);
+  const others = all.flatMap((each) => (each.order === order ? [] : each.order));
+  return others.length > 0 && (await orderList(page, page.texts.linkedOrders, others));
+}
+
+function waitlistForm(page: Page, { order, can }: OrderView): Html | false {
+  const { texts } = page;
+  if (order.waiting === undefined || !can.cancel || !page.may('endWait')) return false;
+  return html`<form class="card stack" method="post">${hidden('action', 'end-wait')}
+<label class="choice"><input type="checkbox" required>${texts.endWaitDetail}</label><button class="button">${texts.endWait}</button></form>`;
+}
+
+function undoForm(page: Page, { tickets, changes, fromZone }: OrderView): Html {
+  const { texts, format } = page;
+  const options = tickets
+    .filter(({ state, checked }) => state === 'sold' && checked)
+    .map(({ passengerId }) => [passengerId, format.passenger(passengerId)] as const);
+  const undone = changes
+    .filter(({ kind }) => kind === 'check undone')
+    .map(({ atMs, reason = '' }) =>
+      notice('plain', `${texts.checkUndone(format.moment(fromZone, atMs))} ${texts.reason(reason)}`),
+    );
+  const form =
+    options.length > 0 &&
+    page.may('undoCheck') &&
+    html`<form class="card stack" method="post"><h2>${texts.undoCheck}</h2>${hidden('action', 'undo-check')}
+${select({ id: 'passenger', name: 'passenger', label: texts.passenger, value: page.posted('passenger') ?? '', options })}
+${reasonField('undo-reason', texts.undoReason, page.posted('reason') ?? '', 'required')}
+<button class="button">${texts.undoCheck}</button><p class="hint">${texts.undoHint}</p></form>`;
+  return html`${undone}${form}`;
+}
+
+/** Handles the two forms that the order's page posts: it ends a waitlist request, or undoes a check. */
+export async function correctOrder(page: Page, railkv: RailkvClient): Promise<Response> {
+  const order = await readOrder(page, railkv);
+  const { reference, buyer } = order;
+  const result = await attempt<unknown>(
+    page.posted('action') === 'end-wait'
+      ? railkv.orders.cancel(reference, { buyer })
+      : railkv.staff.undoCheck(reference, {
+          buyer,
+          passenger: page.posted('passenger') ?? '',
+          reason: page.posted('reason') ?? '',
+        }),
+  );
+  return result instanceof RailkvError && result.reason !== 'ALREADY_CANCELLED'
+    ? await showOrder(page, railkv, result)
+    : page.redirect('/orders/order', addressOf(order));
+}
+
+function ticketForm(page: Page, order: ListedOrder, view: OrderView): Html {
+  const { texts } = page;
+  const mayAct = page.may('refund') && order.state === 'sold';
+  const rows = view.tickets.map((ticket, at) =>
+    mayAct && ticket.state === 'sold'
+      ? html`<label class="choice"><input type="checkbox" name="ticket" value="${at}" checked>${ticketLine(page, view, ticket)}</label>`
+      : html`<p class="choice">${ticketLine(page, view, ticket)}</p>`,
+  );
+  return html`<form class="card stack" action="${page.link('/orders/refund')}">${hiddenFields(addressOf(order))}
+<fieldset><legend><h2>${texts.tickets}</h2></legend>${rows}</fieldset>
+${mayAct && html`<div class="row actions"><a class="button" href="${page.link('/orders/ticket', addressOf(order))}">${icon('print')}${texts.reprint}</a><button class="button">${icon('refund')}${texts.refundSelected}</button></div>`}
+</form>`;
+}
+
+export function ticketLine(page: Page, { order, currency, fromZone }: OrderView, ticket: TicketView): Html {
+  const { texts, format } = page;
+  const { checked, state } = ticket;
+  return html`<span><b>${format.passenger(ticket.passengerId)}</b> ${state === 'refunded' && badge('bad', isChanged(order, ticket) ? texts.ticketChanged : texts.refunded)}<br>
+<span class="hint">${format.fareKind(ticket.kind)}${ticket.seat && ` · ${texts.seatInCoach(ticket.coach, ticket.seat)}`}${checked && html`<br>${texts.checkedBy(format.moment(fromZone, checked.atMs), checked.by)}`}</span></span>
+${currency && html`<b class="amount">${format.money(ticket.fare, currency)}</b>`}`;
+}
+
+function payments({ texts, format }: Page, { order, currency, price, paid, refunds }: OrderView): Html {
+  if (currency === undefined) return html`<p>${texts.noPrice}</p>`;
+  const moved = forwarded(order);
+  const states = { owed: texts.refundPending, back: texts.refundPaid, failed: texts.refundFailed };
+  return html`<dl class="sums">${fact(texts.price, format.money(price, currency))}${fact(texts.paid, format.money(paid + moved, currency))}
+${moved > 0 && fact(texts.forwarded, format.money(moved, currency))}
+${refunds.map((each) => fact(each.note === undefined ? states[each.state] : texts.refundSettled, format.money(each.amount, each.currency)))}</dl>`;
+}
+
+export async function downloadTicket(page: Page, railkv: RailkvClient): Promise<Response> {
+  const { reference, buyer } = await readOrder(page, railkv);
+  const view = viewOrder(await railkv.orders.get(reference, { buyer, barcodes: true }), page.nowMs);
+  const journey = await journeyWithBarcodes(railkv, view, { buyer }, page.nowMs);
+  return downloadResponse(
+    ticketFile(
+      journey,
+      await ticketStyle(railkv.tickets, journey, page.language, page.site.gateway),
+      page.nowMs,
+    ),
+  );
+}

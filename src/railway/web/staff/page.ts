@@ -1,0 +1,179 @@
+/** What the handlers of the staff site know about one request, and the frame of every page. */
+import type { Context } from 'hono';
+import { html } from 'hono/html';
+import type { ContentfulStatusCode } from 'hono/utils/http-status';
+import { type BarcodeVerifier, type RailkvClient, RailkvError } from '../../../client/index.js';
+import { COMMANDS } from '../../../proto/commands.js';
+import { ORDERS, TICKETS } from '../../../proto/services.js';
+import { DEFAULT_BRAND } from '../../sales/brand.js';
+import { FORMAT_IN, type Format } from '../../sales/texts/format.js';
+import {
+  acceptedLanguage,
+  isLanguage,
+  LANGUAGES,
+  type Language,
+  LOCALES,
+} from '../../sales/texts/language.js';
+import type { Gateway } from '../gateway.js';
+import { logoUrlOf } from '../http/brand-assets.js';
+import type { Employee, StaffSessions } from '../identity/staff-sessions.js';
+import type { TokenClients } from '../identity/token-clients.js';
+import { icon } from '../shop/parts/icons.js';
+import { CURRENT, field, hidden, notice } from '../shop/parts/layout.js';
+import { isUncertain } from '../shop/texts/error-texts.js';
+import type { Html } from '../shop/view.js';
+import { FAILURES, TEXTS_IN, type Texts } from './texts.js';
+import type { Timetable } from './timetable.js';
+
+export interface StaffSite {
+  readonly gateway: Gateway;
+  readonly sessions: StaffSessions;
+  readonly clients: TokenClients;
+  readonly barcodes: BarcodeVerifier | undefined;
+}
+
+/** The roles to which each task is offered. The nodes and the services decide by the same rows, so these grant nothing. */
+const TASKS = {
+  view: TICKETS.getRun.roles,
+  list: TICKETS.listOrders.roles,
+  check: COMMANDS.checked.roles,
+  refund: ORDERS.refundInFull.roles,
+  endWait: ORDERS.cancel.roles,
+  undoCheck: COMMANDS.undoCheck.roles,
+  dispatch: TICKETS.previewAmend.roles,
+};
+
+export type Task = keyof typeof TASKS;
+export type Query = Readonly<Record<string, string>>;
+/** @param railkv Acts with the token of the person who has signed in. */
+export type Handler = (page: Page, railkv: RailkvClient) => Response | Promise<Response>;
+
+const REASON_LENGTH_MAX = 200;
+
+export class Page {
+  readonly language: Language;
+  readonly texts: Texts;
+  readonly format: Format;
+  /** The path and query of this page after its language. */
+  readonly here: string;
+  readonly employee: Employee | undefined;
+  readonly nowMs: number;
+
+  /** @param form The submitted fields, which are empty unless the request is a POST. */
+  constructor(
+    readonly site: StaffSite,
+    readonly timetable: Timetable,
+    readonly context: Context,
+    private readonly form: URLSearchParams,
+  ) {
+    const { pathname, search } = new URL(context.req.url);
+    const first = pathname.split('/')[1];
+    this.language = isLanguage(first)
+      ? first
+      : (acceptedLanguage(context.req.header('accept-language')) ?? 'en');
+    this.texts = TEXTS_IN[this.language];
+    this.format = FORMAT_IN[this.language];
+    this.here = isLanguage(first) ? `${pathname.slice(first.length + 1)}${search}` : '/';
+    this.employee = site.sessions.employeeOf(context);
+    this.nowMs = site.gateway.clock.wallMs();
+  }
+
+  may(task: Task): boolean {
+    return this.employee !== undefined && TASKS[task].includes(this.employee.role);
+  }
+
+  query(name: string): string {
+    return this.context.req.query(name) ?? '';
+  }
+
+  /** Returns undefined if no such field was submitted. */
+  posted(name: string): string | undefined {
+    return this.form.get(name)?.trim();
+  }
+
+  link(path: string, query?: Query): string {
+    return `${this.site.gateway.basePath}/${this.language}${path}${query ? `?${new URLSearchParams(query)}` : ''}`;
+  }
+
+  redirect(path: string, query?: Query): Response {
+    return this.context.redirect(this.link(path, query), 303);
+  }
+
+  /** Explains a failure. One without a text of its own is followed by the cluster's message, which an operator will ask for. */
+  failure(error: RailkvError): Html {
+    const known = FAILURES[error.reason]?.[this.language];
+    const mayHaveActed = this.context.req.method === 'POST' && isUncertain(error);
+    return notice(
+      'bad',
+      known ??
+        html`${mayHaveActed ? this.texts.uncertain : this.texts.failed}<br><small lang="en">${error.message} (${error.reason})</small>`,
+    );
+  }
+
+  render(title: string, content: Html, status: ContentfulStatusCode = 200): Response {
+    const { gateway } = this.site;
+    const { basePath, brand = DEFAULT_BRAND } = gateway;
+    const sheets = ['shop.css', 'staff.css', ...(brand.colors ? ['brand.css'] : [])];
+    const page = html`<!doctype html>
+<html lang="${LOCALES[this.language].tag}">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${title} · ${brand.name[this.language]} ${this.texts.siteName}</title>
+<link rel="icon" href="${logoUrlOf(gateway)}">
+${sheets.map((name) => html`<link rel="stylesheet" href="${basePath}/assets/${name}">`)}
+</head>
+<body>
+<a class="skip" href="#content">${this.texts.skipToContent}</a>
+${masthead(this)}
+<main id="content" tabindex="-1" class="wrap page stack">${content}</main>
+</body>
+</html>`;
+    return this.context.html(String(page), status);
+  }
+}
+
+function masthead(page: Page): Html {
+  const { texts, language, here, employee } = page;
+  const { gateway } = page.site;
+  const { basePath, brand = DEFAULT_BRAND } = gateway;
+  const item = (path: string, text: string): Html =>
+    html`<a href="${page.link(path)}" ${here.startsWith(path) && CURRENT}>${text}</a>`;
+  return html`<header class="masthead"><div class="wrap">
+<a class="brand" href="${page.link('/')}"><img src="${logoUrlOf(gateway)}" alt="" class="${brand.logo && 'logo'}" height="32">${brand.name[language]} <span>${texts.siteName}</span></a>
+${employee && html`<nav class="menu" aria-label="${texts.mainMenu}">${item('/trains', texts.trains)}${page.may('list') && item('/orders', texts.orders)}<span class="employee">${icon('person')}${employee.name}</span></nav>`}
+<div class="account">
+${LANGUAGES.filter((other) => other !== language).map((other) => html`<a href="${basePath}/${other}${here}" lang="${LOCALES[other].tag}">${icon('globe')}${LOCALES[other].name}</a>`)}
+${employee?.token && html`<form method="post" action="${page.link('/sign-out')}"><button>${texts.signOut}</button></form>`}
+</div>
+</div></header>`;
+}
+
+/** Returns the cluster's refusal instead of throwing it, so that a form can be shown again with its input. */
+export const attempt = <Value>(call: Promise<Value>): Promise<Value | RailkvError> =>
+  call.catch((error: unknown) => {
+    if (error instanceof RailkvError) return error;
+    throw error;
+  });
+
+export function statusOf({ reason, retry }: RailkvError): ContentfulStatusCode {
+  if (reason === 'INVALID_REQUEST') return 400;
+  if (reason === 'PERMISSION_DENIED') return 403;
+  if (reason.endsWith('_NOT_FOUND')) return 404;
+  return retry === 'later' || retry === 'elsewhere' || retry === 'same-id' ? 503 : 409;
+}
+
+export const fact = (name: string, value: Html | string | number): Html =>
+  html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
+
+export const hiddenFields = (query: Query): Html[] =>
+  Object.entries(query).map(([name, value]) => hidden(name, value));
+
+export const reasonField = (id: string, label: string, value: string, need: 'required' | 'optional'): Html =>
+  field({
+    id,
+    name: 'reason',
+    label,
+    value,
+    attributes: html`maxlength="${REASON_LENGTH_MAX}" ${need === 'required' && html`required pattern=".*\\S.*"`}`,
+  });

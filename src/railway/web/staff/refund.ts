@@ -1,0 +1,74 @@
+/** A clerk's refund of the tickets that the address names: for the amount that the terms of sale give, or in full with a reason. */
+import { html } from 'hono/html';
+import {
+  type ListedOrder,
+  type PlacedOrder,
+  type RailkvClient,
+  RailkvError,
+  type RefundQuote,
+  type Ticket,
+} from '../../../client/index.js';
+import { bookingCode } from '../../sales/booking-code.js';
+import { viewOrder } from '../../sales/order-view.js';
+import { refundOnce } from '../../sales/refund.js';
+import { sum } from '../../sales/rules/refund-quote.js';
+import { hidden } from '../shop/parts/layout.js';
+import { isUncertain } from '../shop/texts/error-texts.js';
+import type { Html } from '../shop/view.js';
+import { addressOf, orderLink, readOrder, ticketLine } from './orders.js';
+import { attempt, fact, type Page, reasonField, statusOf } from './page.js';
+
+/** The address identifies tickets by their position in the order, which keeps passenger ids out of logs. */
+const chosenOf = <Each extends Ticket>({ context }: Page, tickets: readonly Each[]): Each[] =>
+  tickets.filter((_, at) => context.req.queries('ticket')?.includes(String(at)));
+
+const backToOrder = (page: Page, order: ListedOrder, outcome: 'none' | 'refunded' | 'repeated'): Response =>
+  page.redirect('/orders/order', { ...addressOf(order), outcome });
+
+export async function showRefund(page: Page, railkv: RailkvClient, failure?: RailkvError): Promise<Response> {
+  const { texts, format } = page;
+  const order = await readOrder(page, railkv);
+  const view = viewOrder({ order }, page.nowMs);
+  const chosen = chosenOf(page, view.tickets);
+  if (chosen.length === 0) return backToOrder(page, order, 'none');
+  if (chosen.some(({ state }) => state !== 'sold')) return backToOrder(page, order, 'repeated');
+  const passengers = chosen.map(({ passengerId }) => passengerId);
+  const quote = await attempt(railkv.orders.quoteRefund(order.reference, { buyer: order.buyer, passengers }));
+  const money = (amount: number): string =>
+    view.currency === undefined ? '' : format.money(amount, view.currency);
+  const byTerms = ({ paid, fee, back }: RefundQuote): Html =>
+    html`${view.currency === undefined ? html`<p>${texts.noPrice}</p>` : html`<dl class="sums">${fact(texts.paid, money(paid))}${fact(texts.fee, money(fee))}${fact(texts.refundAmount, money(back))}</dl>`}
+${hidden('back', back)}<button class="button primary">${texts.refundNow(money(back))}</button>`;
+  const title = texts.refundOrder(bookingCode(order.orderId));
+  const content = html`<div><h1>${title}</h1><p class="lead">${order.run.train} · ${format.moment(view.fromZone, order.departureMs)}</p></div>
+${failure && page.failure(failure)}
+<div class="card">${chosen.map((ticket) => html`<p class="choice">${ticketLine(page, view, ticket)}</p>`)}</div>
+<div class="split even">
+<form class="card stack" method="post"><h2>${texts.byTerms}</h2>${quote instanceof RailkvError ? page.failure(quote) : byTerms(quote)}</form>
+<form class="card stack" method="post"><h2>${texts.withoutFee}</h2>
+${reasonField('reason', texts.waiverReason, page.posted('reason') ?? '', 'required')}<p class="hint">${texts.waiverHint}</p>
+<button class="button">${texts.refundInFull(money(sum(chosen.map(({ fare }) => fare))))}</button></form>
+</div>
+<p class="hint">${texts.refundIsFinal} <a href="${orderLink(page, order)}">${texts.backToOrder}</a></p>`;
+  return page.render(title, content, failure ? statusOf(failure) : 200);
+}
+
+export async function refund(page: Page, railkv: RailkvClient): Promise<Response> {
+  const order = await readOrder(page, railkv);
+  const { reference, buyer } = order;
+  const passengers = chosenOf(page, order.tickets).map(({ passengerId }) => passengerId);
+  if (passengers.length === 0) return backToOrder(page, order, 'none');
+  const back = page.posted('back') ?? '';
+  const send = (): Promise<PlacedOrder> =>
+    /^\d{1,15}$/.test(back)
+      ? railkv.orders.refund(reference, { back: Number(back) }, { buyer, passengers })
+      : railkv.orders.refundInFull(reference, page.posted('reason') ?? '', { buyer, passengers });
+  const result = await attempt(
+    refundOnce(passengers, send, async () => ({ order: await readOrder(page, railkv) })),
+  );
+  if (!(result instanceof RailkvError))
+    return backToOrder(page, order, result.isRepeat ? 'repeated' : 'refunded');
+  // Showing the form again needs reads, whose failure would hide that the refund may have happened.
+  if (isUncertain(result)) throw result;
+  return await showRefund(page, railkv, result);
+}

@@ -1,0 +1,77 @@
+/** The cached reads of the timetable that all staff share. They are the only calls that the site makes with its own certificate. */
+import { type Line, type Station, stationName } from '../../../client/index.js';
+import { inParallel } from '../../../env/in-parallel.js';
+import { dateIn } from '../../../text/time-zones.js';
+import type { Language } from '../../sales/texts/language.js';
+import { type FoundRuns, findRuns, type RunQuery } from '../console/run-search.js';
+import type { Gateway } from '../gateway.js';
+import { LoadCache } from '../search/load-cache.js';
+import { optional } from '../shop/view.js';
+
+const CACHE = { ttlMs: 10_000, bytesMax: 16 * 2 ** 20 };
+const ITEM_BYTES = 512;
+const CONCURRENCY = 32;
+
+interface NamedStop {
+  readonly station: string;
+  readonly name: string;
+}
+
+export type NameOf = (stop: NamedStop) => string;
+
+export class Timetable {
+  readonly #runs: LoadCache<FoundRuns>;
+  readonly #lines: LoadCache<readonly Line[]>;
+  readonly #stations: LoadCache<Station | undefined>;
+  readonly #facts: LoadCache<string | undefined>;
+
+  constructor(private readonly gateway: Gateway) {
+    const { clock } = gateway;
+    this.#runs = new LoadCache(clock, { ...CACHE, bytesOf: ({ runs }) => ITEM_BYTES * runs.length });
+    this.#lines = new LoadCache(clock, { ...CACHE, bytesOf: (lines) => ITEM_BYTES * lines.length });
+    this.#stations = new LoadCache(clock, { ...CACHE, bytesOf: () => ITEM_BYTES });
+    this.#facts = new LoadCache(clock, { ...CACHE, bytesOf: () => 0 });
+  }
+
+  runs(query: RunQuery): Promise<FoundRuns> {
+    return this.#runs.get(JSON.stringify(query), () => findRuns(this.gateway.railkv.tickets, query, {}));
+  }
+
+  lines(): Promise<readonly Line[]> {
+    return this.#lines.get('', () => this.gateway.railkv.tickets.lines());
+  }
+
+  /** Returns the date in the time zone of the first run that can be found. */
+  async today(): Promise<string> {
+    const { railkv, clock } = this.gateway;
+    const timezone = this.#facts.get('timezone', async () => {
+      for (const { line } of await this.lines())
+        for await (const { fromTimezone } of railkv.tickets.runs(line)) return fromTimezone;
+      return undefined;
+    });
+    return dateIn((await optional(timezone)) ?? 'UTC', clock.wallMs());
+  }
+
+  /** Returns a coming date that has trains, if one can be found. */
+  comingDate(): Promise<string | undefined> {
+    return optional(
+      this.#facts.get(
+        'coming',
+        async () => (await this.gateway.railkv.tickets.sampleJourneys()).map(({ date }) => date).sort()[0],
+      ),
+    );
+  }
+
+  /** A station whose translations cannot be read keeps the timetable's name. */
+  async names(stops: readonly NamedStop[], language: Language): Promise<NameOf> {
+    const { tickets } = this.gateway.railkv;
+    const names = new Map<string, string>();
+    await inParallel([...new Set(stops.map(({ station }) => station))], CONCURRENCY, async (code) => {
+      const load = async (): Promise<Station | undefined> =>
+        (await tickets.stations([code])).find(({ station }) => station?.code === code)?.station;
+      const station = await optional(this.#stations.get(code, load));
+      if (station !== undefined) names.set(code, stationName(station, language));
+    });
+    return ({ station, name }) => names.get(station) ?? (name || station);
+  }
+}

@@ -1,0 +1,46 @@
+/** What the pages of one train share: reading the run that the address names, its heading with the tabs, its status and its load. */
+import { html } from 'hono/html';
+import { type RailkvClient, RailkvError, type RunDetail } from '../../../client/index.js';
+import { progressAt } from '../../../proto/expected-times.js';
+import { isCalendarDate } from '../../../text/dates.js';
+import { delayMinutesOf, seatsOf } from '../../sales/run-state.js';
+import { badge, CURRENT } from '../shop/parts/layout.js';
+import type { Html } from '../shop/view.js';
+import type { Page } from './page.js';
+import type { NameOf } from './timetable.js';
+
+export interface Train extends RunDetail {
+  readonly nameOf: NameOf;
+}
+
+/** The read is linearizable, because a change redirects to a page that another gateway may serve. */
+export async function readTrain(page: Page, { tickets }: RailkvClient): Promise<Train> {
+  const run = { line: page.query('line'), train: page.query('train'), date: page.query('date') };
+  if (run.line === '' || run.train === '' || !isCalendarDate(run.date))
+    throw new RailkvError('RUN_NOT_FOUND', 'the address names no run');
+  const detail = await tickets.run(run, { read: 'linearizable' });
+  return { ...detail, nameOf: await page.timetable.names(detail.stops, page.language) };
+}
+
+export function trainHeading(page: Page, train: Train): Html {
+  const { texts, format } = page;
+  const { run, stops, nameOf } = train;
+  const tab = (path: string, text: string): Html =>
+    html`<a href="${page.link(path, { ...run })}" ${page.here.startsWith(path) && CURRENT}>${text}</a>`;
+  return html`<div><div class="row"><h1>${run.train}</h1><b>${format.date(run.date, 'short')}</b>${statusBadge(page, train)}</div>
+<p class="lead">${texts.journey(nameOf(stops[0]!), nameOf(stops.at(-1)!))}</p></div>
+${page.may('list') && html`<nav class="tabs" aria-label="${texts.train}">${tab('/trains/check', texts.checkTickets)}${tab('/trains/passengers', texts.passengers)}${tab('/trains/run', texts.stops)}</nav>`}`;
+}
+
+export function statusBadge({ texts, nowMs }: Page, run: RunDetail): Html {
+  if (run.cancelled) return badge('bad', texts.cancelled);
+  if (run.suspension) return badge('bad', texts.reportedCancelled);
+  if (progressAt(run, nowMs).stopsReached === run.stops.length) return badge('plain', texts.arrived);
+  const minutes = delayMinutesOf(run);
+  return minutes > 0 ? badge('warn', texts.late(minutes)) : badge('good', texts.onTime);
+}
+
+export function loadMeter({ texts }: Page, run: RunDetail, segment?: number): Html {
+  const { sold, published } = seatsOf(run, segment);
+  return html`<span class="load"><meter aria-hidden="true" value="${sold}" max="${published}"></meter>${texts.seatsSold(sold, published)}</span>`;
+}

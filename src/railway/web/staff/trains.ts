@@ -1,0 +1,109 @@
+/** The list of one day's trains on all lines, with their delays and loads. */
+import { html } from 'hono/html';
+import type { RailkvClient, RunDetail, RunSummary } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
+import { isCalendarDate } from '../../../text/dates.js';
+import { dateIn, timeIn } from '../../../text/time-zones.js';
+import { RUNS_MAX, type RunQuery, readDetails } from '../console/run-search.js';
+import { badge, field, notice, select } from '../shop/parts/layout.js';
+import type { Html } from '../shop/view.js';
+import type { Page } from './page.js';
+import type { NameOf } from './timetable.js';
+import { loadMeter, statusBadge } from './train.js';
+
+const PAGE_SIZE = 50;
+const SEARCH_LENGTH_MAX = 64;
+/** A train moves to the end of the list this long after its timetabled arrival. Until then it may merely be late. */
+const ARRIVED_MS = 2 * 3_600_000;
+
+export async function showTrains(page: Page, { tickets }: RailkvClient): Promise<Response> {
+  const { texts, format, timetable } = page;
+  const date = page.query('date') || (await timetable.today());
+  const query = {
+    line: page.query('line'),
+    date,
+    text: page.query('text').trim().slice(0, SEARCH_LENGTH_MAX),
+  };
+  const form = await searchForm(page, query);
+  if (!isCalendarDate(date)) return page.render(texts.trains, html`<h1>${texts.trains}</h1>${form}`, 400);
+  const { runs, notices } = await runsOn(page, query);
+  const asked = Math.floor(Number(page.query('from')));
+  const from = asked > 0 && asked < runs.length ? asked : 0;
+  const shown = runs.slice(from, from + PAGE_SIZE);
+  const details = await readDetails(
+    tickets,
+    shown.map(({ run }) => run),
+    { read: 'session' },
+  );
+  const nameOf = await timetable.names(
+    details.flatMap((each) => (each ? [each.stops[0]!, each.stops.at(-1)!] : [])),
+    page.language,
+  );
+  const turn = (to: number, text: string): Html =>
+    html`<a class="button" href="${page.link('/trains', { ...query, from: String(to) })}">${text}</a>`;
+  const list = html`<ul class="card list">${shown.map((summary, at) => trainRow(page, date, summary, details[at], nameOf))}</ul>
+<div class="row"><p class="hint">${texts.trainRange(from + 1, from + shown.length, runs.length)}</p>${from > 0 && turn(from - PAGE_SIZE, texts.previous)}${from + PAGE_SIZE < runs.length && turn(from + PAGE_SIZE, texts.next)}</div>`;
+  return page.render(
+    texts.trains,
+    html`<div class="row"><h1>${texts.trains}</h1><b>${format.date(date)}</b></div>${form}${notices}${runs.length > 0 ? list : await noTrains(page, query)}`,
+  );
+}
+
+/** Includes the overnight trains of the day before. */
+async function runsOn(
+  { texts, timetable, nowMs }: Page,
+  query: RunQuery,
+): Promise<{ runs: RunSummary[]; notices: Html }> {
+  const [before, day] = await Promise.all([
+    timetable.runs({ ...query, date: addDays(query.date, -1) }),
+    timetable.runs(query),
+  ]);
+  const overnight = before.runs.filter(
+    ({ toTimezone = 'UTC', arrivalMs }) => dateIn(toTimezone, arrivalMs) >= query.date,
+  );
+  const rank = ({ arrivalMs }: RunSummary): number => Number(arrivalMs + ARRIVED_MS < nowMs);
+  const unanswered = [...new Set([...before.unanswered, ...day.unanswered])];
+  return {
+    runs: [...overnight, ...day.runs].sort((a, b) => rank(a) - rank(b)),
+    notices: html`${unanswered.length > 0 && notice('warn', texts.linesMissing(unanswered.join(', ')))}
+${Math.max(before.runs.length, day.runs.length) >= RUNS_MAX && notice('warn', texts.tooManyTrains)}`,
+  };
+}
+
+async function searchForm(page: Page, { line, date, text }: RunQuery): Promise<Html> {
+  const { texts } = page;
+  const lines = (await page.timetable.lines()).map((each) => [each.line, each.name] as const);
+  return html`<form class="card filter" action="${page.link('/trains')}">
+${field({ id: 'text', name: 'text', label: texts.trainOrStation, value: text, attributes: html`type="search" maxlength="${SEARCH_LENGTH_MAX}"` })}
+${field({ id: 'date', name: 'date', label: texts.date, value: date, attributes: html`type="date"`, error: isCalendarDate(date) ? undefined : texts.invalidDate })}
+${select({ id: 'line', name: 'line', label: texts.line, value: line, options: [['', texts.allLines], ...lines] })}
+<button class="button primary">${texts.show}</button>
+</form>`;
+}
+
+function trainRow(
+  page: Page,
+  date: string,
+  summary: RunSummary,
+  detail: RunDetail | undefined,
+  nameOf: NameOf,
+): Html {
+  const { texts, format } = page;
+  const { run, departureMs, arrivalMs, fromTimezone = 'UTC', toTimezone = 'UTC' } = summary;
+  const time = (zone: string, ms: number): string =>
+    dateIn(zone, ms) === date ? timeIn(zone, ms) : format.moment(zone, ms);
+  const route = detail
+    ? texts.journey(nameOf(detail.stops[0]!), nameOf(detail.stops.at(-1)!))
+    : texts.journey(summary.fromName, summary.toName);
+  return html`<li><a class="train" href="${page.link(page.employee?.role === 'staff' ? '/trains/check' : '/trains/run', { ...run })}">
+<b class="key">${run.train}</b> <b>${time(fromTimezone, departureMs)} – ${time(toTimezone, arrivalMs)}</b>
+${detail ? statusBadge(page, detail) : badge('plain', texts.statusUnknown)} <span class="way">${route}</span> ${detail && loadMeter(page, detail)}
+</a></li>`;
+}
+
+async function noTrains(page: Page, query: RunQuery): Promise<Html> {
+  const { texts, format } = page;
+  const date = (await page.timetable.comingDate()) ?? query.date;
+  return html`<div class="card stack message"><p>${query.text === '' ? texts.noTrains : texts.noTrainMatches(query.text)}</p>
+${date !== query.date && html`<a class="button" href="${page.link('/trains', { ...query, date })}">${texts.showDate(format.date(date))}</a>`}</div>`;
+}
