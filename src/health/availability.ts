@@ -116,7 +116,7 @@ interface Quorums {
   readonly toTakeOver: number;
 }
 
-/** Applies the quorum rules of ARCHITECTURE.md to a group that has a replica on a node that responded. */
+/** Applies the quorum rules of raft/README.md to a group that has a replica on a node that responded. */
 function quorumsOf({ leader, replicas }: GroupView): Quorums {
   const status = (leader ?? replicas[0])?.status;
   const { voters = [], ackQuorum = 1 } = status?.configuration ?? {};

@@ -8,7 +8,7 @@
  * - C4. The entry that is eventually committed at the mark has the marked term.
  * - C5. The groups and their range versions at the marks are those of group 0's table at its mark.
  *
- * ARCHITECTURE.md explains why they suffice. Each check returns the reason why it fails, or undefined.
+ * ../README.md explains why they suffice. Each check returns the reason why it fails, or undefined.
  */
 import type { pb } from '../../../proto/index.js';
 import { PLACEMENT_GROUP } from '../../../proto/keys.js';
