@@ -14,7 +14,8 @@ import { type Watched, watch } from './faults/command-line.js';
 
 /** The commands that keep running in a terminal of their own. */
 const START = 'npx railkv start';
-const SERVE = 'npx railkv serve';
+const SERVE = 'npx railkv serve --node';
+const JOIN = 'npx railkv serve --join';
 const RECEIVER = 'node receiver.mjs';
 
 /** Builds a pattern for quoted output. Spacing, numbers, seat letters and order ids may differ, and `...` stands for any text. */
@@ -63,14 +64,15 @@ export class ManualReader {
         'PID',
         () => /^ *n1 .* (\d+) +\d+ of \d+$/m.exec(this.#terminals.get(START)?.out ?? '')?.[1] ?? 'PID',
       );
-    const lasting = [START, SERVE, RECEIVER].find((each) => command.startsWith(each));
+    const lasting = [START, SERVE, JOIN, RECEIVER].find((each) => command.startsWith(each));
     if (lasting !== undefined) {
       // A cluster cannot start while one of its nodes runs in another terminal.
-      if (lasting === START) await this.#interrupt(SERVE);
+      if (lasting === START) for (const node of [JOIN, SERVE]) await this.#interrupt(node);
       await this.#interrupt(lasting);
       const terminal = this.#open(command);
       this.#terminals.set(lasting, terminal);
-      if (lasting !== SERVE) await terminal.printed(/^ready: .*\n/m);
+      if (lasting === JOIN) await this.#awaitFourthNode(terminal);
+      else if (lasting !== SERVE) await terminal.printed(/^ready: .*\n/m);
       return;
     }
     const code = Number(/# exits with code (\d+)/.exec(command)?.[1] ?? 0);
@@ -90,6 +92,14 @@ export class ManualReader {
   /** Presses Ctrl-C in every terminal. */
   async close(): Promise<void> {
     for (const command of [...this.#terminals.keys()].reverse()) await this.#interrupt(command);
+  }
+
+  /** Waits as a reader would, until the restarted node and the new node are both up. */
+  async #awaitFourthNode(joining: Watched): Promise<void> {
+    await until(
+      async () => (await this.#open('npx railkv node list').ended).out.match(/^n\d .*\bup\b/gm)?.length === 4,
+      () => joining.out + this.#printed,
+    );
   }
 
   #save(code: string): void {

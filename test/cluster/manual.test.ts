@@ -10,7 +10,7 @@ import { freePorts } from './node-processes.js';
 import { projectRoot } from './project-root.js';
 
 /** The ports of the nodes, the services and the tutorial's webhook receiver. */
-const PORTS = [7101, 7102, 7103, 7201, 7202, 7203, 7301, 7302, 7303, 7401, 7402, 8080];
+const PORTS = [7101, 7102, 7103, 7104, 7201, 7202, 7203, 7204, 7301, 7302, 7303, 7401, 7402, 8080];
 
 let folder: string;
 let withFreePorts: (text: string) => string;
@@ -46,18 +46,21 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it('the README buys and pays for a ticket with the CLI and with the SDK', async () => {
-  const section = /^## Buy a ticket$[\s\S]*?^## /m.exec(readPage('README.md'))?.[0] ?? '';
-  const blocks = codeBlocks(section);
-  expect(blocks.filter(({ code }) => /^sold .*CNY 553\.00/.test(code))).toHaveLength(2);
+it('the README and then the tutorial work on one cluster, which loses a node and gains one', async () => {
+  const sections = /^## Sell a seat[\s\S]*?^## The shop$/m.exec(readPage('README.md'))?.[0] ?? '';
+  const readme = codeBlocks(sections);
+  expect(readme.filter(({ code }) => /^sold .*CNY 553\.00/.test(code))).toHaveLength(2);
+  expect(sections).toMatch(/^kill -9 PID$[\s\S]*^npx railkv serve --join /m);
   await reader.run('npm start');
-  await reader.follow(blocks);
-});
+  await reader.follow(readme);
 
-it('the tutorial leads to a paid order, its webhooks, a refund and a sale with a dead node', async () => {
-  const blocks = codeBlocks(readPage('docs/tutorial.md'));
-  expect(blocks.length).toBeGreaterThan(20);
-  await reader.follow(blocks);
+  const tutorial = codeBlocks(readPage('docs/tutorial.md'));
+  expect(tutorial.length).toBeGreaterThan(20);
+  await reader.follow(tutorial);
+  await reader.follow([
+    { language: 'sh', code: 'npx railkv kv get greeting' },
+    { language: 'text', code: 'hello' },
+  ]);
 });
 
 it('the JavaScript snippets of the SDK guide run as one program, and so does its first example', async () => {
