@@ -1,4 +1,4 @@
-# Order rules. The values shown are the defaults, which follow China Railway's 12306. docs/orders.md explains them.
+# Order rules. The values shown are the defaults, which follow China Railway's 12306. docs/order-rules.md explains them.
 
 timeToPay: # how long seats are held for payment, by time before departure
   - { before: 2h, time: 30m }

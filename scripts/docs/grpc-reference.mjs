@@ -20,7 +20,7 @@ listeners support server reflection and \`grpc.health.v1\`.
 - [errors.md](../errors.md) describes the error model, and says which errors can be retried.
 - \`Keys\` and \`Sales\` can be [called at any node](../grpc.md). A client of \`Tickets\`, \`Kv\` and \`Changes\` has to route each call to its
   group, and to retry a command with the same request id. [The SDK](../client.md) does both.
-- [Names in the API](../upgrading.md#names-in-the-api) explains unusual names.
+- [Names in the API](../concepts.md#names-in-the-api) explains unusual names.
 `;
 
 function load(root) {

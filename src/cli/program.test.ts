@@ -25,7 +25,9 @@ const program = await buildProgram(host, () => {});
 const names = leaves(program).map(({ path }) => path.join(' '));
 /** The help omits `complete`, because only the completion scripts call it. */
 const listed = program.commands.map((each) => each.name()).filter((name) => name !== 'complete');
-const documentation = readFileSync(new URL('../../docs/cli.md', import.meta.url), 'utf8');
+const documentation = ['cli.md', 'reference/cli-json.md']
+  .map((page) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8'))
+  .join('');
 
 describe('the command line', () => {
   it.each(names)('railkv %s teaches itself with an example', async (path) => {
@@ -34,7 +36,7 @@ describe('the command line', () => {
     expect(ran.stdout).toContain(`$ railkv ${path}`);
   });
 
-  it.each(names)('railkv %s is in docs/cli.md', (path) => {
+  it.each(names)('railkv %s is in the CLI guide or the JSON reference', (path) => {
     expect(documentation).toContain(`railkv ${path}`);
   });
 

@@ -1,5 +1,5 @@
 /**
- * Formats `-o json` output: one document, followed by a line break. docs/cli.md lists the fields. New fields may be added, but
+ * Formats `-o json` output: one document, followed by a line break. docs/reference/cli-json.md lists the fields. New fields may be added, but
  * existing fields are never removed.
  */
 import { escapeControlsInLines } from '../../text/escape.js';

@@ -161,7 +161,7 @@ export interface OrdersApi {
 
   /**
    * Deletes a buyer's contact details, saved passengers and order list. The orders stay until their runs are retired. The call is
-   * idempotent and audited, and needs the role `operator` or `service`. docs/operations.md lists the data that remains.
+   * idempotent and audited, and needs the role `operator` or `service`. docs/running.md lists the data that remains.
    * @throws RailkvError BUYER_UNSETTLED or INVALID_REQUEST.
    */
   eraseBuyer(buyer: string, options?: EraseBuyerOptions): Promise<BuyerErasure>;

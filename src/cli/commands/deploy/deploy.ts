@@ -252,7 +252,7 @@ function nextOf(
     ...(restore === undefined
       ? []
       : [
-          'then settle the lost orders, which reopens the sale: railkv payments reconcile (docs/operations.md, Restoring, from step 6)',
+          'then settle the lost orders, which reopens the sale: railkv payments reconcile (docs/backup.md, Restoring, from step 6)',
         ]),
   ];
   return { next: steps.join('\n') };
