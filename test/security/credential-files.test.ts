@@ -2,7 +2,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { testEnv } from '../../src/edge/grpc/testing.js';
-import { parseClusterConfig } from '../../src/server/config/cluster-config.js';
+import { parseClusterConfig } from '../../src/ops/config/cluster-config.js';
 import { CredentialFiles, credentialsOfNode } from '../../src/server/main/credential-files.js';
 import { TestAuthority } from './certificates.js';
 

@@ -2,17 +2,17 @@
 
 import { resolve } from 'node:path';
 import { cacheSizeOf } from '../../server/config/cache-size.js';
+import { processMemory } from '../../server/main/process-memory.js';
+import { readTextFile, TextFileError } from '../../text/text-file.js';
+import { UsageError } from '../../text/usage-error.js';
 import {
   type ClusterConfig,
   type ConfiguredNode,
   findNode,
   parseClusterConfig,
-} from '../../server/config/cluster-config.js';
-import { ConfigError } from '../../server/config/config-error.js';
-import { namedFilesOf } from '../../server/config/named-files.js';
-import { processMemory } from '../../server/main/process-memory.js';
-import { readTextFile, TextFileError } from '../../text/text-file.js';
-import { UsageError } from '../../text/usage-error.js';
+} from '../config/cluster-config.js';
+import { ConfigError } from '../config/config-error.js';
+import { namedFilesOf } from '../config/named-files.js';
 import { type ClusterPaths, clusterPathsOf, DEFAULT_CONFIG } from './data-directory.js';
 
 export interface ClusterFile {

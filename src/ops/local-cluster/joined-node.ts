@@ -5,11 +5,11 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { ClusterConfig, ConfiguredSecurity } from '../../server/config/cluster-config.js';
 import { DEFAULT_LIMITS } from '../../server/config/limits.js';
-import { LOG_LEVELS } from '../../server/config/schema.js';
 import { readIfThere, writeDurably } from '../../server/main/durable-file.js';
 import { UsageError } from '../../text/usage-error.js';
+import type { ClusterConfig, ConfiguredSecurity } from '../config/cluster-config.js';
+import { LOG_LEVELS } from '../config/schema.js';
 
 const shape = z.object({
   /**

@@ -4,7 +4,7 @@
  */
 import { appendFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { WEB_ADDRESSES } from '../../server/config/web-section.js';
+import { WEB_ADDRESSES } from '../../railway/config/web-section.js';
 import { BARCODE_PUBLIC_FILE, ensureBarcodeKey } from './barcode-key.js';
 import type { ClusterFile } from './cluster-file.js';
 import { describeExit, spawnRailkv } from './node-process.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { ConfiguredNode } from '../../ops/config/cluster-config.js';
 import { cacheSizeOf, type Memory } from './cache-size.js';
-import type { ConfiguredNode } from './cluster-config.js';
 import { AUTO, DEFAULT_LIMITS } from './limits.js';
 
 const MIB = 2 ** 20;

@@ -6,8 +6,8 @@
  * (`main/garbage-collector.ts`).
  */
 import { isLoopback, parseAddress } from '../../edge/address.js';
+import type { ClusterConfig, ConfiguredNode } from '../../ops/config/cluster-config.js';
 import { formatSize } from '../../text/quantities.js';
-import type { ClusterConfig, ConfiguredNode } from './cluster-config.js';
 import { AUTO } from './limits.js';
 
 /** The memory of a process, in bytes. */

@@ -2,9 +2,9 @@
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Logger } from '../../env/env.js';
+import type { ClusterConfig } from '../../ops/config/cluster-config.js';
+import { namedFilesOf } from '../../ops/config/named-files.js';
 import { shellWord } from '../../text/shell-word.js';
-import type { ClusterConfig } from '../config/cluster-config.js';
-import { namedFilesOf } from '../config/named-files.js';
 
 const OTHERS_MAY_READ = 0o004;
 

@@ -3,7 +3,7 @@ import { randomFillSync } from 'node:crypto';
 import { fstatSync, writeSync } from 'node:fs';
 import { pino } from 'pino';
 import type { Clock, Env, Fatal, Logger, Random } from '../../env/env.js';
-import type { ClusterConfig } from '../config/cluster-config.js';
+import type { ClusterConfig } from '../../ops/config/cluster-config.js';
 
 /** EX_SOFTWARE from sysexits.h. The node exits with it when continuing could break a guarantee. */
 export const EXIT_FATAL = 70;

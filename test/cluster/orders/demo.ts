@@ -7,7 +7,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Option } from 'commander';
-import { PROVIDER_NAMES } from '../../../src/server/config/payments-section.js';
+import { PROVIDER_NAMES } from '../../../src/railway/config/payments-section.js';
 import { count, developmentCommand, positive, whole } from '../../command-line.js';
 import { cacheOption } from '../cache-option.js';
 import {

@@ -1,7 +1,7 @@
 /** Opens the target and reads the keys that the cluster file or the command line names. */
 import { dirname, resolve } from 'node:path';
-import { DEFAULT_KEEP_MS, s3PlaceOf, targetProblem } from '../../../server/config/backup-section.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { DEFAULT_KEEP_MS, s3PlaceOf, targetProblem } from '../../config/backup-section.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { DirectoryTarget } from './directory-target.js';
 import { type BackupKeys, parseKeys } from './encryption.js';

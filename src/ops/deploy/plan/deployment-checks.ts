@@ -2,10 +2,10 @@
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { isLoopback, isWildcardHost } from '../../../edge/address.js';
-import { s3PlaceOf } from '../../../server/config/backup-section.js';
-import type { Finding, Path } from '../../../server/config/config-document.js';
-import { isLoopbackUrl } from '../../../server/config/web-section.js';
+import { isLoopbackUrl } from '../../../railway/config/web-section.js';
 import { whyUnreadable } from '../../../text/why-unreadable.js';
+import { s3PlaceOf } from '../../config/backup-section.js';
+import type { Finding, Path } from '../../config/config-document.js';
 import { filesIn } from '../folder-files.js';
 import { BACKUP_DIRECTORY } from '../machine-manifest.js';
 import { MACHINE_NAME, MACHINE_NAME_RULE } from './deploy-section.js';

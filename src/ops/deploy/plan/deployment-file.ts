@@ -1,10 +1,10 @@
 /** Reads the cluster file of a deployment, completes it with the settings that `railkv deploy` chooses, and validates it. */
 import { dirname, join, resolve } from 'node:path';
-import { clusterConfigOf } from '../../../server/config/cluster-config.js';
-import { ConfigDocument, type Finding } from '../../../server/config/config-document.js';
-import { ConfigError } from '../../../server/config/config-error.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { clusterConfigOf } from '../../config/cluster-config.js';
+import { ConfigDocument, type Finding } from '../../config/config-document.js';
+import { ConfigError } from '../../config/config-error.js';
 import { PLACES } from '../machine-manifest.js';
 import { type DeploySection, deployFileSchema } from './deploy-section.js';
 import type { Deployment, Settings } from './deployment.js';

@@ -1,6 +1,6 @@
 /** Lists the files that a deployment's cluster file names and that are copied to machines, such as fares and passwords. */
 import { basename, dirname, resolve } from 'node:path';
-import { type NamedFile, namedFilesOf } from '../../../server/config/named-files.js';
+import { type NamedFile, namedFilesOf } from '../../config/named-files.js';
 import type { Deployment } from './deployment.js';
 import { isGeneratedName } from './generated-secrets.js';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { sampleCluster } from '../../../cli/testing/samples.js';
 import type { Cluster } from '../../../client/index.js';
-import { parseClusterConfig } from '../../../server/config/cluster-config.js';
+import { parseClusterConfig } from '../../config/cluster-config.js';
 import { differencesOf } from './config-differences.js';
 
 it('reports the sales mode only if the file sets a different one, by either of its names', () => {

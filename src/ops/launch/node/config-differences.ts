@@ -4,8 +4,8 @@ import type { Cluster, NodePicture } from '../../../client/index.js';
 import { compareText } from '../../../env/sorted.js';
 import { type Descriptor, formatLabels, labelsOf, stateOf } from '../../../health/node-state.js';
 import { salesModeName } from '../../../proto/placement-names.js';
-import type { ClusterConfig } from '../../../server/config/cluster-config.js';
 import { shellWord } from '../../../text/shell-word.js';
+import type { ClusterConfig } from '../../config/cluster-config.js';
 
 export interface Difference {
   /** The setting that differs, such as `node n4` or `cluster.replicas`. */

@@ -1,13 +1,13 @@
 /** Resolves the settings of the notification service: its mail server, its queue and its message templates. */
 
-import type { NotificationsOptions } from '../../../railway/services/main/make-notifications.js';
-import { readTemplates } from '../../../railway/services/main/template-files.js';
 import {
   type ConfiguredServices,
   mailServerProblem,
   queueProblem,
   senderProblem,
-} from '../../../server/config/services-section.js';
+} from '../../../railway/config/services-section.js';
+import type { NotificationsOptions } from '../../../railway/services/main/make-notifications.js';
+import { readTemplates } from '../../../railway/services/main/template-files.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { readSecret, type SecretSources } from '../secret-source.js';
 

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { projectRoot } from '../../../../test/cluster/project-root.js';
-import { parseClusterConfig } from '../../../server/config/cluster-config.js';
+import { parseClusterConfig } from '../../config/cluster-config.js';
 import { settingsOf } from './settings.js';
 
 const PATH = '/etc/railkv/cluster.yaml';

@@ -1,8 +1,8 @@
 /** Resolves the payment providers of a services process, and reads their secrets. */
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
+import type { ConfiguredPayments } from '../../../railway/config/payments-section.js';
 import type { WebhookListenerOptions } from '../../../railway/services/http/webhook-listener.js';
 import type { ProviderSettings } from '../../../railway/services/main/make-providers.js';
-import type { ConfiguredPayments } from '../../../server/config/payments-section.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { readSecret, type SecretSources } from '../secret-source.js';
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { projectRoot } from '../../../../test/cluster/project-root.js';
-import { parseClusterConfig } from '../../../server/config/cluster-config.js';
-import type { ConfiguredServices } from '../../../server/config/services-section.js';
+import type { ConfiguredServices } from '../../../railway/config/services-section.js';
+import { parseClusterConfig } from '../../config/cluster-config.js';
 import { type ServicesValues, settingsOf } from './settings.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'railkv-services-'));

@@ -3,6 +3,8 @@
 import { dirname, resolve } from 'node:path';
 import { isWildcardHost, parseAddress } from '../../../edge/address.js';
 import type { BarcodeSigner } from '../../../proto/barcode.js';
+import type { ConfiguredServices } from '../../../railway/config/services-section.js';
+import { servicesSchema } from '../../../railway/config/services-section.js';
 import type { FareOrigin } from '../../../railway/fares/fare-origin.js';
 import type { SoldFares } from '../../../railway/fares/fare-table.js';
 import type { TicketSite } from '../../../railway/sales/ticket/ticket-document.js';
@@ -13,8 +15,6 @@ import type { BankSettings } from '../../../railway/services/main/make-services.
 import { SERVICE_NAMES, type ServiceName } from '../../../railway/services/main/run-services.js';
 import type { ChargebackRule } from '../../../railway/services/payments/chargebacks.js';
 import { addressProblem } from '../../../server/config/field-schemas.js';
-import type { ConfiguredServices } from '../../../server/config/services-section.js';
-import { servicesSchema } from '../../../server/config/services-section.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
 import { readSecret, type SecretSources } from '../secret-source.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseClusterConfig } from '../../../server/config/cluster-config.js';
+import { parseClusterConfig } from '../../config/cluster-config.js';
 import { type WebValues, webSettingsOf } from './settings.js';
 
 const TLS = (use: string): string => `{ ca: ${use}-ca.crt, cert: ${use}.crt, key: ${use}.key }`;

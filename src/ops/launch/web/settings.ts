@@ -2,15 +2,15 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { isLoopback, parseAddress } from '../../../edge/address.js';
-import type { GatewayOptions } from '../../../railway/web/main/run-gateway.js';
-import { addressProblem } from '../../../server/config/field-schemas.js';
 import {
   type ConfiguredWeb,
   isLoopbackUrl,
   publicUrlProblem,
   WEB_ADDRESSES,
   webSchema,
-} from '../../../server/config/web-section.js';
+} from '../../../railway/config/web-section.js';
+import type { GatewayOptions } from '../../../railway/web/main/run-gateway.js';
+import { addressProblem } from '../../../server/config/field-schemas.js';
 import { UsageError } from '../../../text/usage-error.js';
 import type { ClusterFile } from '../../local-cluster/cluster-file.js';
 import { brandOf } from '../brand.js';

@@ -2,8 +2,8 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { DAY_MS } from '../../proto/dates.js';
-import { address, checked, file, secretSource, webAddress } from './field-schemas.js';
-import { type LimitRow, parseLimit } from './limits.js';
+import { address, checked, file, secretSource, webAddress } from '../../server/config/field-schemas.js';
+import { type LimitRow, parseLimit } from '../../server/config/limits.js';
 import { paymentsSchema } from './payments-section.js';
 
 export const limit = (row: LimitRow) =>

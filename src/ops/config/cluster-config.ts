@@ -5,14 +5,14 @@
  */
 
 import type { SalesMode } from '../../proto/placement-names.js';
+import type { ConfiguredBrand } from '../../railway/config/brand-section.js';
+import type { ConfiguredServices } from '../../railway/config/services-section.js';
+import type { ConfiguredWeb } from '../../railway/config/web-section.js';
+import { DEFAULT_LIMITS, type Limits } from '../../server/config/limits.js';
 import type { ConfiguredBackup } from './backup-section.js';
-import type { ConfiguredBrand } from './brand-section.js';
 import { ConfigDocument } from './config-document.js';
 import { crossChecks } from './cross-checks.js';
-import { DEFAULT_LIMITS, type Limits } from './limits.js';
 import { clusterSchema, type LOG_LEVELS, type RawCluster } from './schema.js';
-import type { ConfiguredServices } from './services-section.js';
-import type { ConfiguredWeb } from './web-section.js';
 
 export interface ConfiguredNode {
   readonly id: string;

@@ -2,13 +2,13 @@
 
 import { z } from 'zod';
 import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
+import { brandSchema } from '../../railway/config/brand-section.js';
+import { limit, servicesSchema } from '../../railway/config/services-section.js';
+import { webSchema } from '../../railway/config/web-section.js';
+import { address, file } from '../../server/config/field-schemas.js';
+import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from '../../server/config/limits.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
 import { backupSchema } from './backup-section.js';
-import { brandSchema } from './brand-section.js';
-import { address, file } from './field-schemas.js';
-import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from './limits.js';
-import { limit, servicesSchema } from './services-section.js';
-import { webSchema } from './web-section.js';
 
 const name = (what: string) =>
   z

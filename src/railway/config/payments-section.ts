@@ -1,7 +1,7 @@
 /** The schema of `services.payments` in cluster.yaml: the payment providers, and the listener for their webhooks. */
 import { z } from 'zod';
 import { isLoopback } from '../../edge/address.js';
-import { address, file, secretSource, webAddress } from './field-schemas.js';
+import { address, file, secretSource, webAddress } from '../../server/config/field-schemas.js';
 
 export const PROVIDER_NAMES = ['sandbox', 'stripe', 'alipay'] as const;
 

@@ -1,8 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import {
+  DEFAULT_LIMITS,
+  formatLimit,
+  LIMIT_ALIASES,
+  LIMIT_NAMES,
+  LIMITS,
+} from '../../server/config/limits.js';
 import { parseClusterConfig } from './cluster-config.js';
 import { ConfigError } from './config-error.js';
-import { DEFAULT_LIMITS, formatLimit, LIMIT_ALIASES, LIMIT_NAMES, LIMITS } from './limits.js';
 
 const root = new URL('../../../', import.meta.url);
 const NODE = (n: number, more = ''): string =>

@@ -3,7 +3,7 @@
  * limits.
  */
 import { isLoopback, isWildcardHost, parseAddress } from '../../edge/address.js';
-import type { Limits } from './limits.js';
+import type { Limits } from '../../server/config/limits.js';
 import type { RawCluster } from './schema.js';
 
 export interface CrossComplaint {

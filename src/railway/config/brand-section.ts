@@ -1,6 +1,6 @@
 /** The schema of the `brand` section of cluster.yaml. The gateway, the services and `railkv ticket` use it, and nodes do not. */
 import { z } from 'zod';
-import { checked, file } from './field-schemas.js';
+import { checked, file } from '../../server/config/field-schemas.js';
 
 /** One value for both languages, or one for each. */
 const translated = (value: z.ZodString, what: string) =>

@@ -1,8 +1,8 @@
 /** The schema of the `backup` section of cluster.yaml. `railkv backup` uses it, and nodes do not. */
 import { z } from 'zod';
 import { DAY_MS } from '../../proto/dates.js';
+import { checked, secretSource, webAddress } from '../../server/config/field-schemas.js';
 import { parseDuration } from '../../text/quantities.js';
-import { checked, secretSource, webAddress } from './field-schemas.js';
 
 export const DEFAULT_KEEP_MS = 7 * DAY_MS;
 const KEEP_MS = { min: DAY_MS / 24, max: 366 * DAY_MS };

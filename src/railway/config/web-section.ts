@@ -2,7 +2,7 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { isLoopback } from '../../edge/address.js';
-import { address, checked, file, secretSource } from './field-schemas.js';
+import { address, checked, file, secretSource } from '../../server/config/field-schemas.js';
 import { limit } from './services-section.js';
 
 export const isLoopbackUrl = (url: string): boolean =>
