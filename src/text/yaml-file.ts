@@ -1,8 +1,9 @@
 /** Parses hand-written YAML and validates it against a zod schema. Every error names its line and column. */
-import { type ErrorCode, isMap, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+import { type Document, type ErrorCode, isMap, isScalar, isSeq, visit } from 'yaml';
 import { z } from 'zod';
 import { describe } from '../env/describe.js';
 import { FileError } from './file-error.js';
+import { YamlSource } from './yaml-source.js';
 
 /** Messages for the syntax errors that are common in hand-written files. The parser's own messages do not say what to change. */
 const SYNTAX_MESSAGES: Partial<Record<ErrorCode, string>> = {
@@ -22,11 +23,11 @@ export function parseYaml<S extends z.ZodType>(
   schema: S,
   textKeys: readonly string[] = [],
 ): z.output<S> {
-  const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines });
+  const source = new YamlSource(text);
+  const { document } = source;
   const at = (offset: number): string => {
-    const { line, col } = lines.linePos(offset);
-    return `${path}:${line}:${col}`;
+    const { line, column } = source.positionAt(offset);
+    return `${path}:${line}:${column}`;
   };
   const fence = document.errors.length > 0 ? text.search(/^```/m) : -1;
   if (fence >= 0)
@@ -43,14 +44,14 @@ export function parseYaml<S extends z.ZodType>(
   throw new FileError(
     parsed.error.issues.flatMap((issue) =>
       namedPaths(issue, document).map(
-        ({ path: where, what, message }) => `${at(offsetOf(document, where, what))}: ${message}`,
+        ({ path: where, what, message }) => `${at(source.offsetOf(where, what) ?? 0)}: ${message}`,
       ),
     ),
   );
 }
 
 /** Restores the spelling of the values of these keys, because YAML reads 007 as 7, and 1E3 as 1000. */
-function keepAsText(document: ReturnType<typeof parseDocument>, keys: readonly string[]): void {
+function keepAsText(document: Document, keys: readonly string[]): void {
   visit(document, {
     Pair(_, { key, value }) {
       if (!isScalar(key) || !keys.some((each) => each === key.value)) return;
@@ -61,7 +62,7 @@ function keepAsText(document: ReturnType<typeof parseDocument>, keys: readonly s
 }
 
 /** @throws FileError if an alias is undefined, or if there are so many aliases that expanding them could exhaust memory */
-function plainValue(document: ReturnType<typeof parseDocument>, path: string): unknown {
+function plainValue(document: Document, path: string): unknown {
   try {
     return document.toJS();
   } catch (error) {
@@ -90,7 +91,7 @@ function punctuationHint(text: string): string | undefined {
 /** Converts a zod issue into messages with paths. Each unknown key gets its own message, so that it has its own position. */
 function namedPaths(
   issue: z.core.$ZodIssue,
-  document: ReturnType<typeof parseDocument>,
+  document: Document,
 ): { path: Path; what: 'key' | 'value'; message: string }[] {
   const { path } = issue;
   const within = path.length === 0 ? 'the file' : path.join('.');
@@ -110,26 +111,6 @@ function namedPaths(
     message = 'is missing: add this key';
   if (issue.code === 'invalid_type' && typeof value === 'string') message = punctuationHint(value) ?? message;
   return [{ path, what: 'value', message: `${within}: ${message}` }];
-}
-
-/** Returns the offset of the key or value at `path`. If that does not exist, it returns the offset of the nearest ancestor. */
-function offsetOf(document: ReturnType<typeof parseDocument>, path: Path, what: 'key' | 'value'): number {
-  const parent: unknown = document.getIn(path.slice(0, -1), true);
-  if (what === 'key' && isMap(parent)) {
-    const key = parent.items
-      .map((item) => item.key)
-      .find((item) => isScalar(item) && item.value === path.at(-1));
-    if (hasRange(key)) return key.range[0];
-  }
-  for (let length = path.length; length > 0; length -= 1) {
-    const node: unknown = document.getIn(path.slice(0, length), true);
-    if (hasRange(node)) return node.range[0];
-  }
-  return 0;
-}
-
-function hasRange(node: unknown): node is { range: [number, number, number] } {
-  return typeof node === 'object' && node !== null && 'range' in node && Array.isArray(node.range);
 }
 
 const firstLine = (text: string): string => text.split('\n')[0] ?? text;

@@ -1,14 +1,6 @@
 /** The YAML text of a cluster file. It validates values against a schema, and reports each error with its line and column. */
-import {
-  type Document,
-  isCollection,
-  isMap,
-  isScalar,
-  LineCounter,
-  type ParsedNode,
-  parseDocument,
-} from 'yaml';
 import type { z } from 'zod';
+import { YamlSource } from '../../text/yaml-source.js';
 import { type Complaint, ConfigError } from './config-error.js';
 
 export type Path = readonly (string | number)[];
@@ -20,38 +12,32 @@ export interface Finding {
   readonly at?: 'key' | 'value';
 }
 
-/** Finds the line and column of a path's key or value in the text. */
-type Locate = (path: Path, what: 'key' | 'value') => { line: number; column: number };
-
 export class ConfigDocument {
   /** The content of the file as plain JavaScript values. */
   readonly data: unknown;
-  readonly #document: Document.Parsed;
-  readonly #locate: Locate;
+  readonly #source: YamlSource;
 
   /** @throws ConfigError If the text is empty or is not valid YAML. */
   constructor(
     text: string,
     readonly file: string,
   ) {
-    const lines = new LineCounter();
-    const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+    this.#source = new YamlSource(text, { prettyErrors: false });
+    const { document } = this.#source;
     const syntax = [...document.errors, ...document.warnings].map((problem): Complaint => {
-      const { line, col } = lines.linePos(problem.pos[0]);
-      return { file, line, column: col, path: '', message: `is not valid YAML: ${problem.message}` };
+      const { line, column } = this.#source.positionAt(problem.pos[0]);
+      return { file, line, column, path: '', message: `is not valid YAML: ${problem.message}` };
     });
     if (syntax.length > 0) throw new ConfigError(syntax);
     if (document.contents === null)
       throw new ConfigError([
         { file, line: 1, column: 1, path: '', message: 'the file is empty: see docs/configuration.md' },
       ]);
-    this.#document = document;
-    this.#locate = locator(document.contents, lines);
     this.data = document.toJS();
   }
 
   has(path: Path): boolean {
-    return this.#document.hasIn(path);
+    return this.#source.document.hasIn(path);
   }
 
   /** @throws ConfigError If `data`, which has the structure of this file, does not match the schema. */
@@ -72,8 +58,9 @@ export class ConfigDocument {
   }
 
   #errorOf(found: readonly Finding[]): ConfigError {
+    const root = this.#source.document.contents?.range[0] ?? 0;
     const all = found.map(({ path, message, at = 'value' }): Complaint => {
-      const { line, column } = this.#locate(path, at);
+      const { line, column } = this.#source.positionAt(this.#source.offsetOf(path, at) ?? root);
       return { file: this.file, line, column, path: path.join('.'), message };
     });
     all.sort((a, b) => a.line - b.line || a.column - b.column);
@@ -89,28 +76,4 @@ function findings(issue: z.core.$ZodIssue): Finding[] {
     message: 'is not a key that railkv knows: correct or remove it (docs/configuration.md lists them all)',
     at: 'key',
   }));
-}
-
-/** A path that is missing from the file is reported at its nearest existing parent. */
-function locator(root: ParsedNode | null, lines: LineCounter): Locate {
-  return (path, what) => {
-    let node: unknown = root;
-    let offset = root?.range[0] ?? 0;
-    for (const [depth, part] of path.entries()) {
-      if (!isCollection(node)) break;
-      if (what === 'key' && depth === path.length - 1 && isMap(node)) {
-        const key = node.items.find(
-          (item) => isScalar(item.key) && String(item.key.value) === String(part),
-        )?.key;
-        offset = isScalar(key) ? (key.range?.[0] ?? offset) : offset;
-        break;
-      }
-      node = node.get(part, true);
-      const range = (node as ParsedNode | undefined)?.range;
-      if (!range) break;
-      offset = range[0];
-    }
-    const { line, col } = lines.linePos(offset);
-    return { line, column: col };
-  };
 }
