@@ -51,8 +51,15 @@ export function availabilityOf(view: SalesView, problems: readonly Problem[]): A
       ? 'no group can acknowledge a sale'
       : (textFor(STOPPING) ??
         (pools.some((pool) => pool.length === 0) ? 'no service process can complete an order' : undefined));
-  if (stopped !== undefined)
-    return { canBuy: 'no', singlePointsOfFailure: [], summary: `passengers cannot buy, because ${stopped}` };
+  if (stopped !== undefined) {
+    // A cluster without services may hold only keys, so it need not have passengers.
+    const isIdleStore =
+      stopped === STOPPING['nothing-on-sale'] && view.services.length === 0 && !needsServices(view);
+    const summary = isIdleStore
+      ? `the store is running, and ${stopped}`
+      : `passengers cannot buy, because ${stopped}`;
+    return { canBuy: 'no', singlePointsOfFailure: [], summary };
+  }
 
   const nodes = view.nodes
     .map(({ node }) => node.nodeId)

@@ -177,6 +177,15 @@ describe('railkv status', () => {
     expect(code).toBe(EXIT.ok);
   });
 
+  it('does not mention passengers if the store runs alone', async () => {
+    const store: Shop = { sales: 'open', processes: {}, tickets: { lines: async () => [] } };
+    const { stdout, code } = await statusOf(store);
+    expect(stdout).toMatch(/^ok the store is running, and nothing is on sale/);
+    expect(code).toBe(EXIT.ok);
+    const json = await runWith(['status', '-o', 'json'], apisOf(store));
+    expect(JSON.parse(json.stdout).availability).toMatchObject({ canBuy: 'no', singlePointsOfFailure: [] });
+  });
+
   it('exits with 0 if only some journeys lack a fare, which doctor still reports', async () => {
     const shop = { processes: { 'a:1': running(ALL, { ...NO_BANK, kind: 'fares-missing' }) } };
     const { stdout, code } = await statusOf(shop);
