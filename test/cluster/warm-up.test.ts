@@ -7,7 +7,7 @@ import { connect } from '../../src/client/index.js';
 import { publishScratchRuns } from '../../src/ops/launch/warm-up/scratch-trains.js';
 import { NodeProcesses, START_MS_MAX } from './node-processes.js';
 
-it('railkv serve loads no service code, even when it rehearses paid orders', async () => {
+it('railkv serve loads only the schemas of railway/, even when it rehearses paid orders', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'railkv-warm-up-'));
   const environment: Record<string, string> = {};
   const cluster = await NodeProcesses.create({ directory, nodes: 1, replicas: 1, ackQuorum: 1, environment });
@@ -37,7 +37,6 @@ it('railkv serve loads no service code, even when it rehearses paid orders', asy
   expect(log().match(/^.*warm-up failed.*$/m)?.[0]).toBeUndefined();
   const modules = [...new Set(log().match(/(?<=\/dist\/src\/|\/node_modules\/)[\w@/.-]+\.m?js/g))];
   expect(modules).toContain('ops/launch/warm-up/scratch-orders.js');
-  expect(
-    modules.filter((path) => /^(ops\/launch\/|railway\/)?(services|web|hono|nodemailer)\//.test(path)),
-  ).toEqual([]);
+  const forbidden = /^(railway\/(?!config\/)|ops\/launch\/(services|web)\/|hono\/|nodemailer\/)/;
+  expect(modules.filter((path) => forbidden.test(path))).toEqual([]);
 });

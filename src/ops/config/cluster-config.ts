@@ -4,60 +4,17 @@
  * The file only bootstraps a cluster. Once the cluster runs, its replicated state defines the members and quorums.
  */
 
-import type { SalesMode } from '../../proto/placement-names.js';
 import type { ConfiguredBrand } from '../../railway/config/brand-section.js';
 import type { ConfiguredServices } from '../../railway/config/services-section.js';
 import type { ConfiguredWeb } from '../../railway/config/web-section.js';
 import { DEFAULT_LIMITS, type Limits } from '../../server/config/limits.js';
+import type { StoreConfig } from '../../server/config/store-config.js';
 import type { ConfiguredBackup } from './backup-section.js';
 import { ConfigDocument } from './config-document.js';
 import { crossChecks } from './cross-checks.js';
-import { clusterSchema, type LOG_LEVELS, type RawCluster } from './schema.js';
+import { clusterSchema, type RawCluster } from './schema.js';
 
-export interface ConfiguredNode {
-  readonly id: string;
-  /** Each of the three addresses has the form host:port. */
-  readonly peer: string;
-  readonly client: string;
-  readonly http: string;
-  /** The IP address on which the ports of `peer` and `client` are bound, if it is not the advertised one. */
-  readonly listen?: string;
-  /** The failure domains (zone and host) over which the replicas of a group are spread. */
-  readonly labels: Readonly<Record<string, string>>;
-  /** Whether the node hosts a replica of group 0. */
-  readonly placement: boolean;
-}
-
-/** The paths as written in the file. `{node}` is a placeholder for the id of the node that reads them. */
-export interface ConfiguredTls {
-  readonly ca: string;
-  readonly cert: string;
-  readonly key: string;
-}
-
-export interface ConfiguredSecurity {
-  readonly peer: ConfiguredTls;
-  readonly client: ConfiguredTls;
-  /** The file with the public keys that verify tokens. If it is absent, no token is accepted. */
-  readonly tokens?: string | undefined;
-}
-
-export interface ClusterConfig {
-  /** The file's name, for error messages. */
-  readonly file: string;
-  readonly cluster: {
-    readonly name: string;
-    readonly replicas: number;
-    readonly ackQuorum: number;
-    readonly sales: SalesMode;
-  };
-  /** Undefined for a plaintext cluster, which may use only loopback addresses. */
-  readonly security: ConfiguredSecurity | undefined;
-  /** The path as written, relative to the directory of the cluster file. */
-  readonly dataDirectory: string;
-  readonly logLevel: (typeof LOG_LEVELS)[number];
-  readonly nodes: readonly ConfiguredNode[];
-  readonly limits: Limits;
+export interface ClusterConfig extends StoreConfig {
   /** The settings of `railkv services`. */
   readonly services: ConfiguredServices | undefined;
   /** The settings of `railkv web`. */
@@ -88,10 +45,6 @@ export function clusterConfigOf(document: ConfigDocument, data: unknown): Cluste
   const limits = Object.freeze({ ...DEFAULT_LIMITS, ...definedOf(raw.limits) });
   document.refuse(crossChecks(raw, ackQuorum, limits));
   return freeze(raw, ackQuorum, limits, document.file);
-}
-
-export function findNode(config: ClusterConfig, id: string): ConfiguredNode | undefined {
-  return config.nodes.find((node) => node.id === id);
 }
 
 function freeze(raw: RawCluster, ackQuorum: number, limits: Limits, file: string): ClusterConfig {

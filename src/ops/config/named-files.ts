@@ -1,4 +1,6 @@
 /** Lists the keys of the `services`, `web`, `brand` and `backup` sections of cluster.yaml that name a file or a folder, and which of them are secrets. */
+
+import { dirname, resolve } from 'node:path';
 import type { ClusterConfig } from './cluster-config.js';
 
 const KEYS = {
@@ -44,4 +46,12 @@ export function namedFilesOf(config: ClusterConfig, section: keyof typeof KEYS):
   };
   const { open, secret } = KEYS[section];
   return [...open.flatMap((key) => named(key, false)), ...secret.flatMap((key) => named(key, true))];
+}
+
+/** Returns the paths of the secret files that one section of a cluster file names. */
+export function secretFilesOf(config: ClusterConfig | undefined, section: 'services' | 'web'): string[] {
+  if (config === undefined) return [];
+  return namedFilesOf(config, section)
+    .filter(({ isSecret, variable }) => isSecret && variable === undefined)
+    .map(({ source }) => resolve(dirname(config.file), source));
 }

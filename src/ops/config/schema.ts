@@ -3,10 +3,11 @@
 import { z } from 'zod';
 import { SALES_MODE_INPUTS, salesModeOf } from '../../proto/placement-names.js';
 import { brandSchema } from '../../railway/config/brand-section.js';
-import { limit, servicesSchema } from '../../railway/config/services-section.js';
+import { servicesSchema } from '../../railway/config/services-section.js';
 import { webSchema } from '../../railway/config/web-section.js';
-import { address, file } from '../../server/config/field-schemas.js';
+import { address, file, limit } from '../../server/config/field-schemas.js';
 import { LIMIT_ALIASES, LIMIT_NAMES, LIMITS, type LimitName } from '../../server/config/limits.js';
+import { LOG_LEVELS } from '../../server/config/store-config.js';
 import { REPLICAS_MAX } from '../../shard/placement-check.js';
 import { backupSchema } from './backup-section.js';
 
@@ -80,8 +81,6 @@ const limitsSchema = z
     }
     return limits;
   });
-
-export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 
 export const clusterSchema = z.strictObject({
   cluster: z.strictObject({

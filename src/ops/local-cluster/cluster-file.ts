@@ -2,15 +2,11 @@
 
 import { resolve } from 'node:path';
 import { cacheSizeOf } from '../../server/config/cache-size.js';
+import { type ConfiguredNode, findNode } from '../../server/config/store-config.js';
 import { processMemory } from '../../server/main/process-memory.js';
 import { readTextFile, TextFileError } from '../../text/text-file.js';
 import { UsageError } from '../../text/usage-error.js';
-import {
-  type ClusterConfig,
-  type ConfiguredNode,
-  findNode,
-  parseClusterConfig,
-} from '../config/cluster-config.js';
+import { type ClusterConfig, parseClusterConfig } from '../config/cluster-config.js';
 import { ConfigError } from '../config/config-error.js';
 import { namedFilesOf } from '../config/named-files.js';
 import { type ClusterPaths, clusterPathsOf, DEFAULT_CONFIG } from './data-directory.js';

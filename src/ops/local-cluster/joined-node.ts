@@ -6,10 +6,11 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { DEFAULT_LIMITS } from '../../server/config/limits.js';
+import type { ConfiguredSecurity } from '../../server/config/store-config.js';
+import { LOG_LEVELS } from '../../server/config/store-config.js';
 import { readIfThere, writeDurably } from '../../server/main/durable-file.js';
 import { UsageError } from '../../text/usage-error.js';
-import type { ClusterConfig, ConfiguredSecurity } from '../config/cluster-config.js';
-import { LOG_LEVELS } from '../config/schema.js';
+import type { ClusterConfig } from '../config/cluster-config.js';
 
 const shape = z.object({
   /**

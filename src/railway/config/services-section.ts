@@ -2,20 +2,15 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { DAY_MS } from '../../proto/dates.js';
-import { address, checked, file, secretSource, webAddress } from '../../server/config/field-schemas.js';
-import { type LimitRow, parseLimit } from '../../server/config/limits.js';
+import {
+  address,
+  checked,
+  file,
+  limit,
+  secretSource,
+  webAddress,
+} from '../../server/config/field-schemas.js';
 import { paymentsSchema } from './payments-section.js';
-
-export const limit = (row: LimitRow) =>
-  z
-    .unknown()
-    .transform((value, context) => {
-      const parsed = parseLimit(row, value);
-      if (typeof parsed === 'number') return parsed;
-      context.addIssue(parsed);
-      return z.NEVER;
-    })
-    .optional();
 
 const network = z.string('must be a network').refine((text) => ipaddr.isValidCIDR(text), {
   error: ({ input }) => `must be a network, such as 10.1.0.0/16 or fd00::/8, not "${String(input)}"`,

@@ -2,8 +2,7 @@
 import ipaddr from 'ipaddr.js';
 import { z } from 'zod';
 import { isLoopback } from '../../edge/address.js';
-import { address, checked, file, secretSource } from '../../server/config/field-schemas.js';
-import { limit } from './services-section.js';
+import { address, checked, file, limit, secretSource } from '../../server/config/field-schemas.js';
 
 export const isLoopbackUrl = (url: string): boolean =>
   isLoopback(new URL(url).hostname.replace(/^\[|\]$/g, ''));

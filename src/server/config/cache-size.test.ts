@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { ConfiguredNode } from '../../ops/config/cluster-config.js';
 import { cacheSizeOf, type Memory } from './cache-size.js';
 import { AUTO, DEFAULT_LIMITS } from './limits.js';
+import type { ConfiguredNode } from './store-config.js';
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;

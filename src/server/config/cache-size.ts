@@ -6,9 +6,9 @@
  * (`main/garbage-collector.ts`).
  */
 import { isLoopback, parseAddress } from '../../edge/address.js';
-import type { ClusterConfig, ConfiguredNode } from '../../ops/config/cluster-config.js';
 import { formatSize } from '../../text/quantities.js';
 import { AUTO } from './limits.js';
+import type { ConfiguredNode, StoreConfig } from './store-config.js';
 
 /** The memory of a process, in bytes. */
 export interface Memory {
@@ -41,7 +41,7 @@ const wholeMib = (bytes: number): number => Math.floor(bytes / MIB) * MIB;
 const shown = (bytes: number): string => formatSize(wholeMib(bytes) || bytes);
 
 export function cacheSizeOf(
-  config: Pick<ClusterConfig, 'limits' | 'nodes'>,
+  config: Pick<StoreConfig, 'limits' | 'nodes'>,
   nodeId: string,
   memory: Memory,
 ): CacheSize {

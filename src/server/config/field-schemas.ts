@@ -1,6 +1,7 @@
-/** Schemas of values that several sections of cluster.yaml use: addresses, paths and the sources of secrets. */
+/** Schemas of values that several sections of cluster.yaml use: addresses, paths, limits and the sources of secrets. */
 import { z } from 'zod';
 import { parseAddress } from '../../edge/address.js';
+import { type LimitRow, parseLimit } from './limits.js';
 
 /** @returns An error message, or undefined if the text is a valid listen address. */
 export const addressProblem = (text: string): string | undefined =>
@@ -25,3 +26,14 @@ export const webAddress = (what: string) =>
 
 /** The source of a secret: the path of a file, or `env:NAME`. */
 export const secretSource = (what: string) => file(`a file with ${what}, or env:NAME`);
+
+export const limit = (row: LimitRow) =>
+  z
+    .unknown()
+    .transform((value, context) => {
+      const parsed = parseLimit(row, value);
+      if (typeof parsed === 'number') return parsed;
+      context.addIssue(parsed);
+      return z.NEVER;
+    })
+    .optional();

@@ -13,10 +13,10 @@ import { describe } from '../../env/describe.js';
 import type { Env, Timer } from '../../env/env.js';
 import { FILES_POLL_MS, FileSet } from '../../env/file-set.js';
 import { fail } from '../../env/invariant.js';
-import type { ClusterConfig, ConfiguredTls } from '../../ops/config/cluster-config.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
 import { readKeyFile } from '../../text/text-file.js';
+import type { ConfiguredTls, StoreConfig } from '../config/store-config.js';
 import { uncoveredHost } from './certificate-hosts.js';
 import { warnOfReadableSecrets } from './readable-secrets.js';
 import { NodeStartError } from './start-error.js';
@@ -61,8 +61,8 @@ export function credentialsOfNode(
     file,
     cluster,
     nodes,
-  }: Pick<ClusterConfig, 'file' | 'nodes'> & { readonly cluster: { readonly name: string } },
-  security: NonNullable<ClusterConfig['security']>,
+  }: Pick<StoreConfig, 'file' | 'nodes'> & { readonly cluster: { readonly name: string } },
+  security: NonNullable<StoreConfig['security']>,
   node: string,
 ): CredentialPaths {
   const place = (path: string): string => resolve(dirname(file), path.replaceAll('{node}', node));

@@ -3,7 +3,7 @@
  * warning for the log that includes the command to fix the mismatch.
  */
 
-import type { ConfiguredNode } from '../../ops/config/cluster-config.js';
+import type { ConfiguredNode } from '../config/store-config.js';
 import type { NodeAddress } from '../host/node-config.js';
 import { uncoveredHost } from './certificate-hosts.js';
 

@@ -1,9 +1,6 @@
 /** Warns of secret files that every user of the machine can read. A group may read them, because that is a deliberate grant. */
 import { statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
 import type { Logger } from '../../env/env.js';
-import type { ClusterConfig } from '../../ops/config/cluster-config.js';
-import { namedFilesOf } from '../../ops/config/named-files.js';
 import { shellWord } from '../../text/shell-word.js';
 
 const OTHERS_MAY_READ = 0o004;
@@ -18,14 +15,6 @@ export function warnOfReadableSecrets(log: Logger, paths: readonly (string | und
       'every user of this machine can read a secret',
     );
   }
-}
-
-/** Returns the paths of the secret files that one section of a cluster file names. */
-export function secretFilesOf(config: ClusterConfig | undefined, section: 'services' | 'web'): string[] {
-  if (config === undefined) return [];
-  return namedFilesOf(config, section)
-    .filter(({ isSecret, variable }) => isSecret && variable === undefined)
-    .map(({ source }) => resolve(dirname(config.file), source));
 }
 
 function modeOf(path: string): number {

@@ -3,7 +3,7 @@ import { randomFillSync } from 'node:crypto';
 import { fstatSync, writeSync } from 'node:fs';
 import { pino } from 'pino';
 import type { Clock, Env, Fatal, Logger, Random } from '../../env/env.js';
-import type { ClusterConfig } from '../../ops/config/cluster-config.js';
+import type { StoreConfig } from '../config/store-config.js';
 
 /** EX_SOFTWARE from sysexits.h. The node exits with it when continuing could break a guarantee. */
 export const EXIT_FATAL = 70;
@@ -59,7 +59,7 @@ const WAITING_BYTES_MAX = 2 ** 20;
  * @param output A non-blocking file descriptor.
  */
 export function jsonLogger(
-  level: ClusterConfig['logLevel'],
+  level: StoreConfig['logLevel'],
   fields: Readonly<Record<string, unknown>>,
   output: number,
 ): Logger {
@@ -122,7 +122,7 @@ export function fatalEnd(end: ProcessEnd, fields: Readonly<Record<string, unknow
   };
 }
 
-export function realEnv(level: ClusterConfig['logLevel'], nodeId: string): Env {
+export function realEnv(level: StoreConfig['logLevel'], nodeId: string): Env {
   const fields = { node: nodeId, pid: process.pid };
   void process.stdout; // accessing stdout makes Node.js switch a pipe or socket to non-blocking mode
   return {

@@ -8,10 +8,11 @@ import { freePorts } from '../../../test/cluster/node-processes.js';
 import { until } from '../../../test/until.js';
 import { call } from '../../edge/grpc/testing.js';
 import { silentLogger } from '../../env/env.js';
-import { type ClusterConfig, parseClusterConfig } from '../../ops/config/cluster-config.js';
 import type { pb } from '../../proto/index.js';
 import { KV, PLACEMENT } from '../../proto/services.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
+import { DEFAULT_LIMITS } from '../config/limits.js';
+import type { StoreConfig } from '../config/store-config.js';
 import { RailNode } from '../node.js';
 import { realEnv } from './real-env.js';
 import { nodeConfig, type RunningNode, type RunOptions, runNode } from './run-node.js';
@@ -22,21 +23,20 @@ afterEach(async () => {
 });
 
 /** A cluster of one node, whose peer address alone has to be known beforehand. */
-async function oneNode(http = '127.0.0.1:0'): Promise<ClusterConfig> {
-  return parseClusterConfig(
-    [
-      'cluster: { name: test, replicas: 1, ackQuorum: 1 }',
-      'insecure: true',
-      'dataDirectory: data',
-      'logLevel: error',
-      'nodes:',
-      `  - { id: n1, peer: 127.0.0.1:${(await freePorts(1))[0]}, client: 127.0.0.1:0, http: ${http} }`,
-    ].join('\n'),
-    'cluster.yaml',
-  );
+async function oneNode(http = '127.0.0.1:0'): Promise<StoreConfig> {
+  const peer = `127.0.0.1:${(await freePorts(1))[0]}`;
+  return {
+    file: 'cluster.yaml',
+    cluster: { name: 'test', replicas: 1, ackQuorum: 1, sales: 'open' },
+    security: undefined,
+    dataDirectory: 'data',
+    logLevel: 'error',
+    nodes: [{ id: 'n1', peer, client: '127.0.0.1:0', http, labels: {}, placement: true }],
+    limits: DEFAULT_LIMITS,
+  };
 }
 
-async function prepared(config: ClusterConfig): Promise<RunOptions> {
+async function prepared(config: StoreConfig): Promise<RunOptions> {
   const directory = mkdtempSync(join(tmpdir(), 'railkv-node-'));
   CLEANUP.push(() => rmSync(directory, { recursive: true }));
   const options: RunOptions = {
@@ -133,7 +133,7 @@ describe('a node with real disks and sockets', () => {
     const address = blocker.address();
     const port = typeof address === 'object' && address !== null ? address.port : 0;
     const options = await prepared(await oneNode());
-    const taken: ClusterConfig = {
+    const taken: StoreConfig = {
       ...options.config,
       nodes: options.config.nodes.map((node) => ({ ...node, client: `127.0.0.1:${port}` })),
     };

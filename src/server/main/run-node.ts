@@ -7,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
-import { type ClusterConfig, type ConfiguredNode, findNode } from '../../ops/config/cluster-config.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { DEPLOYED_FILE, deployedSchema } from '../../proto/jobs.js';
 import { VERSIONS } from '../../proto/versions.js';
@@ -15,6 +14,7 @@ import type { Disk } from '../../store/engine.js';
 import { LevelDisk } from '../../store/level/level-disk.js';
 import { cacheSizeOf } from '../config/cache-size.js';
 import { listenAddress } from '../config/listen-address.js';
+import { type ConfiguredNode, findNode, type StoreConfig } from '../config/store-config.js';
 import type { ClusterMemory } from '../host/cluster-memory.js';
 import type { NodeConfig, Vitals } from '../host/node-config.js';
 import { NodeMetrics, type ScrapedFigures } from '../http/metrics.js';
@@ -41,7 +41,7 @@ import { NodeStartError } from './start-error.js';
 import { threadPoolProblem } from './thread-pool.js';
 
 export interface RunOptions {
-  readonly config: ClusterConfig;
+  readonly config: StoreConfig;
   readonly nodeId: string;
   /** The node's own data directory. */
   readonly directory: string;

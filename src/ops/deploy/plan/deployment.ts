@@ -1,6 +1,7 @@
 /** A deployment: a cluster's configuration together with the machine of each process, and the listeners that follow from them. */
 import { isLoopback, isWildcardHost, parseAddress } from '../../../edge/address.js';
-import type { ClusterConfig, ConfiguredNode } from '../../config/cluster-config.js';
+import type { ConfiguredNode } from '../../../server/config/store-config.js';
+import type { ClusterConfig } from '../../config/cluster-config.js';
 import type { Path } from '../../config/config-document.js';
 import type { DeploySection } from './deploy-section.js';
 

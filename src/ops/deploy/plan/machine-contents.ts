@@ -5,7 +5,7 @@ import { Document } from 'yaml';
 import { isWildcardHost } from '../../../edge/address.js';
 import { DEPLOYED_FILE } from '../../../proto/jobs.js';
 import type { CallerRole } from '../../../proto/principal.js';
-import type { ConfiguredNode } from '../../config/cluster-config.js';
+import type { ConfiguredNode } from '../../../server/config/store-config.js';
 import { BARCODE_PUBLIC_FILE } from '../../local-cluster/barcode-key.js';
 import { type FolderFile, filesIn } from '../folder-files.js';
 import { BACKUP_DIRECTORY, PLACES } from '../machine-manifest.js';

@@ -3,10 +3,11 @@
  * After that it starts from the file like any other node.
  */
 
+import type { ConfiguredNode } from '../../../server/config/store-config.js';
 import { nodesKnownAt } from '../../../server/main/known-cluster.js';
 import { CommandFailed } from '../../../text/command-failed.js';
 import { shellWord } from '../../../text/shell-word.js';
-import type { ClusterConfig, ConfiguredNode } from '../../config/cluster-config.js';
+import type { ClusterConfig } from '../../config/cluster-config.js';
 import type { ClusterFile } from '../../local-cluster/cluster-file.js';
 import { holdsJoinedNode } from '../../local-cluster/joined-node.js';
 import { nextId } from '../../local-cluster/next-id.js';

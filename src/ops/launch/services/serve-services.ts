@@ -15,7 +15,7 @@ import { runServices } from '../../../railway/services/main/run-services.js';
 import { TariffFiles } from '../../../railway/services/main/tariff-files.js';
 import { DEFAULT_LIMITS } from '../../../server/config/limits.js';
 import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
-import { secretFilesOf, warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
+import { warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import {
   exitOnSignalDuring,
@@ -27,6 +27,7 @@ import { CommandFailed } from '../../../text/command-failed.js';
 import { FileError } from '../../../text/file-error.js';
 import { TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { secretFilesOf } from '../../config/named-files.js';
 import { type ClusterFile, readClusterFile } from '../../local-cluster/cluster-file.js';
 import { DEFAULT_CONFIG } from '../../local-cluster/data-directory.js';
 import { onParentGone } from '../../local-cluster/parent-pipe.js';

@@ -8,11 +8,12 @@ import { waitForCluster } from '../../../railway/services/main/connect-cluster.j
 import { runGateway, type SiteOptions } from '../../../railway/web/main/run-gateway.js';
 import type { CredentialFiles } from '../../../server/main/credential-files.js';
 import { keepCompiledCode } from '../../../server/main/garbage-collector.js';
-import { secretFilesOf, warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
+import { warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { exitOnSignalDuring, type Serving, serveUntilStopped } from '../../../server/main/serve-node.js';
 import { readTextFile, TextFileError } from '../../../text/text-file.js';
 import { UsageError } from '../../../text/usage-error.js';
+import { secretFilesOf } from '../../config/named-files.js';
 import { readClusterFile } from '../../local-cluster/cluster-file.js';
 import { onParentGone } from '../../local-cluster/parent-pipe.js';
 import type { Launcher } from '../launcher.js';
