@@ -1,7 +1,9 @@
 /** A table of JSON records in the services' part of the key-value store. Each record is one key below a common prefix. */
+
 import type { z } from 'zod';
 import { RailkvError } from '../../proto/errors.js';
 import type { KvApi } from '../api.js';
+import type { CallOptions } from '../call-options.js';
 
 export type RecordStore = Pick<KvApi, 'get' | 'put' | 'delete' | 'scan' | 'compareAndSet'>;
 
@@ -47,16 +49,11 @@ export class StoredRecords<Value> {
    * @throws RailkvError SERVER_BUSY if other processes keep changing the record
    */
   async update(name: string, change: (value: Value) => Value | undefined): Promise<Value | undefined> {
-    const key = this.prefix + name;
-    let stored = (await this.kv.get(key, LINEARIZABLE))?.value;
-    for (let tries = 0; tries < WRITE_TRIES; tries += 1) {
-      const value = stored && change(this.#parse(name, stored));
-      if (stored === undefined || value === undefined) return undefined;
-      const written = await this.kv.compareAndSet(key, { expected: stored, value: JSON.stringify(value) });
-      if (written.swapped) return value;
-      stored = written.value;
-    }
-    throw new RailkvError('SERVER_BUSY', `other processes keep changing the key ${key}: try again`);
+    return await updateJson(
+      this.kv,
+      this.prefix + name,
+      (stored) => stored && change(this.#parse(name, stored)),
+    );
   }
 
   #parse(name: string, bytes: Uint8Array): Value {
@@ -67,4 +64,26 @@ export class StoredRecords<Value> {
       throw new RailkvError('INVALID_REQUEST', message, { cause });
     }
   }
+}
+
+/**
+ * Stores the result of `change` as JSON with a compare-and-set, and returns it. If the result is undefined, nothing is written.
+ * @throws RailkvError SERVER_BUSY, with the text `busy`, if a concurrent change precedes each of the `tries` attempts
+ */
+export async function updateJson<Value>(
+  kv: Pick<KvApi, 'get' | 'compareAndSet'>,
+  key: string,
+  change: (stored: Uint8Array | undefined) => Value,
+  options: { readonly tries?: number; readonly busy?: string; readonly call?: CallOptions } = {},
+): Promise<Value> {
+  const { tries = WRITE_TRIES, busy = `other processes keep changing the key ${key}`, call } = options;
+  let stored = (await kv.get(key, { ...call, ...LINEARIZABLE }))?.value;
+  for (let tried = 0; tried < tries; tried += 1) {
+    const next = change(stored);
+    if (next === undefined) return next;
+    const swap = await kv.compareAndSet(key, { expected: stored ?? null, value: JSON.stringify(next) }, call);
+    if (swap.swapped) return next;
+    stored = swap.value;
+  }
+  throw new RailkvError('SERVER_BUSY', `${busy}: try again`);
 }

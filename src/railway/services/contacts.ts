@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import type { KvApi } from '../../client/api.js';
+import { updateJson } from '../../client/kv/stored-records.js';
 import type { Clock, Random } from '../../env/env.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { RailkvError } from '../../proto/errors.js';
@@ -174,20 +175,14 @@ export class Contacts {
     buyer: string,
     change: (known: Contact | undefined) => T,
   ): Promise<{ readonly before: Contact | undefined; readonly after: T }> {
-    let stored = (await this.kv.get(contactKey(buyer), { read: 'linearizable' }))?.value;
-    for (let tries = 0; tries < TRIES_MAX; tries += 1) {
-      const before = stored && read(stored);
-      const after = change(before);
-      if (after === undefined) return { before, after };
-      const swap = { expected: stored ?? null, value: JSON.stringify(after) };
-      const { swapped, value } = await this.kv.compareAndSet(contactKey(buyer), swap);
-      if (swapped) return { before, after };
-      stored = value;
-    }
-    throw new RailkvError(
-      'SERVER_BUSY',
-      `the contact of ${buyer} has too many concurrent changes: try again`,
-    );
+    let before: Contact | undefined;
+    const apply = (stored: Uint8Array | undefined): T => {
+      before = stored && read(stored);
+      return change(before);
+    };
+    const busy = `the contact of ${buyer} has too many concurrent changes`;
+    const after = await updateJson(this.kv, contactKey(buyer), apply, { tries: TRIES_MAX, busy });
+    return { before, after };
   }
 }
 

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import type { CallOptions, KvApi, SavedPassenger } from '../../../client/index.js';
+import { updateJson } from '../../../client/kv/stored-records.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import { PASSENGER_KIND, PASSENGER_KIND_SHAPE } from '../../../proto/passenger-choices.js';
@@ -39,7 +40,8 @@ export class SavedPassengers {
   ) {}
 
   async list(buyer: string, call: CallOptions): Promise<readonly SavedPassenger[]> {
-    return decodeSavedPassengers(await this.#read(buyer, call));
+    const stored = await this.kv.get(savedPassengersKey(buyer), { ...call, read: 'linearizable' });
+    return decodeSavedPassengers(stored?.value);
   }
 
   /**
@@ -53,30 +55,17 @@ export class SavedPassengers {
   ): Promise<readonly SavedPassenger[]> {
     checkCount(save?.length ?? 0);
     const added = await Promise.all((save ?? []).map((each) => this.#identified(each, call)));
-    let stored = await this.#read(buyer, call);
-    for (let tries = 0; tries < TRIES_MAX; tries += 1) {
+    let after: readonly SavedPassenger[] = [];
+    const apply = (stored: Uint8Array | undefined): readonly SavedPassenger[] | undefined => {
       const before = decodeSavedPassengers(stored);
       const kept = before.filter(({ id }) => !removeIds?.includes(id));
-      const after = [...new Map([...kept, ...added].map((each) => [each.id, each])).values()];
+      after = [...new Map([...kept, ...added].map((each) => [each.id, each])).values()];
       checkCount(after.length);
-      const value = JSON.stringify(after);
-      if (value === JSON.stringify(before)) return after;
-      const result = await this.kv.compareAndSet(
-        savedPassengersKey(buyer),
-        { expected: stored ?? null, value },
-        call,
-      );
-      if (result.swapped) return after;
-      stored = result.value;
-    }
-    throw new RailkvError(
-      'SERVER_BUSY',
-      `the saved passengers of ${buyer} have too many concurrent changes: try again`,
-    );
-  }
-
-  async #read(buyer: string, call: CallOptions): Promise<Uint8Array | undefined> {
-    return (await this.kv.get(savedPassengersKey(buyer), { ...call, read: 'linearizable' }))?.value;
+      return JSON.stringify(after) === JSON.stringify(before) ? undefined : after;
+    };
+    const busy = `the saved passengers of ${buyer} have too many concurrent changes`;
+    await updateJson(this.kv, savedPassengersKey(buyer), apply, { tries: TRIES_MAX, busy, call });
+    return after;
   }
 
   async #identified(

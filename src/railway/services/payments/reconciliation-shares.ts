@@ -14,8 +14,8 @@ import { crc32c } from '@node-rs/crc32';
 import { z } from 'zod';
 import type { KvApi } from '../../../client/api.js';
 import { makeRandomId } from '../../../client/delivery/request-id.js';
+import { updateJson } from '../../../client/kv/stored-records.js';
 import type { Env } from '../../../env/env.js';
-import { RailkvError } from '../../../proto/errors.js';
 import { serviceKey } from '../../../proto/service-records.js';
 import type { PaymentClusters } from './payments.js';
 
@@ -27,7 +27,6 @@ const HEARTBEAT_TIMEOUT_MS = 120_000;
 const FIRST_REACH_MS = 24 * 3_600_000;
 /** How far the clocks of processes and provider may differ. A pass starts this long before its checkpoint. */
 const CLOCK_SKEW_MS_MAX = 600_000;
-const WRITE_TRIES = 8;
 
 const stateSchema = z.object({
   /** The time of each process's last heartbeat, by its name. */
@@ -120,19 +119,12 @@ export class ReconciliationShares {
 
   /** @throws RailkvError SERVER_BUSY if other processes keep changing the key */
   async #update(change: (state: State, nowMs: number) => void): Promise<State> {
-    let stored = (await this.kv.get(this.#key, { read: 'linearizable' }))?.value;
-    for (let tries = 0; tries < WRITE_TRIES; tries += 1) {
+    return await updateJson(this.kv, this.#key, (stored) => {
       const nowMs = this.env.clock.wallMs();
       const state = currentState(stored, nowMs);
       change(state, nowMs);
-      const written = await this.kv.compareAndSet(this.#key, {
-        expected: stored ?? null,
-        value: JSON.stringify(state),
-      });
-      if (written.swapped) return state;
-      stored = written.value;
-    }
-    throw new RailkvError('SERVER_BUSY', `other processes keep changing the key ${this.#key}: try again`);
+      return state;
+    });
   }
 }
 
