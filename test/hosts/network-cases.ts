@@ -1,5 +1,6 @@
 /** The cases that break the network during a sale, with the targets of docs/network.md. */
-import { EXIT } from '../../src/proto/exit-codes.js';
+import { RailkvError } from '../../src/proto/errors.js';
+import { EXIT, exitCodeOfReason } from '../../src/proto/exit-codes.js';
 import { drop, forgetConnections, type Host, heal, losePackets, pidOf, sever, vanish } from './hosts.js';
 import { LINES, type Load } from './load.js';
 import {
@@ -217,6 +218,42 @@ async function administer(trial: Trial, _load: Load, vanished: Node): Promise<vo
   trial.note(`${writes.length + 2 * reads.length} commands, the slowest took ${seconds(slowestMs)}`);
 }
 
+/** A client that reaches only an isolated leader must get neither a seat nor the result of a linearizable read. */
+async function callBehindTheCut(trial: Trial): Promise<void> {
+  const offer = (await trial.startLoad()).offerOn(LINE);
+  await trial.stopLoad();
+  const { host } = await leaderOf(LINE);
+  const mustFail = async (name: string, call: Promise<unknown>): Promise<void> => {
+    const outcome = await call.then(
+      () => 'success',
+      (error: unknown) => error,
+    );
+    const isUnavailable =
+      outcome instanceof RailkvError && exitCodeOfReason(outcome.reason, false) === EXIT.unavailable;
+    trial.expect(isUnavailable, `the ${name} behind the cut ended with ${String(outcome)}`);
+  };
+  await withClient(async ({ tickets }) => {
+    const timeoutMs = 8_000;
+    const hold = (passenger: string): Promise<unknown> =>
+      tickets.hold({
+        offer,
+        class: 'second',
+        passengers: [passenger],
+        noPrice: true,
+        holdMs: 60_000,
+        timeoutMs,
+      });
+    const read = (): Promise<unknown> =>
+      tickets.runs(LINE, { read: 'linearizable', timeoutMs })[Symbol.asyncIterator]().next();
+    await Promise.all([hold('before-the-cut'), read()]);
+    await sever(
+      [host, 'admin'],
+      NODES.filter((other) => other !== host),
+    );
+    await Promise.all([mustFail('hold', hold('behind-the-cut')), mustFail('linearizable read', read())]);
+  });
+}
+
 export const NETWORK_CASES: readonly Case[] = [
   underFault('no-fault', 'nothing is broken', { apply: () => {}, durationMs: 8_000, settlesMs: 0 }),
   underFault('leader-vanishes', "the host of a line's leader loses all packets", {
@@ -239,6 +276,11 @@ export const NETWORK_CASES: readonly Case[] = [
     apply: ({ host }, followers) => drop([host], followers),
     reported: 'node-isolated',
   }),
+  {
+    name: 'client-behind-the-cut',
+    summary: 'a client reaches only an isolated leader',
+    run: callBehindTheCut,
+  },
   underFault('partial-partition', 'the leader is cut from one follower', {
     apply: ({ host }, followers) => sever([host], followers.slice(0, 1)),
     reported: 'network-partition',

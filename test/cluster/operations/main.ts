@@ -11,7 +11,6 @@ import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Option } from 'commander';
 import { developmentCommand, positive } from '../../command-line.js';
-import { networkProblem, runInOwnNetwork } from './network.js';
 import { OperatedCluster, type TimetableOptions } from './operated-cluster.js';
 import { playAll } from './play-all.js';
 import { chart, failedCommands, pauseLines, phaseTable, secondLines, silenceLine } from './report.js';
@@ -109,7 +108,6 @@ class Run {
       replicas: Math.min(scenario.nodes, 3),
       ackQuorum: scenario.ackQuorum ?? Math.min(scenario.nodes, 2),
       ...(scenario.limits === undefined ? {} : { limits: scenario.limits }),
-      ...(scenario.networked === undefined ? {} : { networked: scenario.networked }),
     });
     this.#cluster = cluster;
     say(`${scenario.nodes} nodes in ${scenario.zones} zones; ${await cluster.importTimetable(timetable())}`);
@@ -164,22 +162,12 @@ class Run {
     this.#sale?.kill();
     await this.#cluster?.client.close();
     await this.#cluster?.processes.endAll('SIGKILL');
-    this.#cluster?.network?.end();
     if (keep) say(`everything is kept in ${this.directory}`);
     else rmSync(this.directory, { recursive: true, force: true });
   }
 }
 
 async function play(scenario: Scenario): Promise<number> {
-  if (scenario.networked === true) {
-    const problem = networkProblem();
-    if (problem !== undefined) {
-      say(`operations: FAILED because ${problem}`);
-      return 2;
-    }
-    const code = runInOwnNetwork();
-    if (code !== undefined) return code;
-  }
   const run = new Run(scenario);
   const beganMs = Date.now();
   let summary: Summary;

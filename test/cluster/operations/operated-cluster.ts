@@ -9,8 +9,6 @@ import { connect, type RailkvClient, type Route } from '../../../src/client/inde
 import { railkv, type Said } from '../faults/command-line.js';
 import { NodeProcesses } from '../node-processes.js';
 import { projectRoot } from '../project-root.js';
-import { type Certificates, certificatesFor } from './certificates.js';
-import { Network } from './network.js';
 import { type Access, chooseRuns, type Offer, type SaleRun } from './sale-runs.js';
 
 export interface TimetableOptions {
@@ -30,8 +28,6 @@ export interface OperatedOptions extends TimetableOptions {
   readonly zones: number;
   /** Additional settings for the `limits:` section of the cluster file. */
   readonly limits?: string;
-  /** Nodes in namespaces of their own, with TLS. */
-  readonly networked?: boolean;
 }
 
 /** The number of replicas and leaders that moved between two views (`Picture`) of the cluster. */
@@ -63,16 +59,12 @@ export class OperatedCluster {
     readonly processes: NodeProcesses,
     readonly client: RailkvClient,
     readonly access: Access,
-    readonly network: Network | undefined,
     /** The environment variables that give the railkv command access to the cluster. */
     readonly environment: Readonly<Record<string, string>>,
   ) {}
 
   static async start(options: OperatedOptions): Promise<OperatedCluster> {
     const { directory } = options;
-    const network = options.networked === true ? new Network(options.nodes) : undefined;
-    const certificates =
-      network && certificatesFor(directory, options.nodes, (node) => network.addressOf(node));
     const processes = await NodeProcesses.create({
       directory,
       nodes: options.nodes,
@@ -80,24 +72,17 @@ export class OperatedCluster {
       ackQuorum: options.ackQuorum,
       labels: (at) => ({ zone: 'abcdefg'[at % options.zones]!, host: `h${at + 1}` }),
       ...(options.limits === undefined ? {} : { yaml: `limits:\n${options.limits}` }),
-      ...(network && {
-        addressOf: (at: number) => network.addressOf(`n${at + 1}`),
-        through: (node: string) => network.through(node),
-      }),
-      ...(certificates && { security: certificates.section }),
     });
     processes.startAll();
     try {
       await processes.ready(undefined, READY_MS);
     } catch (error) {
       await processes.endAll('SIGKILL'); // otherwise this process could not exit
-      network?.end();
       throw error;
     }
     const { seeds } = processes;
-    const access: Access = { seeds, ...(certificates && { secure: certificates.client }) };
-    const client = await connect({ seeds, caller: 'operations', ...certificates?.client });
-    return new OperatedCluster(processes, client, access, network, environmentOf(seeds, certificates));
+    const client = await connect({ seeds, caller: 'operations' });
+    return new OperatedCluster(processes, client, { seeds }, environmentOf(seeds));
   }
 
   /** Imports the timetable, and returns the end of the import's output. */
@@ -213,14 +198,10 @@ export class OperatedCluster {
   }
 }
 
-function environmentOf(
-  seeds: readonly string[],
-  certificates: Certificates | undefined,
-): Readonly<Record<string, string>> {
+function environmentOf(seeds: readonly string[]): Readonly<Record<string, string>> {
   return {
     RAILKV_CLUSTER: seeds.join(','),
     RAILKV_CALLER: 'operator',
-    ...certificates?.environment,
   };
 }
 

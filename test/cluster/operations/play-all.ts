@@ -23,7 +23,7 @@ const LONGEST_MS = 15 * 60_000;
 async function run(args: readonly string[], printTo: string): Promise<number | null> {
   const print = openSync(printTo, 'w');
   const script = join(projectRoot, 'dist/test/cluster/operations/main.js');
-  // Use a new process group, so that the kill also reaches the child in which a scenario may rerun itself in a network namespace.
+  // Use a new process group, so that the kill also reaches the scenario's child processes.
   const child = spawn(process.execPath, [script, ...args], {
     stdio: ['ignore', print, print],
     detached: true,

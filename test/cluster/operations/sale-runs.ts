@@ -1,14 +1,12 @@
 /** Which trains a steady sale sells, as the cluster itself lists them after the import. */
 
-import type { RailkvClient, RunKey, TlsOptions } from '../../../src/client/index.js';
+import type { RailkvClient, RunKey } from '../../../src/client/index.js';
 import { inParallel } from '../../../src/env/in-parallel.js';
 import { compareText } from '../../../src/env/sorted.js';
 
 /** How processes of the sale reach the cluster. */
 export interface Access {
   readonly seeds: readonly string[];
-  /** If absent, connections are plaintext and the cluster trusts the name that a caller gives. */
-  readonly secure?: { readonly tls: TlsOptions; readonly caller: string };
 }
 
 export interface SaleRun {

@@ -64,9 +64,6 @@ const ENDINGS: readonly Ending[] = [
 ];
 const nowMs = (): number => performance.timeOrigin + performance.now();
 
-/** Returns the caller that owns the orders. With TLS, the name in the certificate takes precedence over the process's own name. */
-const callerOf = ({ access, name }: SellerOrders): string => access.secure?.caller ?? name;
-
 class Sellers {
   readonly #ledger: LedgerWriter;
   readonly #samples: SampleWriter;
@@ -203,7 +200,7 @@ class Sellers {
     this.#ledger.write({
       kind: 'asked',
       id,
-      caller: callerOf(this.orders),
+      caller: this.orders.name,
       atMs: Date.now(),
       ...sale.run,
       fromStop,
@@ -264,8 +261,8 @@ class Sellers {
 }
 
 const orders = JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as SellerOrders;
-const { seeds, secure } = orders.access;
-const railkv = await connect({ seeds, caller: callerOf(orders), ...(secure && { tls: secure.tls }) });
+const { seeds } = orders.access;
+const railkv = await connect({ seeds, caller: orders.name });
 const sellers = new Sellers(orders, railkv);
 const tell = (news: SellerNews): void => {
   process.send?.(news);

@@ -87,8 +87,6 @@ export interface Scenario {
   readonly zones: number;
   /** Absent: 2, or 1 in a cluster of one node. */
   readonly ackQuorum?: number;
-  /** In network namespaces, with TLS. */
-  readonly networked?: boolean;
   /** Additional settings for the `limits:` section of the cluster file. */
   readonly limits?: string;
   /** Whether the scenario allows purchases to fail after all retries. */

@@ -94,13 +94,13 @@ export class StaleBuyers {
   static async thatKnow(
     name: string,
     sales: readonly SaleRun[],
-    { seeds, secure }: Access,
+    { seeds }: Access,
     ledger: string,
   ): Promise<StaleBuyers> {
     const buyers: StaleBuyer[] = [];
     for (let at = 0; at < BUYERS; at += 1) {
-      const caller = secure?.caller ?? `${name}-${at}`;
-      const link = new BlindTransport(new GrpcTransport(secure === undefined ? {} : { tls: secure.tls }));
+      const caller = `${name}-${at}`;
+      const link = new BlindTransport(new GrpcTransport({}));
       const railkv = await connectOver(link.transport, nodeEnv(), { seeds, caller });
       buyers.push({ caller, railkv, link });
     }

@@ -131,10 +131,9 @@ export class SteadySale {
 
   /** Runs the audit in a separate process and passes its output to `say`. Returns true if it finds no problem. */
   audit(say: (text: string) => void): boolean {
-    const { seeds, secure } = this.access;
+    const { seeds } = this.access;
     const orders = JSON.stringify({
       seeds,
-      ...(secure && { tls: secure.tls }),
       ledgers: this.ledgers,
       lines: this.lines,
     });

@@ -6,7 +6,6 @@ import { decommissioning, decommissioningUnderKill } from './decommission.js';
 import { growAndShrink } from './grow-and-shrink.js';
 import { join } from './join.js';
 import { move } from './move.js';
-import { partition } from './partition.js';
 import { recover } from './recover.js';
 import { rolling } from './rolling.js';
 import { snapshot } from './snapshot.js';
@@ -24,7 +23,6 @@ export const ALL_SCENARIOS: readonly Scenario[] = [
   ackQuorum,
   move,
   rolling,
-  partition,
   recover,
   snapshot,
 ];
