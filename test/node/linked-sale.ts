@@ -11,6 +11,7 @@ import {
 import type { Clock } from '../../src/env/env.js';
 import { findOrder } from '../../src/railway/sales/booking/read.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
+import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import type { Finding } from '../../src/railway/services/payments/comparison.js';
 import { DifferenceBook } from '../../src/railway/services/payments/difference-book.js';
 import { Payments } from '../../src/railway/services/payments/payments.js';
@@ -21,7 +22,6 @@ import { balanceOf } from '../../src/railway/services/payments/sandbox/book.js';
 import { Takeover } from '../../src/railway/services/payments/takeover.js';
 import { CrashInjector } from '../../src/railway/services/payments/testing/crashing-service.js';
 import type { Rig } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
-import { keysInMemory } from '../../src/railway/services/payments/testing/keys-in-memory.js';
 import { Cluster } from '../sim/cluster.js';
 import { RealCalls } from '../sim/real-calls.js';
 import { lineEntry, publish } from '../sim/sample-commands.js';
@@ -220,7 +220,7 @@ export class Sale {
       bank: { provider },
       clock,
     } = this.world;
-    const kv = keysInMemory();
+    const kv = memoryKv();
     const parts = {
       book: new DifferenceBook(kv),
       notices: lossNotices(kv),

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Following, Order, OwedOrder, RailkvClient } from '../../src/client/index.js';
 import type { Clock } from '../../src/env/env.js';
 import { lossNotices } from '../../src/railway/services/loss-notices.js';
+import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { DifferenceBook } from '../../src/railway/services/payments/difference-book.js';
 import type { Payments } from '../../src/railway/services/payments/payments.js';
 import type { ProviderPayment } from '../../src/railway/services/payments/provider.js';
@@ -16,7 +17,6 @@ import { disagreements } from '../../src/railway/services/payments/testing/books
 import { CRASH_TABLE, type CrashName } from '../../src/railway/services/payments/testing/crash-table.js';
 import { CrashingService } from '../../src/railway/services/payments/testing/crashing-service.js';
 import { RIGS, type Rig } from '../../src/railway/services/payments/testing/fakes/provider-rigs.js';
-import { keysInMemory } from '../../src/railway/services/payments/testing/keys-in-memory.js';
 import type { Cluster } from '../sim/cluster.js';
 import { RealCalls } from '../sim/real-calls.js';
 import { apply, planned } from '../sim/recover.js';
@@ -131,7 +131,7 @@ class Passage {
   async compare(): Promise<void> {
     for (const { id } of payments(this.reference)) {
       const payment = (await bank.provider.get(id))!;
-      const kv = keysInMemory();
+      const kv = memoryKv();
       const parts = {
         book: new DifferenceBook(kv),
         notices: lossNotices(kv),

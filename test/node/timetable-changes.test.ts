@@ -8,7 +8,7 @@ import { RailkvError, type RunKey, type TicketsApi } from '../../src/client/inde
 import { restoreRecords } from '../../src/client/kv/restore-records.js';
 import { DAY_MS } from '../../src/proto/dates.js';
 import { EXIT } from '../../src/proto/exit-codes.js';
-import { keysInMemory } from '../../src/railway/services/payments/testing/keys-in-memory.js';
+import { memoryKv } from '../../src/railway/services/orders/testing/memory-kv.js';
 import { STABLE_FOR_MS } from '../../src/railway/timetable/amend/cancellation-limit.js';
 import { type FollowOptions, TimetableFollower } from '../../src/railway/timetable/follow/follower.js';
 import { releaseFollowers } from '../../src/railway/timetable/follow/restore-hold.js';
@@ -108,7 +108,7 @@ function importFeed(flags: readonly string[] = [], answer?: string) {
   });
   return runWith(
     ['timetable', 'import', feed, '--from', DATE, '--layout', LAYOUT, ...flags],
-    { tickets, kv: keysInMemory() },
+    { tickets, kv: memoryKv() },
     terminal,
   );
 }
@@ -236,7 +236,7 @@ function follower(
 ) {
   return new TimetableFollower({
     ...followOptions(feed, { days: '2', every: '1h', layout: LAYOUT, ...flags }),
-    client: async () => fakeClient({ tickets, kv: keysInMemory() }),
+    client: async () => fakeClient({ tickets, kv: memoryKv() }),
     clock: { nowMs: () => nowMs, wait: async () => undefined },
     ...more,
   });
@@ -280,7 +280,7 @@ describe('timetable follow', () => {
   });
 
   it('cancels nothing after a restore until it is released', async () => {
-    const kv = keysInMemory();
+    const kv = memoryKv();
     await restoreRecords(kv).put('new', {
       from: 'old',
       savedMs: 0,

@@ -6,7 +6,7 @@ import { seededRandom } from '../../../env/seeded-random.js';
 import type { Contact } from '../contacts.js';
 import { lossNotices } from '../loss-notices.js';
 import { readTemplates } from '../main/template-files.js';
-import { keysInMemory } from '../payments/testing/keys-in-memory.js';
+import { memoryKv } from '../orders/testing/memory-kv.js';
 import { Delivery } from './delivery.js';
 import { LossNotifier } from './loss-notifier.js';
 import { type Mail, MailChannel } from './mail-channel.js';
@@ -15,7 +15,7 @@ const SHIPPED = fileURLToPath(new URL('../../../../examples/messages', import.me
 
 it('a notice waits until its buyer has an address, and only one of two processes sends it', async () => {
   const clock = new VirtualClock();
-  const notices = lossNotices(keysInMemory());
+  const notices = lossNotices(memoryKv());
   const mails: Mail[] = [];
   const contacts = new Map<string, Contact>();
   const mailer = { concurrency: 1, send: async (mail: Mail) => void mails.push(mail) };

@@ -5,12 +5,12 @@ import { silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import type { HttpSend } from '../http-exchange.js';
+import { memoryKv } from '../orders/testing/memory-kv.js';
 import { ProviderPayments } from './payments-service.js';
 import type { ProviderPayment } from './provider.js';
 import { seededFaults } from './sandbox/fault-profile.js';
 import { BankInMemory } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
-import { keysInMemory } from './testing/keys-in-memory.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
 
 const MINUTE_MS = 60_000;
@@ -53,7 +53,7 @@ it.each([1, 2])(
     const service = new ProviderPayments({
       store: {
         tickets: orders.tickets,
-        kv: keysInMemory(),
+        kv: memoryKv(),
         ledger: { ...orders.ledger, subscribe: () => ({ stop: async () => {} }) },
       },
       provider: bank.provider,

@@ -5,6 +5,7 @@ import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { Caller } from '../../../proto/principal.js';
+import { memoryKv } from '../orders/testing/memory-kv.js';
 import type { Webhook } from '../services.js';
 import { keyOfOrder } from './differences.js';
 import { ProviderPayments } from './payments-service.js';
@@ -12,7 +13,6 @@ import { KEY_LIFE_MS } from './sandbox/bank.js';
 import { signedWebhook } from './sandbox/signature.js';
 import { BankInMemory, SECRET } from './testing/bank-in-memory.js';
 import { disagreements } from './testing/books-agree.js';
-import { keysInMemory } from './testing/keys-in-memory.js';
 import { CLOSING_MS, OrdersInMemory, PAY_MS } from './testing/orders-in-memory.js';
 import { termsOf } from './testing/terms.js';
 
@@ -41,7 +41,7 @@ function serviceOf(own: string, formerly: readonly string[] = []): ProviderPayme
     subscriptions += 1;
     return { stop: async () => void subscriptions-- };
   };
-  const store = { tickets: orders.tickets, ledger: { ...orders.ledger, subscribe }, kv: keysInMemory() };
+  const store = { tickets: orders.tickets, ledger: { ...orders.ledger, subscribe }, kv: memoryKv() };
   return new ProviderPayments({
     store,
     provider: bank.provider,

@@ -4,10 +4,10 @@ import { type Clock, silentLogger } from '../../../env/env.js';
 import { seededRandom } from '../../../env/seeded-random.js';
 import { RailkvError } from '../../../proto/errors.js';
 import type { HttpSend } from '../http-exchange.js';
+import { memoryKv } from '../orders/testing/memory-kv.js';
 import { ProviderPayments } from './payments-service.js';
 import { SandboxProvider } from './sandbox/sandbox-provider.js';
 import { BankInMemory, SECRET } from './testing/bank-in-memory.js';
-import { keysInMemory } from './testing/keys-in-memory.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
 import { termsOf } from './testing/terms.js';
 
@@ -46,7 +46,7 @@ function start(given: { send?: HttpSend; clock?: Clock; formerly?: readonly stri
     store: {
       tickets: { ...orders.tickets, order },
       ledger: { ...orders.ledger, subscribe: () => ({ stop: async () => {} }) },
-      kv: keysInMemory(keys),
+      kv: memoryKv(keys),
     },
     provider: new SandboxProvider({ address: 'http://bank', secret: SECRET, notify: [] }, send, clock),
     clusters: { own: 'main', formerly },

@@ -9,14 +9,13 @@ import { ProviderPayments } from './payments-service.js';
 import { TaskErrors } from './task-errors.js';
 import { alipayRig } from './testing/fakes/provider-rigs.js';
 import { SkippingClock } from './testing/fakes/skipping-clock.js';
-import { keysInMemory } from './testing/keys-in-memory.js';
 import { OrdersInMemory } from './testing/orders-in-memory.js';
 
 it('stores why a refund stays pending', async () => {
   const clock = new SkippingClock();
   const rig = await alipayRig(clock);
   onTestFinished(() => rig.close());
-  const [orders, kv] = [new OrdersInMemory(clock), keysInMemory()];
+  const [orders, kv] = [new OrdersInMemory(clock), memoryKv()];
   let settle: (owed: OutboxTask) => Promise<unknown> = async () => {};
   const subscribe: LedgerApi['subscribe'] = (_options, handler) => {
     settle = handler;

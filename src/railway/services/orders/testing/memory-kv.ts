@@ -11,15 +11,15 @@ export type MemoryKv = Pick<
   'get' | 'put' | 'delete' | 'scan' | 'compareAndSet' | 'compareAndDelete'
 > & { readonly keys: Map<string, Uint8Array> };
 
-export function memoryKv(): MemoryKv {
-  const keys = new Map<string, Uint8Array>();
+export function memoryKv(keys = new Map<string, Uint8Array>()): MemoryKv {
   const set = (key: string, value: KvInput): void => {
     const bytes = Buffer.from(value);
     if (bytes.length > PLAIN_VALUE_BYTES_MAX) throw new Error(`${key} would have ${bytes.length} bytes`);
     keys.set(key, bytes);
   };
-  const swap = (key: string, expected: KvInput, write: () => void): KvSwapped => {
-    const swapped = Buffer.from(keys.get(key) ?? '').equals(Buffer.from(expected));
+  const swap = (key: string, expected: KvInput | null, write: () => void): KvSwapped => {
+    const before = keys.get(key);
+    const swapped = expected === null ? !before : !!before && Buffer.from(expected).equals(before);
     if (swapped) write();
     const value = keys.get(key);
     return { ...written, swapped, ...(value && { value }) };
@@ -35,11 +35,11 @@ export function memoryKv(): MemoryKv {
       return written;
     },
     delete: async (key) => ({ ...written, found: keys.delete(key) }),
-    compareAndSet: async (key, { expected, value }) => swap(key, expected ?? '', () => set(key, value)),
+    compareAndSet: async (key, { expected, value }) => swap(key, expected, () => set(key, value)),
     compareAndDelete: async (key, expected) => swap(key, expected, () => keys.delete(key)),
-    scan: async function* ({ from = '', to = '\uffff' } = {}) {
-      for (const [key, value] of [...keys].sort(([a], [b]) => (a < b ? -1 : 1)))
-        if (key >= from && key < to) yield entryFrom({ value }, { key });
+    scan: async function* ({ from = '', to = '\uffff', limit } = {}) {
+      const found = [...keys.keys()].filter((key) => key >= from && key < to).sort();
+      yield* found.slice(0, limit).map((key) => entryFrom({ value: keys.get(key) ?? null }, { key }));
     },
   };
 }

@@ -7,13 +7,13 @@ import { seededRandom } from '../../../../env/seeded-random.js';
 import type { pb } from '../../../../proto/index.js';
 import type { Caller } from '../../../../proto/principal.js';
 import { type RestoreRecord, restoreKey } from '../../../../proto/restore-record.js';
+import { memoryKv } from '../../orders/testing/memory-kv.js';
 import type { ChargebackRule } from '../chargebacks.js';
 import { ProviderPayments } from '../payments-service.js';
 import type { ProviderPayment } from '../provider.js';
 import { returnedBy } from '../refund-coverage.js';
 import type { ProbeNode } from '../takeover.js';
 import { BankInMemory } from './bank-in-memory.js';
-import { keysInMemory } from './keys-in-memory.js';
 import { OrdersInMemory } from './orders-in-memory.js';
 
 export const ALICE: Caller = { id: 'alice', role: 'buyer' };
@@ -36,7 +36,7 @@ export class RestorableShop {
       store: {
         tickets: orders.tickets,
         ledger: { ...orders.ledger, subscribe },
-        kv: keysInMemory(this.keys),
+        kv: memoryKv(this.keys),
       },
       provider: this.bank.provider,
       clusters: this.clusters,

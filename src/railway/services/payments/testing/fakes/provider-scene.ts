@@ -3,9 +3,9 @@ import type { Order } from '../../../../../client/index.js';
 import { type Clock, silentLogger } from '../../../../../env/env.js';
 import { seededRandom } from '../../../../../env/seeded-random.js';
 import type { pb } from '../../../../../proto/index.js';
+import { memoryKv } from '../../../orders/testing/memory-kv.js';
 import { ProviderPayments } from '../../payments-service.js';
 import type { PaymentProvider, ProviderPayment } from '../../provider.js';
-import { keysInMemory } from '../keys-in-memory.js';
 import { OrdersInMemory } from '../orders-in-memory.js';
 
 export class Scene {
@@ -19,7 +19,7 @@ export class Scene {
     clusters = { own: 'main', formerly: [] as string[] },
   ) {
     const subscribe = () => ({ stop: () => Promise.resolve() });
-    const store = { tickets: orders.tickets, ledger: { ...orders.ledger, subscribe }, kv: keysInMemory() };
+    const store = { tickets: orders.tickets, ledger: { ...orders.ledger, subscribe }, kv: memoryKv() };
     const env = { clock, random: seededRandom(1), log: silentLogger };
     this.service = new ProviderPayments({ store, provider, others, clusters, env });
   }
