@@ -25,10 +25,15 @@ it('railkv serve loads only the schemas of railway/, even when it rehearses paid
   const [run] = await publishScratchRuns(railkv);
   const log = (): string => readFileSync(cluster.logPath('n1'), 'utf8');
 
-  // The opening keeps moving, because a node on a busy machine may miss one.
+  // A node on a busy machine may miss an opening. The next is set only after it has passed, because the node remembers an
+  // imminent opening that was moved, and does not rehearse so shortly before it.
+  let opensMs = 0;
   await vi.waitUntil(
     async () => {
-      await railkv.tickets.setSaleTimes(run!, { opensMs: Date.now() + 16_000 });
+      if (Date.now() > opensMs) {
+        opensMs = Date.now() + 22_000;
+        await railkv.tickets.setSaleTimes(run!, { opensMs });
+      }
       return /warm-up (finished|failed)/.test(log());
     },
     { interval: 2_000, timeout: START_MS_MAX },
