@@ -4,8 +4,8 @@ import { replayCommand } from '../cli/report.js';
 import { EVENTS } from './diary.js';
 import { type RailwayOutcome, simulateRailway } from './railway.js';
 
-/** Together, these seeds contain every event. */
-const SEEDS = [5, 8];
+/** Together, these seeds contain every event and every sales mode. */
+const SEEDS = [4, 5, 6];
 
 describe('a railway that lives through three weeks', () => {
   const outcomes = new Map<number, RailwayOutcome>();
