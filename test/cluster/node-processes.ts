@@ -26,10 +26,6 @@ export interface ClusterOptions {
   readonly flags?: readonly string[];
   /** Returns the labels of the node with index `at`. Absent: each node has its own zone. */
   readonly labels?: (at: number) => NodeLabels;
-  /** Returns the IP address of the node with index `at`. Absent: loopback. */
-  readonly addressOf?: (at: number) => string;
-  /** Returns a command prefix with which a node's process is started, such as `ip netns exec NAME`. */
-  readonly through?: (node: string) => readonly string[];
   /** The text that replaces `insecure: true` in cluster.yaml. */
   readonly security?: string;
   /** Creates the data directories that the cluster file names. If it is given, `railkv init` is not run. */
@@ -80,13 +76,12 @@ export class NodeProcesses {
   /** Writes cluster.yaml and makes the nodes' directories; starts nothing. */
   static async create(options: ClusterOptions): Promise<NodeProcesses> {
     const ports = await freePorts(options.nodes * 3);
-    const addressOf = options.addressOf ?? (() => '127.0.0.1');
     const labels = options.labels ?? ((at) => ({ zone: 'abcdefg'[at % 7]! }));
     const nodes = Array.from({ length: options.nodes }, (_, i) => ({
       id: `n${i + 1}`,
-      peer: `${addressOf(i)}:${ports[i * 3]}`,
-      client: `${addressOf(i)}:${ports[i * 3 + 1]}`,
-      http: `${addressOf(i)}:${ports[i * 3 + 2]}`,
+      peer: `127.0.0.1:${ports[i * 3]}`,
+      client: `127.0.0.1:${ports[i * 3 + 1]}`,
+      http: `127.0.0.1:${ports[i * 3 + 2]}`,
     }));
     const lines = [
       'cluster:',
@@ -142,7 +137,6 @@ export class NodeProcesses {
   startWith(node: string, more: readonly string[]): void {
     const log = openSync(this.logPath(node), 'a');
     const [command, ...args] = [
-      ...(this.options.through?.(node) ?? []),
       this.options.executable ?? process.execPath,
       ...(this.options.flags ?? []),
       this.upgraded.has(node) ? mainOf() : this.#bin,
