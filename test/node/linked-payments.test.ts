@@ -194,16 +194,30 @@ const FAILURES: readonly Scenario[] = [
     },
   ],
   [
-    'a leg that is withdrawn during the payment is refunded',
+    'a leg that is withdrawn during the payment ends the whole itinerary',
+    'cancelled cancelled expired: 0',
+    async (sale) => {
+      await sale.book();
+      const payment = await sale.begin();
+      await sale.world.bank.pay(payment);
+      await sale.world.store.tickets.cancelRun({ run: sale.run('b'), reason: 'Storm' });
+      await sale.pass(2_000);
+      await sale.webhook(payment);
+    },
+  ],
+  [
+    'such a leg alone is refunded if the payment is recorded before the outbox has ended the itinerary',
     'sold cancelled sold: 80000',
     async (sale) => {
       await sale.book();
       const payment = await sale.begin();
+      sale.isStopped = true;
       await sale.world.store.tickets.cancelRun({ run: sale.run('b'), reason: 'Storm' });
       await sale.pass(2_000);
       await expect(sale.begin()).rejects.toMatchObject({ reason: 'HOLD_EXPIRED' });
       await sale.world.bank.pay(payment);
       await sale.webhook(payment);
+      sale.isStopped = false;
     },
   ],
   [
