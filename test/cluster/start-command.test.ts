@@ -58,7 +58,11 @@ describe('railkv start', () => {
     expect(first.out.trimEnd().split('\n').at(-1)).toMatch(/^ready: /);
 
     // The command that the start screen suggests works unchanged.
-    const proposed = /(?:railkv|main\.js) (buy --train .*)$/m.exec(first.out)?.[1]?.split(' ') ?? [];
+    const proposed =
+      /(?:railkv|main\.js) (buy --train .*)$/m
+        .exec(first.out)?.[1]
+        ?.match(/'[^']*'|\S+/g)
+        ?.map((word) => word.replaceAll("'", '')) ?? [];
     const bought = await run(...proposed);
     expect(bought).toMatchObject({ code: 0, err: expect.stringMatching(/^ next: railkv refund \S.*\n$/m) });
     expect(bought.out).toMatch(/^sold {2}CNY \d+\.\d\d {2}G\d+ /);
