@@ -1,6 +1,6 @@
 /**
  * A national sale day through one gateway: random searches, one paid order for each 50 of them, an overload, and an audit.
- * docs/performance.md describes the method, and `npm run bench -- --day --help` lists the options.
+ * bench/README.md describes the method, and `npm run bench -- --day --help` lists the options.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
