@@ -144,7 +144,7 @@ export class NodeProcesses {
       ...this.#serveOptions(node),
       ...more,
     ];
-    const child = spawn(command!, args, {
+    const child = spawn(command, args, {
       cwd: this.options.directory,
       // The stdin pipe closes when this process exits. The node then stops, so that it never outlives its parent.
       stdio: ['pipe', log, log],
