@@ -10,9 +10,10 @@ import { certificatesOf } from '../../edge/grpc/authorities.js';
 import { tokenKeysOf } from '../../edge/grpc/secure-identity.js';
 import type { TlsMaterial, TlsSource } from '../../edge/identity/tls-source.js';
 import { describe } from '../../env/describe.js';
-import type { Env, Timer } from '../../env/env.js';
+import type { Env } from '../../env/env.js';
 import { FILES_POLL_MS, FileSet } from '../../env/file-set.js';
 import { fail } from '../../env/invariant.js';
+import { PeriodicTask } from '../../env/periodic-task.js';
 import { DAY_MS } from '../../proto/dates.js';
 import { describePrincipal, type Principal, principalOfNames } from '../../proto/principal.js';
 import { readKeyFile } from '../../text/text-file.js';
@@ -85,7 +86,7 @@ export class CredentialFiles {
   readonly #peerFiles: FileSet<CheckedTls> | undefined;
   readonly #clientFiles: FileSet<CheckedTls>;
   readonly #tokenFile: FileSet<readonly KeyObject[]> | undefined;
-  #timer: Timer | undefined;
+  readonly #poller: PeriodicTask;
   readonly #warned = new Map<string, number>();
 
   /** @throws NodeStartError CREDENTIALS if a file is missing or invalid. */
@@ -93,6 +94,10 @@ export class CredentialFiles {
     private readonly env: Env,
     private readonly paths: CredentialPaths,
   ) {
+    this.#poller = new PeriodicTask(env.clock, FILES_POLL_MS, () => {
+      this.reload();
+      this.#warnOfExpiry();
+    });
     const { peer, client, address, tokens, namedIn } = paths;
     const tls = (files: TlsPaths, read: (current?: CheckedTls) => CheckedTls) =>
       new FileSet([files.ca, files.cert, files.key], (current?: CheckedTls) => {
@@ -140,14 +145,11 @@ export class CredentialFiles {
   /** Starts polling the files. */
   start(): void {
     this.#warnOfExpiry();
-    this.#timer = this.env.clock.after(FILES_POLL_MS, () => {
-      this.reload();
-      this.start();
-    });
+    this.#poller.start();
   }
 
   stop(): void {
-    this.#timer?.cancel();
+    this.#poller.stop();
   }
 
   /** Checks the files for changes now, without waiting for the next poll. */

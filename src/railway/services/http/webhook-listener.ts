@@ -5,7 +5,8 @@
 import { createSecureContext } from 'node:tls';
 import { type HttpParts, HttpServer, type ServerCertificate } from '../../../edge/http/http-server.js';
 import { describe } from '../../../env/describe.js';
-import type { Env, Timer } from '../../../env/env.js';
+import type { Env } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import { readKeyFile, TextFileError } from '../../../text/text-file.js';
 
 export interface WebhookListenerOptions {
@@ -19,7 +20,7 @@ const RELOAD_MS = 60_000;
 
 export class WebhookListener {
   readonly #server: HttpServer;
-  #reload: Timer | undefined;
+  readonly #reload: PeriodicTask;
 
   /** @throws TextFileError if the certificate cannot be used. */
   constructor(
@@ -27,6 +28,7 @@ export class WebhookListener {
     posted: NonNullable<HttpParts['posted']>,
     private readonly env: Pick<Env, 'clock' | 'log'>,
   ) {
+    this.#reload = new PeriodicTask(env.clock, RELOAD_MS, () => this.#reloadCertificate());
     this.#server = new HttpServer({ posted, certificate: options.tls && readCertificate(options.tls) });
   }
 
@@ -39,29 +41,26 @@ export class WebhookListener {
    * @throws ListenError
    */
   listen(): Promise<string> {
-    this.#reloadLater();
+    if (this.options.tls !== undefined) this.#reload.start();
     return this.#server.listen(this.options.address);
   }
 
   close(): Promise<void> {
-    this.#reload?.cancel();
+    this.#reload.stop();
     return this.#server.close();
   }
 
-  #reloadLater(): void {
+  #reloadCertificate(): void {
     const { tls } = this.options;
     if (tls === undefined) return;
-    this.#reload = this.env.clock.after(RELOAD_MS, () => {
-      try {
-        this.#server.setCertificate(readCertificate(tls));
-      } catch (error) {
-        this.env.log.warn(
-          { error: describe(error) },
-          'webhook certificate reload failed, keeping the previous one',
-        );
-      }
-      this.#reloadLater();
-    });
+    try {
+      this.#server.setCertificate(readCertificate(tls));
+    } catch (error) {
+      this.env.log.warn(
+        { error: describe(error) },
+        'webhook certificate reload failed, keeping the previous one',
+      );
+    }
   }
 }
 

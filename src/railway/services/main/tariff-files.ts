@@ -4,7 +4,8 @@
  */
 import { statSync } from 'node:fs';
 import { describe } from '../../../env/describe.js';
-import type { Env, Logger, Timer } from '../../../env/env.js';
+import type { Env, Logger } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import { readTextFile } from '../../../text/text-file.js';
 import { fareFilesIn } from '../../fares/fare-folder.js';
 import { type FareOrigin, loadOrigin } from '../../fares/fare-origin.js';
@@ -23,14 +24,16 @@ export interface TariffPaths extends FareOrigin {
 }
 
 export class TariffFiles {
-  #timer: Timer | undefined;
+  readonly #poller: PeriodicTask;
 
   private constructor(
     private readonly paths: TariffPaths,
     private readonly env: Pick<Env, 'clock' | 'log'>,
     private readonly fares: Reloaded<FareTable>,
     private readonly rules: Reloaded<Rules>,
-  ) {}
+  ) {
+    this.#poller = new PeriodicTask(env.clock, POLL_MS, () => this.reloadIfChanged());
+  }
 
   /** @throws FileError, TextFileError */
   static async open(paths: TariffPaths, env: Pick<Env, 'clock' | 'log'>): Promise<TariffFiles> {
@@ -63,14 +66,11 @@ export class TariffFiles {
 
   /** Starts polling the files. */
   start(): void {
-    this.#timer = this.env.clock.after(POLL_MS, () => {
-      void this.reloadIfChanged().then(() => this.#timer && this.start());
-    });
+    this.#poller.start();
   }
 
   stop(): void {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#poller.stop();
   }
 
   /**

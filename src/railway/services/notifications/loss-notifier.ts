@@ -2,8 +2,9 @@
 
 import type { StoredRecords } from '../../../client/kv/stored-records.js';
 import { describe } from '../../../env/describe.js';
-import type { Env, Timer } from '../../../env/env.js';
+import type { Env } from '../../../env/env.js';
 import { inParallel } from '../../../env/in-parallel.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import { DAY_MS } from '../../../proto/dates.js';
 import { NO_CONTACT } from '../../../proto/order-reports.js';
 import type { Contacts } from '../contacts.js';
@@ -21,32 +22,27 @@ const LEASE_MS = 120_000;
 const KEPT_MS = 30 * DAY_MS;
 
 export class LossNotifier implements Worker {
-  #timer: Timer | undefined;
-  #round: Promise<void> | undefined;
+  readonly #poller: PeriodicTask;
 
   constructor(
     private readonly notices: StoredRecords<LossNotice>,
     private readonly contacts: Pick<Contacts, 'get'>,
     private readonly delivery: Delivery,
     private readonly env: Pick<Env, 'clock' | 'random' | 'log'>,
-  ) {}
+  ) {
+    this.#poller = new PeriodicTask(env.clock, PERIOD_MS, () =>
+      this.deliverDue().catch((error: unknown) =>
+        env.log.info({ error: describe(error) }, 'loss notices failed, will retry'),
+      ),
+    );
+  }
 
   start(): void {
-    this.#timer = this.env.clock.after(PERIOD_MS, () => {
-      this.#round ??= this.deliverDue()
-        .catch((error: unknown) =>
-          this.env.log.info({ error: describe(error) }, 'loss notices failed, will retry'),
-        )
-        .finally(() => {
-          this.#round = undefined;
-        });
-      this.start();
-    });
+    this.#poller.start();
   }
 
   async stop(): Promise<void> {
-    this.#timer?.cancel();
-    await this.#round;
+    await this.#poller.drain();
   }
 
   async deliverDue(): Promise<void> {

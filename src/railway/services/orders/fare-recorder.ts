@@ -4,7 +4,8 @@
  */
 import type { CallOptions, Line, RailkvClient } from '../../../client/index.js';
 import { describe } from '../../../env/describe.js';
-import type { Env, Timer } from '../../../env/env.js';
+import type { Env } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { type FareTable, NO_FARES } from '../../fares/fare-table.js';
 import { coveredLines, linesInDoubt } from '../../fares/resolve-fares.js';
@@ -29,24 +30,22 @@ export interface RecordedFares {
 export class FareRecorder {
   #last: { readonly table: FareTable; readonly lines: string; readonly atMs: number } | undefined;
   #failure = '';
-  #timer: Timer | undefined;
+  readonly #poller: PeriodicTask;
 
   constructor(
     private readonly tickets: Tickets,
     private readonly fares: RecordedFares,
     private readonly env: Pick<Env, 'clock' | 'log'>,
-  ) {}
+  ) {
+    this.#poller = new PeriodicTask(env.clock, POLL_MS, () => this.record());
+  }
 
   start(): void {
-    const timer = this.env.clock.after(POLL_MS, () => {
-      void this.record().then(() => this.#timer === timer && this.start());
-    });
-    this.#timer = timer;
+    this.#poller.start();
   }
 
   async stop(): Promise<void> {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#poller.stop();
   }
 
   /** Updates the record if it is out of date. A failure is only logged, because the next poll tries again. */

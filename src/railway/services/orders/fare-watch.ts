@@ -3,7 +3,8 @@
  * as faults for `railkv status`.
  */
 import { describe } from '../../../env/describe.js';
-import type { Clock, Logger, Timer } from '../../../env/env.js';
+import type { Clock, Logger } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import { RailkvError } from '../../../proto/errors.js';
 import { plural } from '../../../text/format.js';
 import { checkFares, describeUnpriced, type FareReport, type Runs } from '../../fares/check-fares.js';
@@ -29,38 +30,33 @@ export interface FareWatchParts {
 
 export class FareWatch implements Worker, HasFaults {
   #faults: readonly Fault[] = [];
-  #timer: Timer | undefined;
+  readonly #poller: PeriodicTask;
   #checked: { readonly table: FareTable; readonly lines: number } | undefined;
   #changedMs = 0;
   #dueMs = 0;
 
-  constructor(private readonly parts: FareWatchParts) {}
+  constructor(private readonly parts: FareWatchParts) {
+    this.#poller = new PeriodicTask(parts.clock, POLL_MS, () =>
+      this.#poll().catch((error: unknown) => {
+        // An unavailable cluster is reported elsewhere, and would fill the log.
+        parts.log[error instanceof RailkvError ? 'debug' : 'error'](
+          { why: describe(error) },
+          'fare check failed',
+        );
+      }),
+    );
+  }
 
   start(): void {
-    this.#pollAfter(0);
+    this.#poller.start({ immediately: true });
   }
 
   async stop(): Promise<void> {
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#poller.stop();
   }
 
   faults(): readonly Fault[] {
     return this.#faults;
-  }
-
-  #pollAfter(delayMs: number): void {
-    this.#timer = this.parts.clock.after(delayMs, () => {
-      void this.#poll()
-        .catch((error: unknown) => {
-          // An unavailable cluster is reported elsewhere, and would fill the log.
-          this.parts.log[error instanceof RailkvError ? 'debug' : 'error'](
-            { why: describe(error) },
-            'fare check failed',
-          );
-        })
-        .then(() => this.#timer && this.#pollAfter(POLL_MS));
-    });
   }
 
   /**

@@ -7,7 +7,8 @@ import type { RailkvClient } from '../../../client/index.js';
 import { restoreRecords } from '../../../client/kv/restore-records.js';
 import { StoredRecords } from '../../../client/kv/stored-records.js';
 import { describe } from '../../../env/describe.js';
-import type { Env, Timer } from '../../../env/env.js';
+import type { Env } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import { CALLER_SHAPE } from '../../../proto/principal.js';
 import { PENDING_ERASURE_KEYS } from '../../../proto/restore-record.js';
 import { findOrder } from '../../sales/booking/read.js';
@@ -19,29 +20,25 @@ const POLL_MS = 5_000;
 const SETTLE_MS_MAX = 24 * 3_600_000;
 
 export class PendingErasures {
-  #timer: Timer | undefined;
-  #isRunning = false;
+  readonly #poller: PeriodicTask;
 
   constructor(
     private readonly railkv: Pick<RailkvClient, 'kv' | 'ledger' | 'tickets'>,
     private readonly clusters: PaymentClusters,
     private readonly env: Pick<Env, 'clock' | 'log'>,
-  ) {}
+  ) {
+    this.#poller = new PeriodicTask(env.clock, POLL_MS, async () => {
+      // Polling ends once no erasure is left, because only a restore adds any.
+      if (await this.repeatDue()) this.stop();
+    });
+  }
 
   start(): void {
-    this.#isRunning = true;
-    void this.#poll();
+    this.#poller.start({ immediately: true });
   }
 
   stop(): void {
-    this.#isRunning = false;
-    this.#timer?.cancel();
-  }
-
-  /** Polling ends once none is left, because only a restore adds any. */
-  async #poll(): Promise<void> {
-    if (!(await this.repeatDue()) && this.#isRunning)
-      this.#timer = this.env.clock.after(POLL_MS, () => void this.#poll());
+    this.#poller.stop();
   }
 
   /** Never throws. @returns true if no erasure is left */

@@ -5,7 +5,8 @@
 
 import type { Restore } from '../../../client/kv/restore-records.js';
 import { describe } from '../../../env/describe.js';
-import type { Env, Timer } from '../../../env/env.js';
+import type { Env } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import type { Fault, HasFaults, HasMetrics, MetricSample, Worker } from '../services.js';
 import type { ChargebackRule } from './chargebacks.js';
 import type { DifferenceBook } from './difference-book.js';
@@ -37,8 +38,7 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     chargebacks: 0,
     reconciliations: [],
   };
-  #timer: Timer | undefined;
-  #isRunning = false;
+  readonly #poller: PeriodicTask;
   /** Counts the reads, so that a slow read does not replace the result of a later one. */
   #begun = 0;
   #shown = 0;
@@ -49,22 +49,17 @@ export class MoneyWatch implements Worker, HasFaults, HasMetrics {
     private readonly shares: readonly ReconciliationShares[],
     private readonly env: Pick<Env, 'clock' | 'log'>,
     private readonly chargebacks: ChargebackRule = 'keep-tickets',
-  ) {}
+  ) {
+    const pauseMs = (): number => (this.#seen.restore === undefined ? PERIOD_MS : RESTORE_PERIOD_MS);
+    this.#poller = new PeriodicTask(env.clock, pauseMs, () => this.refresh());
+  }
 
   start(): void {
-    this.#isRunning = true;
-    void this.#poll();
+    this.#poller.start({ immediately: true });
   }
 
   async stop(): Promise<void> {
-    this.#isRunning = false;
-    this.#timer?.cancel();
-  }
-
-  async #poll(): Promise<void> {
-    await this.refresh();
-    const periodMs = this.#seen.restore === undefined ? PERIOD_MS : RESTORE_PERIOD_MS;
-    if (this.#isRunning) this.#timer = this.env.clock.after(periodMs, () => void this.#poll());
+    this.#poller.stop();
   }
 
   /** Reads the state again. If that fails, the previous state stays. */

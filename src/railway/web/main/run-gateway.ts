@@ -7,7 +7,8 @@ import { ClusterWatch } from '../../../client/admin/cluster-watch.js';
 import type { BarcodeVerifier, RailkvClient } from '../../../client/index.js';
 import { HttpServer, type ServerCertificate } from '../../../edge/http/http-server.js';
 import { describe } from '../../../env/describe.js';
-import type { Env, Timer } from '../../../env/env.js';
+import type { Env } from '../../../env/env.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
 import type { Brand } from '../../sales/brand.js';
 import { apiApp, refusalProblem } from '../api/app.js';
 import { KeyAccess } from '../api/key-access.js';
@@ -102,7 +103,7 @@ class GatewayRun {
   readonly #clients: Pick<RailkvClient, 'close'>[] = [];
   readonly #watches: ClusterWatch[] = [];
   #poller: ClusterPoller | undefined;
-  #reload: Timer | undefined;
+  readonly #reload: PeriodicTask;
   #httpsUntilMs: number | undefined;
   #notReady: string | undefined = 'the cluster has not answered yet';
 
@@ -110,6 +111,7 @@ class GatewayRun {
     private readonly options: GatewayOptions,
     private readonly env: Env,
   ) {
+    this.#reload = new PeriodicTask(env.clock, CERTIFICATE_RELOAD_MS, () => this.#reloadCertificate());
     this.#metrics = new WebMetrics();
     this.#assets = { name: 'assets', prefix: '/assets', app: assetsApp(readAssets(options.brand)) };
     const { registry } = this.#metrics;
@@ -136,7 +138,7 @@ class GatewayRun {
     const console =
       options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
     const staff = options.staff && (await this.#serveStaff(options.staff));
-    this.#reloadCertificateLater();
+    if (options.certificate !== undefined) this.#reload.start();
     this.#notReady = undefined;
     env.log.info(
       { shop: shop?.address, console: console?.address, staff: staff?.address, http },
@@ -240,22 +242,18 @@ class GatewayRun {
     return current;
   }
 
-  #reloadCertificateLater(): void {
-    if (this.options.certificate === undefined) return;
-    this.#reload = this.env.clock.after(CERTIFICATE_RELOAD_MS, () => {
-      try {
-        const current = this.#readCertificate();
-        if (current) for (const listener of this.#listeners) listener.setCertificate(current);
-      } catch (error) {
-        this.env.log.warn({ error: describe(error) }, 'certificate reload failed, keeping the previous one');
-      }
-      this.#reloadCertificateLater();
-    });
+  #reloadCertificate(): void {
+    try {
+      const current = this.#readCertificate();
+      if (current) for (const listener of this.#listeners) listener.setCertificate(current);
+    } catch (error) {
+      this.env.log.warn({ error: describe(error) }, 'certificate reload failed, keeping the previous one');
+    }
   }
 
   async stop(): Promise<void> {
     this.#notReady = 'the gateway is shutting down';
-    this.#reload?.cancel();
+    this.#reload.stop();
     this.#poller?.stop();
     for (const watch of this.#watches) watch.stop();
     await Promise.all(this.#listeners.map((listener) => listener.close(DRAIN_MS)));
