@@ -107,7 +107,7 @@ export class BenchCluster {
   }
 
   get pids(): number[] {
-    return [...this.processes.running.values()].map((child) => child.pid ?? 0);
+    return [...this.processes.running.values()].map((child) => child.pid);
   }
 
   connect(): Promise<RailkvClient> {

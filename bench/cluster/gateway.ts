@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts, type NodeProcesses } from '../../test/cluster/node-processes.js';
-import { Beside } from '../../test/cluster/orders/beside.js';
+import { ServerProcess } from '../../test/cluster/server-process.js';
 import { profileFlags } from './builds.js';
 
 export interface BenchGateway {
-  readonly server: Beside;
+  readonly server: ServerProcess;
   readonly origin: string;
   /** The address of its metrics. */
   readonly http: string;
@@ -25,7 +25,7 @@ export async function startGateway(
   writeFileSync(config, `${readFileSync(nodes.configPath, 'utf8')}\n${section}`);
   const flags = ['--config', config, '--only', 'shop', '--shop', shop, '--http', http];
   const args = [...profileFlags(), join(dist, 'src/cli/main.js'), 'web', ...flags];
-  const server = new Beside('the gateway', args, nodes.logPath('gateway'), () => isReady(origin));
+  const server = new ServerProcess('the gateway', args, nodes.logPath('gateway'), () => isReady(origin));
   server.start();
   await server.untilReady();
   return { server, origin, http };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { RailkvClient } from '../../src/client/index.js';
 import { pb } from '../../src/proto/index.js';
 import { freePorts } from '../../test/cluster/node-processes.js';
-import { Beside } from '../../test/cluster/orders/beside.js';
+import { ServerProcess } from '../../test/cluster/server-process.js';
 import { BenchCluster, UNLIMITED_QUERIES } from './bench-cluster.js';
 import { profileFlags } from './builds.js';
 import { CLASS, LEGS } from './trains.js';
@@ -14,7 +14,7 @@ export interface PaidCluster {
   readonly nodes: BenchCluster;
   readonly client: RailkvClient;
   /** The services and the bank. */
-  readonly services: readonly Beside[];
+  readonly services: readonly ServerProcess[];
   /** The address of the services' metrics. */
   readonly servicesHttp: string;
 }
@@ -64,13 +64,13 @@ export async function startServices(
   const bankFlags = ['--directory', join(directory, 'bank'), '--listen', bank, '--secret', secret];
   const fareFlags = feed === undefined ? [] : ['--trial-fares', feed];
   const services = [
-    new Beside(
+    new ServerProcess(
       'the bank',
       [...program, 'payments', 'sandbox', ...bankFlags],
       processes.logPath('bank'),
       async () => (await fetch(`http://${bank}/pay/none`)).status < 500,
     ),
-    new Beside(
+    new ServerProcess(
       'the services',
       [...program, 'services', '--config', config, '--client', grpc, '--http', http, ...fareFlags],
       processes.logPath('services'),

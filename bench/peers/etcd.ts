@@ -4,11 +4,12 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../../test/cluster/node-processes.js';
+import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { answerTo, type RepeatedCall } from '../load/h2load.js';
 import { type EtcdKeysOptions, etcdKeys } from './etcd-keys.js';
 import { decode, encode, PATH } from './etcd-messages.js';
 import { type EtcdSaleOptions, etcdSale } from './etcd-sale.js';
-import { makeDirectory, ServerProcess } from './server-process.js';
+import { makeDirectory, startServer, stopServer } from './peer-servers.js';
 import type { Prepared, RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
 
@@ -37,11 +38,11 @@ export const etcd: System = {
         ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
         ...['--initial-cluster', members, '--quota-backend-bytes', String(QUOTA_BYTES)],
       ];
-      return new ServerProcess(program, args, join(directory, `${name}.log`));
+      return startServer(program, args, join(directory, `${name}.log`));
     });
     const leads: string[] = [];
     for (const [at, { client }] of nodes.entries())
-      await servers[at]?.ready(async () => {
+      await servers[at]?.until(async () => {
         const status = decode(
           'StatusResponse',
           await answerTo(called(client, PATH.status, 'StatusRequest', {})),
@@ -131,6 +132,6 @@ class RunningEtcd implements RunningSystem {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.servers.map((server) => server.stop()));
+    await Promise.all(this.servers.map((server) => stopServer(server)));
   }
 }

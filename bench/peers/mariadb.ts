@@ -3,9 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { type Connection, createConnection } from 'mariadb';
 import { freePorts } from '../../test/cluster/node-processes.js';
+import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { LEGS, SEATS } from '../cluster/trains.js';
 import { type MariadbSaleOptions, mariadbSale } from './mariadb-sale.js';
-import { makeDirectory, ServerProcess, serverUser } from './server-process.js';
+import { makeDirectory, serverUser, startServer, stopServer } from './peer-servers.js';
 import type { Prepared, RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
 
@@ -80,11 +81,11 @@ export const mariadb: System = {
         `--pid-file=${dataOf(at)}.pid`,
       ];
       const args = ['--no-defaults', ...place, `--port=${own}`, `--server-id=${at + 1}`, ...SETTINGS];
-      return new ServerProcess(pathOf('mariadbd'), args, join(directory, `node${at + 1}.log`), owner);
+      return startServer(pathOf('mariadbd'), args, join(directory, `node${at + 1}.log`), owner);
     });
     const connections: Connection[] = [];
     for (const [at, server] of servers.entries())
-      await server.ready(async () => {
+      await server.until(async () => {
         connections.push(await createConnection({ socketPath: `${dataOf(at)}.sock`, user: 'root' }));
         return true;
       });
@@ -99,7 +100,7 @@ export const mariadb: System = {
     }
     await primary.query(`SET GLOBAL rpl_semi_sync_master_timeout = ${WAIT_MS}`);
     await primary.query('SET GLOBAL rpl_semi_sync_master_enabled = ON');
-    await servers[0]?.ready(async () => (await statusOf(primary, 'clients')) === REPLICAS);
+    await servers[0]?.until(async () => (await statusOf(primary, 'clients')) === REPLICAS);
     return new RunningMariadb(primary.serverVersion(), servers, primary, replicas, port);
   },
 };
@@ -171,6 +172,6 @@ class RunningMariadb implements RunningSystem {
 
   async stop(): Promise<void> {
     await Promise.all([this.primary, ...this.replicas].map((connection) => connection.end()));
-    await Promise.all(this.servers.map((server) => server.stop()));
+    await Promise.all(this.servers.map((server) => stopServer(server)));
   }
 }

@@ -6,7 +6,7 @@ import { addDays } from '../../src/proto/dates.js';
 import { freePorts } from '../../test/cluster/node-processes.js';
 import { DAY_S, searchPaths, type Timetable } from '../day/timetable.js';
 import { isComplete, type OfferList, type SearchOptions, searches } from '../web/searches.js';
-import { ServerProcess } from './server-process.js';
+import { startServer } from './peer-servers.js';
 import type { Prepared } from './system.js';
 
 /** `calls.day` is the local date of the departure, and `seats.free` has the free seats of each leg. */
@@ -63,13 +63,13 @@ export async function prepareSearches(
   await sql`VACUUM ANALYZE runs, calls, seats`;
   const [port] = await freePorts(1);
   const args = [join(import.meta.dirname, 'postgres-search-server.js'), String(port), url];
-  const server = new ServerProcess(process.execPath, args, join(directory, 'search.log'));
+  const server = startServer(process.execPath, args, join(directory, 'search.log'));
   const options: SearchOptions = {
     origin: `http://127.0.0.1:${port}`,
     paths: searchPaths(timetable),
     isChecked: true,
   };
-  await server.ready(async () =>
+  await server.until(async () =>
     isComplete((await (await fetch(options.origin + options.paths[0])).json()) as OfferList),
   );
   return { load: { module: searches, options }, servicePids: [server.pid] };

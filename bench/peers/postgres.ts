@@ -5,10 +5,11 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import postgres, { type Sql } from 'postgres';
 import { freePorts } from '../../test/cluster/node-processes.js';
+import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { LEGS, SEATS } from '../cluster/trains.js';
+import { makeDirectory, serverUser, startServer, stopServer } from './peer-servers.js';
 import { type PostgresSaleOptions, postgresSale } from './postgres-sale.js';
 import { prepareSearches } from './postgres-search.js';
-import { makeDirectory, ServerProcess, serverUser } from './server-process.js';
 import type { Prepared, RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
 
@@ -58,7 +59,7 @@ export const postgresql: System = {
       const all = { ...SETTINGS, ...settings, port: String(ownPort), unix_socket_directories: home };
       const flags = Object.entries(all).flatMap(([key, value]) => ['-c', `${key}=${value}`]);
       const log = join(directory, `${name}.log`);
-      return new ServerProcess(pathOf('postgres'), ['-D', join(home, name), ...flags], log, owner);
+      return startServer(pathOf('postgres'), ['-D', join(home, name), ...flags], log, owner);
     };
     const own = [`--username=${user}`, '--no-sync'];
     run(
@@ -71,7 +72,7 @@ export const postgresql: System = {
     );
     const primary = start('primary', port, {});
     const sql = postgres({ host: '127.0.0.1', port, user, database: 'postgres', max: 1, onnotice: () => {} });
-    await primary.ready(async () => (await sql`SELECT 1`).length === 1);
+    await primary.until(async () => (await sql`SELECT 1`).length === 1);
     const standbys = ['standby1', 'standby2'].map((name, i) => {
       const from = ['--host=127.0.0.1', `--port=${port}`, '--checkpoint=fast'];
       run('pg_basebackup', ...own, `--pgdata=${join(home, name)}`, ...from);
@@ -81,7 +82,7 @@ export const postgresql: System = {
     });
     await sql.unsafe(`ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (standby1, standby2)'`);
     await sql`SELECT pg_reload_conf()`;
-    await primary.ready(async () => {
+    await primary.until(async () => {
       const quorum = await sql`SELECT FROM pg_stat_replication WHERE sync_state = 'quorum'`;
       return quorum.length === standbys.length;
     });
@@ -162,6 +163,6 @@ class RunningPostgres implements RunningSystem {
     await this.sql.end();
     // SIGINT selects the "fast" shutdown, which does not wait for clients. Standbys stop first, because the primary waits for
     // them.
-    for (const server of [...this.servers].reverse()) await server.stop('SIGINT');
+    for (const server of [...this.servers].reverse()) await stopServer(server, 'SIGINT');
   }
 }

@@ -3,9 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createClient } from '@redis/client';
 import { freePorts } from '../../test/cluster/node-processes.js';
+import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { LEGS, SEATS } from '../cluster/trains.js';
+import { makeDirectory, startServer, stopServer } from './peer-servers.js';
 import { type RedisSaleOptions, redisSale } from './redis-sale.js';
-import { makeDirectory, ServerProcess } from './server-process.js';
 import type { Prepared, RunningSystem, System, Way } from './system.js';
 import type { Work } from './works.js';
 
@@ -32,7 +33,7 @@ export const redis: System = {
           'always',
         ],
       ];
-      return new ServerProcess(program, [...args, ...more], join(directory, `${port}.log`));
+      return startServer(program, [...args, ...more], join(directory, `${port}.log`));
     };
     const servers = [
       start(primary),
@@ -42,7 +43,7 @@ export const redis: System = {
     const client = clientOf(url);
     client.on('error', () => {}); // it tries again until the server listens
     await client.connect();
-    await servers[0]?.ready(async () => {
+    await servers[0]?.until(async () => {
       const online = (await client.info('replication')).match(/state=online/g) ?? [];
       return online.length === REPLICAS;
     });
@@ -88,6 +89,6 @@ class RunningRedis implements RunningSystem {
 
   async stop(): Promise<void> {
     await this.client.close();
-    await Promise.all(this.servers.map((server) => server.stop()));
+    await Promise.all(this.servers.map((server) => stopServer(server)));
   }
 }

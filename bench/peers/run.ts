@@ -9,8 +9,8 @@ import { type Driven, drive } from '../load/drive.js';
 import { answerTo, h2load } from '../load/h2load.js';
 import type { Load } from '../load/load-process.js';
 import { memoryMbOf, quiet } from '../load/process-usage.js';
+import { killServers } from './peer-servers.js';
 import { missing, pathOf } from './programs.js';
-import { ServerProcess } from './server-process.js';
 import type { Given, Prepared, RunningSystem, System, Way } from './system.js';
 import { WORKS, type Work } from './works.js';
 
@@ -85,7 +85,7 @@ export async function run(plan: Plan): Promise<Figures> {
     return { systems, skipped, works };
   } finally {
     await Promise.allSettled([...running.values()].map((system) => system.stop()));
-    ServerProcess.killAll();
+    killServers();
     removeScratch(directory);
   }
 }

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { RunKey } from '../../src/client/index.js';
 import { freePorts } from '../../test/cluster/node-processes.js';
-import { Beside } from '../../test/cluster/orders/beside.js';
+import { ServerProcess } from '../../test/cluster/server-process.js';
 import { ownDist } from '../cluster/builds.js';
 import { startGateway } from '../cluster/gateway.js';
 import { startPaidCluster } from '../cluster/paid-cluster.js';
@@ -53,7 +53,7 @@ export async function startWebCluster(directory: string): Promise<WebCluster> {
   } = await startGateway(directory, ownDist, processes, hasPrices);
   const [barePort] = await freePorts(1);
   const bare = `http://127.0.0.1:${barePort}`;
-  const bareServer = new Beside(
+  const bareServer = new ServerProcess(
     'the bare server',
     [join(import.meta.dirname, 'bare-server.js'), String(barePort), gateway + searchPaths[0]],
     processes.logPath('bare'),

@@ -4,10 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { mainOf, type NodeProcesses } from './node-processes.js';
-import { Beside } from './orders/beside.js';
+import { ServerProcess } from './server-process.js';
 
 export interface BackupProcess {
-  readonly process: Beside;
+  readonly process: ServerProcess;
   /** Runs a `railkv backup` command with the backup's cluster file, and returns its output. */
   command(...args: string[]): Promise<string>;
 }
@@ -24,7 +24,7 @@ export async function startBackup(
     `${readFileSync(nodes.configPath, 'utf8')}\nbackup: ${JSON.stringify({ ...section, keyFrom: 'keys/backup.key' })}\n`,
   );
   const argsOf = (args: string[]): string[] => [mainOf(), 'backup', ...args, '--config', config];
-  const running = new Beside('backup', argsOf(['run']), log, async () =>
+  const running = new ServerProcess('backup', argsOf(['run']), log, async () =>
     readFileSync(log, 'utf8').includes('base saved'),
   );
   running.start();

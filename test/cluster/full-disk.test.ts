@@ -79,7 +79,7 @@ describe('a disk that fills up', () => {
         await cluster.buyEverywhere().catch(() => undefined);
         return !cluster.nodes.running.has('n2');
       });
-      expect(await cluster.nodes.ended(child)).toBe(70);
+      expect(await child.ended()).toBe(70);
       const last = cluster.lastLine('n2');
       expect(last).toMatchObject({ level: 'fatal', node: 'n2' });
       expect(last['msg']).toMatch(/disk|write/);

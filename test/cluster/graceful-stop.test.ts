@@ -34,7 +34,7 @@ it('SIGTERM transfers leadership, flushes pending writes, and exits with 0', asy
   const child = cluster.nodes.running.get(node)!;
   child.kill('SIGTERM');
   await cluster.buyEverywhere();
-  expect(await cluster.nodes.ended(child)).toBe(0);
+  expect(await child.ended()).toBe(0);
   expect(cluster.lastLine(node)).toMatchObject({ msg: 'the node has stopped' });
   expect(cluster.nodes.logTail(node, 50)).not.toMatch(/leadership transfer timed out/);
   const others = ['n1', 'n2', 'n3'].filter((other) => other !== node);
@@ -57,7 +57,7 @@ it('a second signal exits immediately and loses nothing', async () => {
   child.kill('SIGTERM');
   await until(() => cluster.nodes.logTail('n1', 20).includes('the node is stopping'));
   child.kill('SIGTERM');
-  expect([0, 143]).toContain(await cluster.nodes.ended(child));
+  expect([0, 143]).toContain(await child.ended());
   cluster.nodes.startAll();
   await cluster.nodes.ready();
   for (const { reference } of orders) {

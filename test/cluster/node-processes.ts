@@ -1,11 +1,10 @@
 /** A cluster of real node processes, with its own directory and reserved ports. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { PARENT_PIPE_ENV } from '../../src/ops/local-cluster/parent-pipe.js';
 import { freePort } from '../../src/ops/local-cluster/ports.js';
 import { projectRoot } from './project-root.js';
+import { ServerProcess, START_MS_MAX, tailOf } from './server-process.js';
 
 export interface ClusterOptions {
   readonly directory: string;
@@ -53,11 +52,9 @@ export const freePorts = (count: number): Promise<number[]> =>
 /** The `railkv` program of a build, by default of the project's own. */
 export const mainOf = (dist = join(projectRoot, 'dist')): string => join(dist, 'src/cli/main.js');
 
-/** How long a process may take to be ready: on a machine that is busy with other things a start takes minutes. */
-export const START_MS_MAX = 300_000;
-
 export class NodeProcesses {
-  readonly running = new Map<string, ChildProcess>();
+  /** The latest process of each node. */
+  readonly #started = new Map<string, ServerProcess>();
   /** The arguments for the first start of each joining node, which is a node that the cluster file does not list. */
   readonly #joining = new Map<string, readonly string[]>();
   readonly configPath: string;
@@ -117,6 +114,10 @@ export class NodeProcesses {
     });
   }
 
+  get running(): ReadonlyMap<string, ServerProcess> {
+    return new Map([...this.#started].filter(([, server]) => server.isRunning));
+  }
+
   get seeds(): string[] {
     return this.nodes.map((node) => node.client);
   }
@@ -135,27 +136,22 @@ export class NodeProcesses {
 
   /** Starts a node. `more` holds additional options for `railkv serve`. */
   startWith(node: string, more: readonly string[]): void {
-    const log = openSync(this.logPath(node), 'a');
-    const [command, ...args] = [
-      this.options.executable ?? process.execPath,
+    const args = [
       ...(this.options.flags ?? []),
       this.upgraded.has(node) ? mainOf() : this.#bin,
       'serve',
       ...this.#serveOptions(node),
       ...more,
     ];
-    const child = spawn(command, args, {
+    const { http } = this.nodes.find(({ id }) => id === node)!;
+    const isReady = async (): Promise<boolean> => (await fetch(`http://${http}/readyz`)).ok;
+    const server = new ServerProcess(node, args, this.logPath(node), isReady, {
+      command: this.options.executable,
       cwd: this.options.directory,
-      // The stdin pipe closes when this process exits. The node then stops, so that it never outlives its parent.
-      stdio: ['pipe', log, log],
-      env: { ...process.env, UV_THREADPOOL_SIZE: '16', [PARENT_PIPE_ENV]: '1', ...this.options.environment },
+      environment: { UV_THREADPOOL_SIZE: '16', ...this.options.environment },
     });
-    child.stdin?.on('error', () => {}); // the child ended first
-    closeSync(log);
-    this.running.set(node, child);
-    child.once('exit', () => {
-      if (this.running.get(node) === child) this.running.delete(node);
-    });
+    server.start();
+    this.#started.set(node, server);
   }
 
   #serveOptions(node: string): readonly string[] {
@@ -189,38 +185,22 @@ export class NodeProcesses {
     withinMs = START_MS_MAX,
   ): Promise<void> {
     const deadline = Date.now() + withinMs;
-    for (const id of nodes) {
-      const node = this.nodes.find((other) => other.id === id)!;
-      for (;;) {
-        const answer = await fetch(`http://${node.http}/readyz`).catch(() => undefined);
-        if (answer?.ok) break;
-        if (!this.running.has(id)) throw new Error(`${id} has ended:\n${this.logTail(id)}`);
-        if (Date.now() > deadline)
-          throw new Error(`${id} is not ready after ${withinMs} ms:\n${this.logTail(id)}`);
-        await sleep(50);
-      }
-    }
+    for (const id of nodes) await this.#started.get(id)!.untilReady(deadline - Date.now());
   }
 
-  logTail(node: string, lines = 12): string {
-    return readFileSync(this.logPath(node), 'utf8').trimEnd().split('\n').slice(-lines).join('\n');
+  logTail(node: string, lines?: number): string {
+    return tailOf(this.logPath(node), lines);
   }
 
   /** Sends a signal and waits until the node exits. Returns the exit code, or null if a signal ended the process. */
-  async end(node: string, signal: NodeJS.Signals): Promise<number | null> {
-    const child = this.running.get(node);
-    if (child === undefined) return null;
-    const ended = this.ended(child);
-    child.kill(signal);
-    return await ended;
+  end(node: string, signal: NodeJS.Signals): Promise<number | null> {
+    this.#started.get(node)?.kill(signal);
+    return this.ended(node);
   }
 
   /** Waits until a node ends by itself. @returns its exit code. */
-  async ended(nodeOrChild: string | ChildProcess): Promise<number | null> {
-    const child = typeof nodeOrChild === 'string' ? this.running.get(nodeOrChild) : nodeOrChild;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null)
-      return child?.exitCode ?? null;
-    return await new Promise((resolve) => child.once('exit', (code) => resolve(code)));
+  async ended(node: string): Promise<number | null> {
+    return (await this.#started.get(node)?.ended()) ?? null;
   }
 
   async endAll(signal: NodeJS.Signals): Promise<void> {

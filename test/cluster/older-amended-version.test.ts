@@ -5,7 +5,6 @@ import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
 import { balanceOf } from '../../src/railway/services/payments/sandbox/book.js';
 import { readLedgerFile } from '../../src/railway/services/payments/sandbox/main/ledger-file.js';
-import { START_MS_MAX } from './node-processes.js';
 import {
   OlderFixture,
   PASSING,
@@ -16,6 +15,7 @@ import {
   useRealClock,
 } from './older-fixture.js';
 import { Stage } from './orders/stage.js';
+import { START_MS_MAX } from './server-process.js';
 
 const COMMIT = '892d2f25';
 const script = scriptOf(COMMIT) as Record<'writes' | 'reads' | 'files', readonly Step[]> & {

@@ -10,8 +10,8 @@ import { connect } from '../../src/client/index.js';
 import { restoreKey } from '../../src/proto/restore-record.js';
 import { RAILKV } from './faults/command-line.js';
 import { NodeProcesses } from './node-processes.js';
-import type { Beside } from './orders/beside.js';
 import { projectRoot } from './project-root.js';
+import type { ServerProcess } from './server-process.js';
 import { shiftedDate, shiftedEnvironment } from './shifted-clock.js';
 
 export interface Step {
@@ -60,7 +60,7 @@ export function setClock(nowMs: number): void {
   for (const [name, value] of Object.entries(shiftedEnvironment(shiftMs))) vi.stubEnv(name, value);
 }
 
-export async function start(...processes: Beside[]): Promise<void> {
+export async function start(...processes: ServerProcess[]): Promise<void> {
   for (const each of processes) each.start();
   for (const each of processes) await each.untilReady();
 }

@@ -2,8 +2,8 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { VERSIONS } from '../../src/proto/versions.js';
-import { START_MS_MAX } from './node-processes.js';
 import { OlderFixture, PASSING, type Step, scriptOf, setClock, useRealClock } from './older-fixture.js';
+import { START_MS_MAX } from './server-process.js';
 import { checkShapes, type GroupShapes, LEAVING } from './upgrade/group-shapes.js';
 
 const COMMIT = '43056916';

@@ -1,10 +1,10 @@
 /** Opens what commit 1eea501 wrote: paid orders, pending messages, holds, buyers' lists and contacts, and plain keys in hash buckets. */
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { VERSIONS } from '../../src/proto/versions.js';
-import { START_MS_MAX } from './node-processes.js';
 import { OlderFixture, type Step, scriptOf, setClock, start, useRealClock } from './older-fixture.js';
 import { readReceived } from './orders/received.js';
 import { Stage } from './orders/stage.js';
+import { START_MS_MAX } from './server-process.js';
 
 const COMMIT = '1eea501';
 const script = scriptOf(COMMIT) as Record<'writes' | 'reads', readonly Step[]> & { readonly endedMs: number };

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadS3Client, type S3Settings } from '../../src/ops/backup/continuous/s3-target.js';
 import { freePorts } from './node-processes.js';
-import { Beside } from './orders/beside.js';
+import { ServerProcess } from './server-process.js';
 
 export const lacksS3 = (): boolean =>
   process.env['RAILKV_CI'] === undefined && spawnSync('weed', ['version']).status !== 0;
@@ -16,7 +16,7 @@ const PORT_FLAGS = ['s3', 'master', 'volume', 'filer'].flatMap((part) => [
 ]);
 
 export interface S3Server {
-  readonly server: Beside;
+  readonly server: ServerProcess;
   readonly settings: S3Settings;
   /** The keys of the cluster file's `backup` section that name this server. */
   readonly section: { readonly to: string; readonly endpoint: string; readonly credentialsFrom: string };
@@ -74,7 +74,9 @@ export async function startS3(directory: string): Promise<S3Server> {
     await client.putObject({ Bucket: bucket, Key: 'ready', Body: 'ready' });
     return true;
   };
-  const server = new Beside('SeaweedFS', args, join(directory, 'weed.log'), isReady, 'setpriv');
+  const server = new ServerProcess('SeaweedFS', args, join(directory, 'weed.log'), isReady, {
+    command: 'setpriv',
+  });
   server.start();
   await server.untilReady().finally(() => client.destroy());
   return {

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { publishScratchRuns } from '../../src/ops/launch/warm-up/scratch-trains.js';
-import { NodeProcesses, START_MS_MAX } from './node-processes.js';
+import { NodeProcesses } from './node-processes.js';
+import { START_MS_MAX } from './server-process.js';
 
 it('railkv serve loads only the schemas of railway/, even when it rehearses paid orders', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'railkv-warm-up-'));

@@ -24,7 +24,7 @@ export function steadyRate(messages: readonly Received[]): number {
 }
 
 const cpuMs = ({ nodes, services }: Stage): number[] =>
-  [[...nodes.running.values()].map(({ pid }) => pid ?? 0), services.map(({ pid }) => pid)].map((pids) =>
+  [[...nodes.running.values()].map(({ pid }) => pid), services.map(({ pid }) => pid)].map((pids) =>
     cpuUsOf(pids).reduce((sum, us) => sum + us / 1_000, 0),
   );
 

@@ -2,15 +2,15 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../node-processes.js';
-import { Beside } from './beside.js';
+import { ServerProcess } from '../server-process.js';
 
-export class QueueServer extends Beside {
+export class QueueServer extends ServerProcess {
   private constructor(
     readonly address: string,
     private readonly store: string,
-    ...beside: ConstructorParameters<typeof Beside>
+    ...server: ConstructorParameters<typeof ServerProcess>
   ) {
-    super(...beside);
+    super(...server);
   }
 
   static async make(directory: string, log: string): Promise<QueueServer> {
@@ -27,11 +27,11 @@ export class QueueServer extends Beside {
       ],
       log,
       async () => (await fetch(`http://127.0.0.1:${monitor}/healthz`)).ok,
-      'setpriv',
+      { command: 'setpriv' },
     );
   }
 
-  override async end(signal?: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+  override async end(signal?: NodeJS.Signals): Promise<void> {
     await super.end(signal);
     rmSync(this.store, { recursive: true, force: true });
   }

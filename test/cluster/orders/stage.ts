@@ -11,8 +11,8 @@ import { pb } from '../../../src/proto/index.js';
 import { freePorts, mainOf, NodeProcesses } from '../node-processes.js';
 import { certificatesFor, operatorTls } from '../operations/certificates.js';
 import { projectRoot } from '../project-root.js';
+import { ServerProcess } from '../server-process.js';
 import type { AuditOrders } from './audit.js';
-import { Beside } from './beside.js';
 import { type FakeSetup, preparePayments } from './provider-setup.js';
 import { QueueServer } from './queue-server.js';
 import type { ReceiverOrders } from './receivers.js';
@@ -51,12 +51,12 @@ export class Stage {
     readonly options: StageOptions,
     readonly nodes: NodeProcesses,
     readonly railkv: RailkvClient,
-    readonly bank: Beside,
+    readonly bank: ServerProcess,
     readonly bankAddress: string,
-    readonly receivers: Beside,
+    readonly receivers: ServerProcess,
     readonly receiving: ReceiverOrders,
     readonly queue: QueueServer | undefined,
-    readonly services: readonly Beside[],
+    readonly services: readonly ServerProcess[],
     /** The addresses at which buyers are served, one for each service instance. */
     readonly addresses: readonly string[],
   ) {}
@@ -125,7 +125,7 @@ export class Stage {
       provider === 'sandbox'
         ? undefined
         : { provider, directory: join(directory, 'bank'), port: bankPort, webhooks, trouble };
-    const bank = new Beside(
+    const bank = new ServerProcess(
       'bank',
       fake
         ? [join(projectRoot, 'dist/test/cluster/orders/provider-process.js'), JSON.stringify(fake)]
@@ -143,7 +143,7 @@ export class Stage {
       secret,
       trouble: trouble / 1_000,
     };
-    const receivers = new Beside(
+    const receivers = new ServerProcess(
       'receivers',
       [join(projectRoot, 'dist/test/cluster/orders/receivers.js'), JSON.stringify(receiving)],
       log('receivers'),
@@ -174,7 +174,7 @@ export class Stage {
     const addresses = options.services.map((_, at) => `127.0.0.1:${ports[2 * at]}`);
     const services = options.services.map(
       (only, at) =>
-        new Beside(
+        new ServerProcess(
           `services ${at + 1} (${only})`,
           [
             ...[main, 'services', '--config', config, '--only', only],

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ConnectionPool, exchange, IDLE_MS_MAX } from '../../../src/railway/services/http/exchange.js';
 import { freePorts, mainOf } from '../node-processes.js';
-import { Beside } from '../orders/beside.js';
 import type { Stage } from '../orders/stage.js';
+import { ServerProcess } from '../server-process.js';
 import type { Buyer, Crowd } from './crowd.js';
 
 export interface Call {
@@ -50,7 +50,7 @@ function poolFor(what: string): ConnectionPool {
 
 export class Gateways {
   private constructor(
-    readonly processes: readonly Beside[],
+    readonly processes: readonly ServerProcess[],
     private readonly addresses: readonly string[],
     private readonly crowd: Crowd,
   ) {}
@@ -81,7 +81,7 @@ export class Gateways {
         '--shop-cert',
         cert,
       ];
-      return new Beside(
+      return new ServerProcess(
         name,
         [mainOf(), ...args],
         nodes.logPath(name),

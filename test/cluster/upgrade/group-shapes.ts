@@ -7,7 +7,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { RailkvClient } from '../../../src/client/index.js';
 import { OPERATOR_RESULTS } from '../../../src/proto/placement-names.js';
 import { PLAIN_GROUP } from '../../../src/shard/descriptor.js';
-import { type NodeProcesses, START_MS_MAX } from '../node-processes.js';
+import type { NodeProcesses } from '../node-processes.js';
+import { START_MS_MAX } from '../server-process.js';
 
 /** The node that is being decommissioned. */
 export const LEAVING = 'n3';
