@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fail } from '../../src/env/invariant.js';
 import { freePort } from '../../src/ops/local-cluster/ports.js';
 import { projectRoot } from './project-root.js';
 import { ServerProcess, START_MS_MAX, tailOf } from './server-process.js';
@@ -185,17 +186,19 @@ export class NodeProcesses {
     withinMs = START_MS_MAX,
   ): Promise<void> {
     const deadline = Date.now() + withinMs;
-    for (const id of nodes) await this.#started.get(id)!.untilReady(deadline - Date.now());
+    for (const id of nodes)
+      await (this.#started.get(id) ?? fail(`${id} was never started`)).untilReady(deadline - Date.now());
   }
 
   logTail(node: string, lines?: number): string {
     return tailOf(this.logPath(node), lines);
   }
 
-  /** Sends a signal and waits until the node exits. Returns the exit code, or null if a signal ended the process. */
-  end(node: string, signal: NodeJS.Signals): Promise<number | null> {
-    this.#started.get(node)?.kill(signal);
-    return this.ended(node);
+  /** Sends a signal and waits until the node exits. Returns the exit code, or null if a signal ended it or it was not running. */
+  async end(node: string, signal: NodeJS.Signals): Promise<number | null> {
+    const server = this.running.get(node);
+    await server?.end(signal);
+    return (await server?.ended()) ?? null;
   }
 
   /** Waits until a node ends by itself. @returns its exit code. */
