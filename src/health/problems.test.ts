@@ -159,7 +159,7 @@ describe('the status of a cluster', () => {
     const nodes = { n1: undefined, n2: undefined, n3: all['n3'] };
     const problems = problemsOf(await viewOf(fakeClient(apisOf(nodes)), {}));
     const placement = problems.find(({ subject }) => subject === 'group 0');
-    expect(placement?.message).toContain('but sales continue');
+    expect(placement?.message).toContain('but this alone does not stop sales');
     expect(placement?.next).toContain('railkv recover plan');
   });
 

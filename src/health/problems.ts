@@ -127,7 +127,7 @@ function leaderless(
   return {
     kind: 'group-without-leader',
     subject: `group ${group.group}`,
-    message: `group ${group.group} (${group.holds}) has no leader: ${group.group === PLACEMENT_GROUP ? 'replicas cannot move, lines cannot be registered and nodes cannot join, but sales continue' : 'it cannot serve writes or sales'}`,
+    message: `group ${group.group} (${group.holds}) has no leader: ${group.group === PLACEMENT_GROUP ? 'replicas cannot move, lines cannot be registered and nodes cannot join, but this alone does not stop sales' : 'it cannot serve writes or sales'}`,
     next:
       away.length === 0
         ? 'an election may be in progress: check again in a few seconds'

@@ -161,7 +161,7 @@ export function unpricedSales(view: SalesView): Problem[] {
   ];
 }
 
-const IMPORT = 'railkv timetable import FEED';
+const IMPORT = 'railkv timetable import FEED --from today --days 14';
 
 /**
  * The problem to report for each reason why no ticket can be bought. An empty timetable, closed sales and sold-out trains are

@@ -89,6 +89,8 @@ describe('a node refuses', () => {
   it('to be a node that the file does not list', async () => {
     const said = await serve('n7');
     expect(said).toMatchObject({ code: 2, out: '' });
-    expect(said.err).toMatch(/lists no node 'n7' \(USAGE\)\n next: use one of n1, n2, n3/);
+    expect(said.err).toMatch(
+      /lists no node 'n7' \(USAGE\)\n next: use one of n1, n2, n3; .*serve --data DIR/,
+    );
   });
 });

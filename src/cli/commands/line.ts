@@ -87,7 +87,7 @@ async function listLines(invocation: Invocation): Promise<Result> {
     human: found.length === 0 ? '' : table,
     aside:
       found.length === 0
-        ? 'no lines yet; import a timetable: railkv timetable import\n'
+        ? 'no lines yet; import a timetable: railkv timetable import FEED --from today --days 14\n'
         : `${plural(found.length, 'line')}\n`,
     json: { lines: found.map(lineJson) },
   };
@@ -100,7 +100,7 @@ function lineNamed(found: readonly LineView[], name: string): LineView {
     throw new CommandFailed('LINE_NOT_FOUND', `the cluster has no line ${name}`, {
       next:
         found.length === 0
-          ? 'import a timetable: railkv timetable import'
+          ? 'import a timetable: railkv timetable import FEED --from today --days 14'
           : `list the lines: railkv line list (there are ${found
               .slice(0, 5)
               .map((each) => each.line)

@@ -44,7 +44,7 @@ export function nodeOf({ config }: ClusterFile, id: string): ConfiguredNode {
   if (node === undefined) {
     throw new UsageError(
       `${config.file} lists no node '${id}'`,
-      `use one of ${config.nodes.map((each) => each.id).join(', ')}`,
+      `use one of ${config.nodes.map((each) => each.id).join(', ')}; a node that joined later starts from its data directory: railkv serve --data DIR`,
     );
   }
   return node;

@@ -100,6 +100,6 @@ function render(report: FareReport, limit: number, ok: boolean): string {
 
 function nextStep({ linesWithFares, linesWithoutFares }: FareReport): string {
   return linesWithFares.length + linesWithoutFares.length === 0
-    ? 'import the timetable first: railkv timetable import FEED'
+    ? 'import the timetable first: railkv timetable import FEED --from today --days 14'
     : 'correct or remove the rows, and give each journey a fare, or "-" if it is not for sale';
 }

@@ -132,8 +132,9 @@ export async function restore(
         : '',
       'the remaining steps (docs/backup.md#restoring):\n',
       ...steps.map((step, at) => `  ${at + FIRST_REMAINING_STEP}. ${step}\n`),
+      hadPayments ? '' : 'a cluster that stores only plain keys needs only steps 3, 8 and 10\n',
     ].join(''),
-    next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start`,
+    next: `railkv serve --node ${shellWord(config.nodes[0]?.id ?? 'ID')} on each machine, or railkv start with the same options as before`,
     json: {
       clusterId,
       from: manifest.clusterId,

@@ -58,7 +58,7 @@ async function listLines(client: RailkvClient, invocation: Invocation): Promise<
   }));
   const json = { lines: lines.map((line) => ({ ...line })) };
   if (lines.length === 0) {
-    const aside = 'no lines yet; publish a timetable: railkv timetable import FEED --as tomorrow\n';
+    const aside = 'no lines yet; publish a timetable: railkv timetable import FEED --from today --days 14\n';
     return { human: '', aside, json };
   }
   return {
