@@ -1,7 +1,7 @@
 /** Tests that groups quiesce although a node is down for a long time, and that nothing is lost when it returns. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { changeGroup } from '../sim/change-group.js';
-import type { Cluster, SimNode } from '../sim/cluster.js';
+import type { Cluster, ClusterOptions, SimNode } from '../sim/cluster.js';
 import { ask } from '../sim/operators.js';
 import { purchase } from '../sim/sample-commands.js';
 import { trainOnSale } from '../sim/train-on-sale.js';
@@ -10,8 +10,8 @@ let cluster: Cluster;
 let group: number;
 
 /** Kills a follower, and then makes a sale that the follower misses. */
-async function withDeadFollower(): Promise<SimNode> {
-  ({ cluster, group } = await trainOnSale());
+async function withDeadFollower(options: Partial<ClusterOptions> = {}): Promise<SimNode> {
+  ({ cluster, group } = await trainOnSale(options));
   const dead = cluster.live().find((node) => node !== cluster.leaderOf(group))!;
   dead.kill();
   await cluster.run(2_000);
@@ -46,6 +46,25 @@ describe('a group with a dead replica', () => {
     expect(allAsleep()).toBe(false);
     await cluster.until(allAsleep, 'it sleeps again', 60_000);
   });
+
+  it.each([3_000, 3_300, 3_600])(
+    'reports the replica as caught up, if its entries arrive %i ms after its return',
+    async (delayMs) => {
+      // The group can then quiesce between two samples of its statistics.
+      const dead = await withDeadFollower({ limits: { quiesceAfterTicks: 2 } });
+      await cluster.until(allAsleep, 'the group sleeps', 60_000);
+      const leader = cluster.leaderOf(group)!;
+      const lagging = () => leader.running.core.receivedReports.group(group)?.figures.notCaughtUp;
+      cluster.network.filter(leader.id, dead.id, 'app');
+      await cluster.finish(dead.start());
+      await cluster.run(delayMs);
+      expect(lagging()).toHaveLength(1);
+      cluster.network.heal();
+      await cluster.until(allAsleep, 'all three sleep', 60_000);
+      await cluster.run(2_000);
+      expect(lagging()).toEqual([]);
+    },
+  );
 
   it('catches the replica up when its node returns, and then all quiesce', async () => {
     const dead = await withDeadFollower();

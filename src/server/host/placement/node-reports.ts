@@ -141,14 +141,7 @@ export class NodeReports {
       if (!asked && !regular) continue;
       const report = reports.length < REPORTS_PER_ENTRY_MAX ? this.#newsOf(replica) : undefined;
       if (report !== undefined) reports.push(report);
-      // The statistics of a quiesced group change only with its peers, once its rates have decayed to zero.
-      if (
-        known !== undefined &&
-        replica.asleep &&
-        !asked &&
-        !peersChanged &&
-        known.commands.perSecond + known.keyReads.perSecond === 0
-      ) {
+      if (known !== undefined && !asked && !peersChanged && isSettled(replica, known)) {
         if (whole) figures.push(known.figures);
         continue;
       }
@@ -211,6 +204,20 @@ export class NodeReports {
     };
     return { figures, key: keyOf(figures), commands, keyReads };
   }
+}
+
+/**
+ * Whether a group's statistics can now change only with its peers. Being quiesced is not enough, because a follower can catch up
+ * between the last sample and the quiescence.
+ */
+function isSettled({ asleep, term, meta }: HostedReplica, { figures, commands, keyReads }: Known): boolean {
+  return (
+    asleep &&
+    commands.perSecond + keyReads.perSecond === 0 &&
+    figures.leaderTerm === term &&
+    figures.confVersion === meta.epoch.confVersion &&
+    (figures.notCaughtUp ?? []).every((id) => figures.unreachable?.includes(id))
+  );
 }
 
 function rateOf(last: Rate | undefined, count: number, elapsedMs: number): Rate {
