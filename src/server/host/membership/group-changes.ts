@@ -11,6 +11,7 @@ import { RailkvError } from '../../../proto/errors.js';
 import { inRange, isPlainSpace } from '../../../proto/keys.js';
 import { LEVEL_OF } from '../../../proto/versions.js';
 import type { GroupId, ReplicaId, Term } from '../../../raft/ids.js';
+import { runningRequest } from '../../../shard/intent.js';
 import { REPLICAS_MAX } from '../../../shard/placement-check.js';
 import { reservedChild } from '../../../shard/split-placement.js';
 import type { TicketReplica } from '../commands/proposals.js';
@@ -350,6 +351,7 @@ export class GroupChanges {
     const { view, versions, host } = this.node;
     const placed = view.group(group);
     const reserved = placed && reservedChild(placed, key);
+    const wanted = (unadoptedRequestOf(meta, view) ?? runningRequest(placed?.intent))?.wanted;
     const others = [...this.#open].filter(
       ([other, { change }]) => other !== group && change.kind === 'splitGroup',
     );
@@ -364,6 +366,7 @@ export class GroupChanges {
       },
       isLeaderless: (start) => beginningAt(host.replicas(), start)?.leader === 0,
       splitting: others.length,
+      lowersAckQuorum: wanted?.mayLower === false && wanted.ackQuorum < meta.configuration.ackQuorum,
       tooOld: isPlainSpace(key)
         ? versions.lacking(LEVEL_OF.keyRanges, view, 'a split of plain keys')
         : versions.lacking(LEVEL_OF.splits, view, 'a split'),

@@ -18,6 +18,7 @@ const picture = (over: Partial<SplitView> = {}): SplitView => ({
   tooOld: undefined,
   migrating: false,
   splitting: 0,
+  lowersAckQuorum: false,
   ...over,
 });
 const plan = (over: Partial<SplitView> = {}, key: Uint8Array = AT) =>
@@ -26,6 +27,11 @@ const plan = (over: Partial<SplitView> = {}, key: Uint8Array = AT) =>
 describe('a split', () => {
   it('is ordered with the id that the placement driver assigned', () => {
     expect(plan()).toMatchObject({ kind: 'splitGroup', child: CHILD });
+  });
+
+  it('does not overtake a request that lowers the ack quorum, but stays done once it is done', () => {
+    expect(plan({ lowersAckQuorum: true })).toMatchObject({ kind: 'refused', reason: 'CHANGE_PENDING' });
+    expect(plan({ lowersAckQuorum: true, holderOf: () => ({ group: CHILD, start: AT }) }).kind).toBe('done');
   });
 
   it('waits only while its node is running the maximum number of splits', () => {

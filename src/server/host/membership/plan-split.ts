@@ -32,6 +32,8 @@ export interface SplitView {
   readonly migrating: boolean;
   /** The number of other groups that this node is splitting. */
   readonly splitting: number;
+  /** True while an administrator's request has yet to lower the group's ack quorum. */
+  readonly lowersAckQuorum: boolean;
 }
 
 /**
@@ -79,6 +81,14 @@ export function planSplit(
       kind: 'refused',
       reason: 'SPLIT_IMPOSSIBLE',
       message: `the cluster already has ${picture.groups} groups, which is the maximum`,
+    };
+  // The child would keep the higher ack quorum, because it does not inherit the request. The split cannot simply wait, because an open
+  // split blocks the request's steps.
+  if (picture.lowersAckQuorum)
+    return {
+      kind: 'refused',
+      reason: 'CHANGE_PENDING',
+      message: `a request is lowering the ack quorum of group ${group}: wait until it is done, then try again`,
     };
   if (picture.migrating) return wait(`group ${group} is migrating its plain keys to the new storage format`);
   if (picture.splitting >= SPLIT_CONCURRENCY)
