@@ -16,6 +16,10 @@ export interface RegressionSeed {
   readonly keys?: boolean;
   /** Whether clients book linked orders. By default they do not. */
   readonly links?: boolean;
+  /** Whether lines share a group. By default they do not. */
+  readonly shared?: boolean;
+  /** Whether a continuous backup runs. By default it does not. */
+  readonly backup?: boolean;
   readonly found: string;
 }
 
@@ -293,5 +297,26 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     seed: 1799100880,
     services: true,
     found: 'the placement driver removed a surplus replica after an administrator had removed another one',
+  },
+  {
+    seed: 1798568473,
+    backup: true,
+    found:
+      'a split overtook a request for a lower ack quorum, so its child kept the higher one and could not shrink',
+  },
+  {
+    seed: 1798568990,
+    keys: true,
+    links: true,
+    found: 'a quiesced group kept reporting a follower as lagging, so that follower never became its leader',
+  },
+  {
+    seed: 1798569050,
+    services: true,
+    keys: true,
+    links: true,
+    shared: true,
+    backup: true,
+    found: 'in a checker: it missed the money that a change within one run forwards in the same command',
   },
 ];

@@ -7,8 +7,12 @@ import type { Positions } from '../../../src/ops/backup/log/log-tail.js';
 import type { SavedGroup } from '../../../src/ops/backup/manifest.js';
 import { pb } from '../../../src/proto/index.js';
 import { isSecondarySoldSince, payerLink } from '../../../src/proto/order-links.js';
+import { formatOrderReference, parseOrderReference } from '../../../src/proto/order-reference.js';
 import { linkTo } from '../../../src/railway/sales/booking/money.js';
 import { formatDigest } from '../../../src/store/state/digest.js';
+import { decodeCommandEntry } from '../../../src/store/tickets/commands/command-entry.js';
+import { getOrder } from '../../../src/store/tickets/reads/reads.js';
+import { TicketMachine } from '../../../src/store/tickets/ticket-machine.js';
 import type { Checker, SimEvent, Stepped, World } from '../world.js';
 
 interface Place {
@@ -25,6 +29,9 @@ interface Applied extends Place {
 
 const contains = (positions: Positions, { group, index }: Place): boolean =>
   index <= (positions.get(group)?.index ?? 0);
+
+const decoded = (order: pb.Order.$Properties): Order =>
+  orderFrom(pb.Order.decode(pb.Order.encode(order).finish()));
 
 export class LogHistory implements Checker {
   readonly name = 'CutIsConsistent';
@@ -57,13 +64,25 @@ export class LogHistory implements Checker {
     });
     this.#applied.set(group, applied);
     if (split) this.#splits.push({ group, index, child: split.child });
-    for (const answer of event.answers as pb.Answer.$Properties[])
-      if (answer.order?.links?.length && !answer.repeated)
-        this.#linked.push({
-          group,
-          index,
-          order: orderFrom(pb.Order.decode(pb.Order.encode(answer.order).finish())),
-        });
+    const exchanged: Order[] = [];
+    for (const [at, { order, repeated }] of (event.answers as pb.Answer.$Properties[]).entries()) {
+      if (!order?.links?.length || repeated) continue;
+      const answered = decoded(order);
+      this.#linked.push({ group, index, order: answered });
+      // A change within one run also ends the old order, which the result does not contain.
+      const payer = payerLink(answered);
+      if (
+        payer?.kind !== 'change' ||
+        answered.state !== 'sold' ||
+        !(replica?.machine instanceof TicketMachine)
+      )
+        continue;
+      const { orderId, ...run } = parseOrderReference(payer.reference)!;
+      if (formatOrderReference({ ...answered.run, orderId }) !== payer.reference) continue;
+      const caller = decodeCommandEntry(event.data)?.commands[at]?.caller ?? '';
+      exchanged.push(decoded(getOrder(replica.machine, caller, { order: { run, orderId } }).order ?? {}));
+    }
+    for (const order of exchanged) this.#linked.push({ group, index, order });
   }
 
   /** The earliest applied entry that the positions lack. */
