@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { VirtualClock } from '../client/testing/virtual-clock.js';
-import { PeriodicTask } from './periodic-task.js';
+import { VirtualClock } from '../src/client/testing/virtual-clock.js';
+import { PeriodicTask } from '../src/env/periodic-task.js';
 
 /** A task whose rounds take 30 ms. */
 function slowTask(pauseMs: number | (() => number) = 10) {
