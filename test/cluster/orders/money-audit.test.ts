@@ -68,6 +68,20 @@ describe('the audit of orders', () => {
     expect(counts).toEqual({ messages: 3, again: 1 });
   });
 
+  it.each<[string, Partial<Received>, number]>([
+    ['an e-mail that names its train', { by: 'e-mail', subject: 'Your tickets for G1 / G2, 2026-12-01' }, 0],
+    ['an e-mail that omits its train', { by: 'e-mail', subject: 'Your tickets for G1 / G20, 2026-12-01' }, 1],
+    ['a webhook', {}, 1],
+  ])('judges a second leg without a message, if the first leg sent %s', (_, sent, differences) => {
+    const leg = order({
+      changes: [{ kind: CHANGES.sold.number }],
+      links: [{ reference: REFERENCE, kind: 'leg', role: 'secondary' }],
+    }).get(REFERENCE)!;
+    const orders = order().set('jinghu/G2/2026-12-01/o1', { ...leg, run: 'jinghu/G2/2026-12-01' });
+    const received = [{ ...ALL[0]!, ...sent }, ...ALL.slice(1)];
+    expect(auditMessages(orders, received, { messages: 0, again: 0 })).toHaveLength(differences);
+  });
+
   it.each<[string, string[], RegExp]>([
     ['money that the bank never had', money(order()), /the order has 56300, and the bank 0/],
     ['a refund that the bank did not make', money(order(), account({ refunds: [] })), /and the bank 110600/],

@@ -6,7 +6,7 @@ import type { pb } from '../../../src/proto/index.js';
 import { messageId } from '../../../src/railway/services/notifications/message.js';
 import type { ProviderPayment } from '../../../src/railway/services/payments/provider.js';
 import { BACK, CLOSING, OPEN, OWED, PAID } from '../../../src/store/tickets/orders/money.js';
-import { changeKind } from '../../../src/store/tickets/orders/order-history.js';
+import { CHANGES, changeKind } from '../../../src/store/tickets/orders/order-history.js';
 import type { FoundOrder } from '../sale/replica-rows.js';
 import type { Received, Seen } from './received.js';
 
@@ -161,7 +161,9 @@ export function auditMessages(
     if (message.forged) wrong.push(`${message.id}: its signature was not right`);
     byId.set(message.id, [...(byId.get(message.id) ?? []), message]);
   }
-  for (const [reference, { row, caller }] of orders) {
+  const subjects = new Map(received.map(({ id, subject }) => [id, subject]));
+  for (const [reference, order] of orders) {
+    const { row, caller } = order;
     const changes = row.changes ?? [];
     if ((row.told ?? 0) < changes.length && changes.slice(row.told ?? 0).some(tells))
       wrong.push(`${reference}: its buyer is still to be told of revision ${(row.told ?? 0) + 1}`);
@@ -171,6 +173,7 @@ export function auditMessages(
       const [first, ...more] = byId.get(id) ?? [];
       byId.delete(id);
       if (first === undefined) {
+        if (isSale(change) && isConfirmedWithFirstLeg(order, orders, subjects)) continue;
         wrong.push(`${id}: nobody received that it was ${changeKind(change.kind ?? 0)?.word}`);
         continue;
       }
@@ -184,6 +187,30 @@ export function auditMessages(
   for (const id of byId.keys()) wrong.push(`${id}: was received, and no order says so`);
   return wrong;
 }
+
+/**
+ * Whether the buyer received one e-mail for the whole itinerary that covers this leg. Its subject must name the leg's train, unless the
+ * leg's tickets have ended.
+ * @param subjects The subjects of the received e-mails, by message id.
+ */
+function isConfirmedWithFirstLeg(
+  { row, run, tickets }: FoundOrder,
+  orders: ReadonlyMap<string, FoundOrder>,
+  subjects: ReadonlyMap<string, string | undefined>,
+): boolean {
+  const reference =
+    row.links?.find(({ kind, role }) => kind === 'leg' && role === 'secondary')?.reference ?? '';
+  const first = orders.get(reference);
+  if (first === undefined) return false;
+  const changes = first.row.changes ?? [];
+  const at = changes.findIndex(isSale);
+  const subject = subjects.get(messageId(reference, at + 1, first.caller, changes[at]?.atMs ?? 0));
+  if (subject === undefined) return false;
+  const [, train = ''] = run.split('/');
+  return subject.split(/[ ,]/).includes(train) || tickets.every(({ state }) => state !== 'sold');
+}
+
+const isSale = ({ kind }: pb.ChangeRow.$Properties): boolean => kind === CHANGES.sold.number;
 
 const tells = ({ kind }: pb.ChangeRow.$Properties): boolean => changeKind(kind ?? 0)?.notifies === true;
 
