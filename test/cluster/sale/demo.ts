@@ -33,7 +33,7 @@ interface Flags {
   readonly seats: number;
   readonly pressure: number;
   readonly buyers: number;
-  readonly seconds?: number;
+  readonly seconds: number;
   readonly kills: number;
   readonly loseDisks?: true;
   readonly unsynced?: true;
@@ -54,11 +54,8 @@ const values = developmentCommand('demo')
   .option('--seats <n>', 'of the hot train', count, 60)
   .option('--pressure <n>', 'buyers for each of its seats', count, 100)
   .option('--buyers <n>', 'of the other trains', whole, 2400)
-  .option(
-    '--seconds <s>',
-    'over which they arrive (default: 20, and 40 with more than three nodes)',
-    positive,
-  )
+  // On a slow machine, a move or the restart of one node takes 15 s of the sale.
+  .option('--seconds <s>', 'over which they arrive', positive, 40)
   .option('--kills <n>', 'leaders killed one after another, at most 2', count, 2)
   .option(
     '--lose-disks',
@@ -151,8 +148,7 @@ class Demo {
         seeds: this.cluster.seeds,
         size: this.size,
         startMs: this.startMs,
-        // On a machine with few cores a move, or the start of one node among many, takes ten seconds of the sale.
-        arriveOverMs: (values.seconds ?? (nodeCount > 3 ? 40 : 20)) * 1000,
+        arriveOverMs: values.seconds * 1000,
         patienceMs: 60_000,
       },
       this.directory,
