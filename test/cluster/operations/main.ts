@@ -51,11 +51,7 @@ const program = developmentCommand('operations')
   .option('--feed <path>', 'a GTFS feed, with --date; default: the sample timetable')
   .option('--date <YYYY-MM-DD>', 'the service date of the feed that is sold')
   .option('--line <id>', 'only this line of the feed; may be repeated', gathered, [])
-  .option(
-    '--rate <n>',
-    'requests a second; default: half of the measured peak, or a fifth in grow-and-shrink',
-    positive,
-  )
+  .option('--rate <n>', 'requests a second; default: half of the measured peak', positive)
   .option('--minutes <m>', 'of sale before and after the operation, together', positive, 0.5)
   .option('--seconds <file>', 'writes every second of the sale there')
   .option('--summary <file>', 'writes the scenario in a few figures there, as JSON')
@@ -122,11 +118,10 @@ class Run {
     const { perSecond, peakPerSecond } = await sale.begin(
       values.rate === undefined ? undefined : Number(values.rate),
       PEAK_MS,
-      scenario.peakShare,
     );
     say(
       `sale: ${cluster.runs.length} trains on ${sale.lines.length} lines, busiest ${busiest}; ${perSecond} requests/s at times fixed in advance` +
-        (peakPerSecond > 0 ? `, with a closed-loop peak of ${peakPerSecond.toFixed(0)}/s` : ', as told'),
+        (peakPerSecond > 0 ? `, half of the closed-loop peak of ${peakPerSecond.toFixed(0)}/s` : ', as told'),
     );
     const stage = new Stage(cluster, sale, (values.minutes * 60) / 2, say);
     await stage.begin();

@@ -89,8 +89,6 @@ export interface Scenario {
   readonly ackQuorum?: number;
   /** Additional settings for the `limits:` section of the cluster file. */
   readonly limits?: string;
-  /** The sale's rate as a fraction of the peak that is measured before the operation. The default is a half. */
-  readonly peakShare?: number;
   /** Whether the scenario allows purchases to fail after all retries. */
   readonly mayFail: boolean;
   play(stage: Stage): Promise<void>;

@@ -95,9 +95,9 @@ export class SteadySale {
 
   /**
    * Starts the open loop.
-   * @param rate Requests per second. If absent, the peak rate is measured for `peakMs`, and the fraction `share` of it is used.
+   * @param rate Requests per second. If absent, the peak rate is measured for `peakMs`, and half of it is used.
    */
-  async begin(rate: number | undefined, peakMs: number, share = 0.5): Promise<Rate> {
+  async begin(rate: number | undefined, peakMs: number): Promise<Rate> {
     await this.#all('ready');
     let peakPerSecond = 0;
     if (rate === undefined) {
@@ -108,7 +108,7 @@ export class SteadySale {
       this.#tell({ kind: 'peak', forMs: peakMs, atOnce: PEAK_AT_ONCE });
       for (const { perSecond } of await this.#all('peak')) peakPerSecond += perSecond;
     }
-    const perSecond = rate ?? Math.max(1, Math.ceil(peakPerSecond * share));
+    const perSecond = rate ?? Math.max(1, Math.ceil(peakPerSecond / 2));
     this.#tell({ kind: 'sell', rate: perSecond, fromMs: Date.now() + 100 });
     return { perSecond, peakPerSecond };
   }

@@ -69,8 +69,6 @@ export const growAndShrink: Scenario = {
   summary: 'one node becomes three, five and three again, and the placement leader is killed on the way',
   nodes: 1,
   zones: 1,
-  // The peak is measured with one replica, but five replicas later apply each purchase on the same cores.
-  peakShare: 0.2,
   mayFail: false,
   async play(stage) {
     const { cluster } = stage;
