@@ -33,7 +33,7 @@ interface Flags {
   readonly seats: number;
   readonly pressure: number;
   readonly buyers: number;
-  readonly seconds: number;
+  readonly seconds?: number;
   readonly kills: number;
   readonly loseDisks?: true;
   readonly unsynced?: true;
@@ -54,8 +54,11 @@ const values = developmentCommand('demo')
   .option('--seats <n>', 'of the hot train', count, 60)
   .option('--pressure <n>', 'buyers for each of its seats', count, 100)
   .option('--buyers <n>', 'of the other trains', whole, 2400)
-  // On a slow machine, a move or the restart of one node takes 15 s of the sale.
-  .option('--seconds <s>', 'over which they arrive', positive, 40)
+  .option(
+    '--seconds <s>',
+    'over which they arrive (default: 20, and 40 with more than three nodes or two killed leaders)',
+    positive,
+  )
   .option('--kills <n>', 'leaders killed one after another, at most 2', count, 2)
   .option(
     '--lose-disks',
@@ -143,12 +146,14 @@ class Demo {
   }
 
   startBuyers(): void {
+    const killsTwice = values.scenario === 'kill-leaders' && values.kills > 1;
     this.buyers = new BuyerProcesses(
       {
         seeds: this.cluster.seeds,
         size: this.size,
         startMs: this.startMs,
-        arriveOverMs: values.seconds * 1000,
+        // On a machine with few cores a move, or the restart of a node, takes ten seconds or more of the sale.
+        arriveOverMs: (values.seconds ?? (nodeCount > 3 || killsTwice ? 40 : 20)) * 1000,
         patienceMs: 60_000,
       },
       this.directory,
