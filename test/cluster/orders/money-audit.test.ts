@@ -82,6 +82,21 @@ describe('the audit of orders', () => {
     expect(auditMessages(orders, received, { messages: 0, again: 0 })).toHaveLength(differences);
   });
 
+  it.each([
+    ['before', 9, false],
+    ['after', 11, true],
+  ])('judges an omitted leg that was refunded %s the e-mail arrived', (_, atMs, isReported) => {
+    const leg = order({
+      changes: [{ kind: CHANGES.sold.number }, { kind: CHANGES.refunded.number, atMs }],
+      links: [{ reference: REFERENCE, kind: 'leg', role: 'secondary' }],
+    }).get(REFERENCE)!;
+    const run = 'jinghu/G2/2026-12-01';
+    const orders = order().set(`${run}/o1`, { ...leg, run, tickets: leg.tickets.slice(1) });
+    const mail: Received = { ...ALL[0]!, by: 'e-mail', atMs: 10, subject: 'Your tickets for G1' };
+    const wrong = auditMessages(orders, [mail, ...ALL.slice(1)], { messages: 0, again: 0 });
+    expect(wrong.some((line) => line.endsWith('it was sold'))).toBe(isReported);
+  });
+
   it.each<[string, string[], RegExp]>([
     ['money that the bank never had', money(order()), /the order has 56300, and the bank 0/],
     ['a refund that the bank did not make', money(order(), account({ refunds: [] })), /and the bank 110600/],

@@ -161,7 +161,6 @@ export function auditMessages(
     if (message.forged) wrong.push(`${message.id}: its signature was not right`);
     byId.set(message.id, [...(byId.get(message.id) ?? []), message]);
   }
-  const subjects = new Map(received.map(({ id, subject }) => [id, subject]));
   for (const [reference, order] of orders) {
     const { row, caller } = order;
     const changes = row.changes ?? [];
@@ -173,7 +172,7 @@ export function auditMessages(
       const [first, ...more] = byId.get(id) ?? [];
       byId.delete(id);
       if (first === undefined) {
-        if (isSale(change) && isConfirmedWithFirstLeg(order, orders, subjects)) continue;
+        if (isSale(change) && isConfirmedWithFirstLeg(order, orders, received)) continue;
         wrong.push(`${id}: nobody received that it was ${changeKind(change.kind ?? 0)?.word}`);
         continue;
       }
@@ -190,13 +189,12 @@ export function auditMessages(
 
 /**
  * Whether the buyer received one e-mail for the whole itinerary that covers this leg. Its subject must name the leg's train, unless the
- * leg's tickets have ended.
- * @param subjects The subjects of the received e-mails, by message id.
+ * leg's tickets had ended before the e-mail arrived.
  */
 function isConfirmedWithFirstLeg(
   { row, run, tickets }: FoundOrder,
   orders: ReadonlyMap<string, FoundOrder>,
-  subjects: ReadonlyMap<string, string | undefined>,
+  received: readonly Received[],
 ): boolean {
   const reference =
     row.links?.find(({ kind, role }) => kind === 'leg' && role === 'secondary')?.reference ?? '';
@@ -204,10 +202,15 @@ function isConfirmedWithFirstLeg(
   if (first === undefined) return false;
   const changes = first.row.changes ?? [];
   const at = changes.findIndex(isSale);
-  const subject = subjects.get(messageId(reference, at + 1, first.caller, changes[at]?.atMs ?? 0));
-  if (subject === undefined) return false;
+  const saleId = messageId(reference, at + 1, first.caller, changes[at]?.atMs ?? 0);
   const [, train = ''] = run.split('/');
-  return subject.split(/[ ,]/).includes(train) || tickets.every(({ state }) => state !== 'sold');
+  const own = row.changes ?? [];
+  const ending = tickets.some(({ state }) => state === 'sold') ? undefined : own[own.findIndex(isSale) + 1];
+  const endedMs = ending?.atMs ?? Number.POSITIVE_INFINITY;
+  return received.some(
+    ({ id, subject, atMs }) =>
+      id === saleId && subject !== undefined && (subject.split(/[ ,]/).includes(train) || endedMs <= atMs),
+  );
 }
 
 const isSale = ({ kind }: pb.ChangeRow.$Properties): boolean => kind === CHANGES.sold.number;
