@@ -10,12 +10,18 @@ it('every kind of load of the web benchmark gets its responses', async () => {
   const main = join(projectRoot, 'dist/bench/main.js');
   const { stdout } = await promisify(execFile)(process.execPath, [main, '--web', ...short]);
   const { rows, verdicts } = JSON.parse(stdout) as {
-    rows: { answered: number; failures: object }[];
+    rows: { name: string; answered: number; failures: object }[];
     verdicts: string[];
   };
   expect(rows).toHaveLength(6);
-  expect(rows.filter(({ answered, failures }) => answered === 0 || Object.keys(failures).length > 0)).toEqual(
-    [],
-  );
+  for (const { name, answered, failures } of rows) {
+    expect(answered, name).toBeGreaterThan(0);
+    // The gateway sheds a search that has waited for a second, so only the machine's speed decides whether it sheds any.
+    const isShed = (reason: string) => reason === 'SERVER_BUSY' && name.includes('searches');
+    expect(
+      Object.keys(failures).filter((reason) => !isShed(reason)),
+      name,
+    ).toEqual([]);
+  }
   expect(verdicts.at(-1)).toContain(', 0 orders failed');
 }, 300_000);
