@@ -35,6 +35,14 @@ export interface EngineSnapshot {
   close(): Promise<void>;
 }
 
+export interface SnapshotOptions {
+  /**
+   * The caller concludes nothing from a missing key until `close` has succeeded. A file that cannot be opened may then be reported by
+   * `close` instead of by the read, which is much cheaper.
+   */
+  readonly provisional?: boolean;
+}
+
 export interface Engine {
   /**
    * Applies the operations atomically and in order. With `sync: true` it resolves only once they are durable. The option has no
@@ -47,7 +55,7 @@ export interface Engine {
   scan(range: Range, limit: number, bytesMax: number): Promise<Pair[]>;
   /** Deletes a whole range. It is idempotent but not atomic. */
   clear(range: Range): Promise<void>;
-  snapshot(): EngineSnapshot;
+  snapshot(options?: SnapshotOptions): EngineSnapshot;
   /** The approximate bytes that the range takes on disk. Deleted rows count, and rows that are only in the write buffer do not. */
   sizeOf(range: BoundedRange): Promise<number>;
   /** Frees the disk space of deleted rows in the range. Reads and writes continue meanwhile. */

@@ -35,13 +35,13 @@ export function withFatalReads(engine: Engine, env: Env): Engine {
     getMany: (keys) => read(engine.getMany(keys)),
     scan: (range, limit, bytesMax) => read(engine.scan(range, limit, bytesMax)),
     clear: (range) => read(engine.clear(range)),
-    snapshot: () => {
-      const snapshot = engine.snapshot();
+    snapshot: (options) => {
+      const snapshot = engine.snapshot(options);
       return {
         scan: (range, limit, bytesMax) => read(snapshot.scan(range, limit, bytesMax)),
         keys: (range, limit) => read(snapshot.keys(range, limit)),
         getMany: (keys) => read(snapshot.getMany(keys)),
-        close: () => snapshot.close(),
+        close: () => read(snapshot.close()),
       };
     },
     sizeOf: (range) => engine.sizeOf(range),

@@ -60,7 +60,7 @@ export function withFormatUpgrade(engine: Engine, identity: OpenIdentity): Engin
     getMany: (keys) => engine.getMany(keys),
     scan: (range, limit, bytesMax) => engine.scan(range, limit, bytesMax),
     clear: (range) => engine.clear(range),
-    snapshot: () => engine.snapshot(),
+    snapshot: (options) => engine.snapshot(options),
     sizeOf: (range) => engine.sizeOf(range),
     compact: (range) => engine.compact(range),
     close: () => engine.close(),

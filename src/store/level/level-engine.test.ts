@@ -2,7 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { AbstractIterator } from 'abstract-level';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { scanAll } from '../scan-all.js';
 import { openLevelEngine } from './level-engine.js';
 
@@ -83,6 +84,30 @@ it('reports a table that cannot be opened in every kind of read, and never skips
   await Promise.all([current.close(), scanned.close(), fetched.close()]);
   await expect(engine.clear({})).rejects.toEqual(unusable);
   expect(await engine.scan({ lt: bytes('a5') }, 3, 1_000)).toHaveLength(3);
+});
+
+it('reports a skipped table when a provisional view is closed, and does not seek to the end to find it', async () => {
+  const {
+    engine,
+    tables: [, middle = ''],
+  } = await threeTables();
+  renameSync(middle, `${middle}.away`);
+  const view = engine.snapshot({ provisional: true });
+  await engine.write([{ type: 'del', key: bytes('z') }], { sync: false });
+  const seek = vi.spyOn(AbstractIterator.prototype, 'seek');
+  await view.scan({ gte: bytes('a') }, 12, 1_000);
+  await expect(view.close()).rejects.toMatchObject({ code: 'UNUSABLE' });
+  expect(seek.mock.calls).toEqual([[bytes('a')]]);
+});
+
+it('closes the database while the status of an iterator is being checked', async () => {
+  const { engine } = await threeTables();
+  const view = engine.snapshot({ provisional: true });
+  await view.getMany([bytes('a5')]);
+  const closed = view.close();
+  await Promise.resolve();
+  await engine.close();
+  await expect(closed).resolves.toBeUndefined();
 });
 
 it.each([1, 4, 30, 64, 1_000])(

@@ -7,7 +7,7 @@
  */
 import { type FileHandle, open as openFolder, readdir } from 'node:fs/promises';
 import { Level } from 'level';
-import type { BoundedRange, Engine, EngineSnapshot, Op, Pair, Range } from '../engine.js';
+import type { BoundedRange, Engine, EngineSnapshot, Op, Pair, Range, SnapshotOptions } from '../engine.js';
 import { costOf, WRITE_SLICE } from '../slices.js';
 import { StoreError } from '../store-error.js';
 import { requireReadable } from './database-files.js';
@@ -187,16 +187,16 @@ export class LevelEngine implements Engine {
     }
   }
 
-  snapshot(): EngineSnapshot {
+  snapshot({ provisional = false }: SnapshotOptions = {}): EngineSnapshot {
     const { ended } = this.#writes;
-    const view = new LevelView(this.database, () => this.#writes.begun === ended);
+    const view = new LevelView(this.database, () => this.#writes.begun === ended, provisional);
     const scan = (range: Range, limit: number, bytesMax = Number.POSITIVE_INFINITY): Promise<Pair[]> =>
       reading(this.database.location, view.scan(range, limit, bytesMax));
     return {
       scan,
       keys: async (range, limit) => (await scan(range, limit)).map(({ key }) => key),
       getMany: (keys) => reading(this.database.location, view.getMany(keys)),
-      close: () => view.close(),
+      close: () => reading(this.database.location, view.close()),
     };
   }
 

@@ -12,6 +12,7 @@ import { isCausedBy } from './unusable.js';
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
 type Snapshot = ReturnType<Database['snapshot']>;
+export type PinnedIterator = ReturnType<typeof pinnedIterator>;
 
 export const NEXT_PAIRS_MAX = 1_000;
 const NEXT_BYTES_MAX = 256 << 10;
@@ -34,6 +35,19 @@ export async function checkStatus(ending: Promise<unknown>): Promise<void> {
   } catch (error) {
     if (isRefusedRead(error)) throw error;
   }
+}
+
+/** Ends an iterator permanently, and checks its status. @param stop The controller of the iterator's signal. */
+export function abortAndCheck(iterator: PinnedIterator, stop: AbortController): Promise<void> {
+  // An aborted iterator ends at its next read, without any disk access, but `nextv` refuses to make that read. The abort therefore comes
+  // after the checks of `nextv`. Calling the binding directly would crash the process if the database closed during the read.
+  const binding = iterator as unknown as { _nextv(size: number): Promise<unknown> };
+  const read = binding._nextv.bind(binding);
+  binding._nextv = (size) => {
+    stop.abort();
+    return read(size);
+  };
+  return checkStatus(iterator.nextv(1));
 }
 
 /**
@@ -62,9 +76,7 @@ export async function readRange(
         bytes += key.length + value.length;
       }
     }
-    // An aborted iterator ends at its next read, without any disk access. Only the binding's own method still makes that read.
-    stop.abort();
-    await checkStatus((iterator as unknown as { _nextv(size: number): Promise<unknown> })._nextv(1));
+    await abortAndCheck(iterator, stop);
     return pairs;
   } finally {
     await iterator.close();

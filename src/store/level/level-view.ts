@@ -10,7 +10,15 @@
  * A view is therefore one iterator whose snapshot is released immediately.
  */
 import type { Pair, Range } from '../engine.js';
-import { checkStatus, type Database, NEXT_PAIRS_MAX, pinnedIterator, readRange } from './level-range.js';
+import {
+  abortAndCheck,
+  checkStatus,
+  type Database,
+  NEXT_PAIRS_MAX,
+  type PinnedIterator,
+  pinnedIterator,
+  readRange,
+} from './level-range.js';
 
 /**
  * A read fetches few pairs first and then larger batches. The iterator does not know where the read's range ends, so a large
@@ -19,7 +27,10 @@ import { checkStatus, type Database, NEXT_PAIRS_MAX, pinnedIterator, readRange }
 const FIRST_PAIRS = 16;
 
 const FIRST_KEY: Uint8Array = Uint8Array.of(0);
-/** A seek to this key ends the iterator, because the key lies outside its bounds. */
+/**
+ * A seek to this key ends the iterator, because the key lies outside its bounds. The seek blocks the thread while it steps over the
+ * deleted keys at the end of the database. On a new node, those are all staged rows of the snapshots that it has installed.
+ */
 const OUT_OF_BOUNDS: Uint8Array = new Uint8Array(0);
 
 /** What a read leaves to a read that continues it. */
@@ -34,19 +45,24 @@ interface Cursor {
 }
 
 export class LevelView {
-  readonly #iterator: ReturnType<typeof pinnedIterator>;
+  readonly #iterator: PinnedIterator;
+  readonly #stop = new AbortController();
   /** Reads take turns, because they share the iterator. */
   #previous: Promise<unknown> = Promise.resolve();
   #cursor: Cursor | undefined;
   /** True if pairs were fetched since the iterator last reported its status (level-range.ts). */
   #isUnchecked = false;
 
-  /** @param isCurrent Returns true only if the database has certainly not changed since this view was created. */
+  /**
+   * @param isCurrent Returns true only if the database has certainly not changed since this view was created.
+   * @param isProvisional See `SnapshotOptions`.
+   */
   constructor(
     private readonly database: Database,
     private readonly isCurrent: () => boolean,
+    private readonly isProvisional: boolean,
   ) {
-    this.#iterator = pinnedIterator(database, { gte: FIRST_KEY });
+    this.#iterator = pinnedIterator(database, { gte: FIRST_KEY, signal: this.#stop.signal });
   }
 
   /** See `EngineSnapshot.scan`. */
@@ -72,11 +88,11 @@ export class LevelView {
     });
   }
 
-  /** Runs a read after the earlier ones, and returns its result only if the iterator has skipped no table. */
+  /** Runs a read after the earlier ones. Unless the view is provisional, the read fails if the iterator has skipped a table. */
   #inTurn<T>(read: () => Promise<T>): Promise<T> {
     const turn = this.#previous.then(async () => {
       const result = await read();
-      if (this.#isUnchecked) {
+      if (this.#isUnchecked && !this.isProvisional) {
         this.#iterator.seek(OUT_OF_BOUNDS);
         await checkStatus(this.#iterator.nextv(1));
         this.#isUnchecked = false;
@@ -122,7 +138,11 @@ export class LevelView {
 
   async close(): Promise<void> {
     await this.#previous;
-    await this.#iterator.close();
+    try {
+      if (this.isProvisional && this.#isUnchecked) await abortAndCheck(this.#iterator, this.#stop);
+    } finally {
+      await this.#iterator.close();
+    }
   }
 }
 

@@ -65,7 +65,7 @@ export async function readBucket(
     loaded.adopt(row, rowHash(key, value));
     rows.set(row, value);
   };
-  const snapshot = engine.snapshot();
+  const snapshot = engine.snapshot({ provisional: true });
   try {
     for await (const pairs of scanAll(snapshot, tableRange(TABLE_ROWS, span), chunkBytes))
       for (const { key, value } of pairs) {
