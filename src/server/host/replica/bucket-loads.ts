@@ -15,7 +15,7 @@ import type { StateMachine } from '../../../store/state/state-machine.js';
 import { StoreError } from '../../../store/store-error.js';
 import type { LoadQueue, Place } from './load-queue.js';
 
-/** The most bytes to decode in one turn of the event loop, which takes about 2 ms. Each row counts as its size plus `ROW_BYTES`. */
+/** The most bytes of one bucket to decode in one turn of the event loop. Each row counts as its size plus `ROW_BYTES`. */
 const SLICE_BYTES = 128 << 10;
 const ROW_BYTES = 512;
 
@@ -118,10 +118,17 @@ export class BucketLoads<Answer> {
   }
 
   *#adopt(bucket: BucketId, rows: Rows): Generator<number, void> {
-    this.#refuseClosed();
-    for (const bytes of this.replica.machine.adopt(bucket, rows)) {
-      yield ROW_BYTES + bytes;
+    const { queue, clock } = this;
+    let steps: Iterator<number> | undefined;
+    for (;;) {
+      while (!queue.mayDecode) yield SLICE_BYTES;
       this.#refuseClosed();
+      const beganMs = clock.monotonicMs();
+      steps ??= this.replica.machine.adopt(bucket, rows)[Symbol.iterator]();
+      const step = steps.next();
+      queue.decoded(clock.monotonicMs() - beganMs);
+      if (step.done === true) return;
+      yield ROW_BYTES + step.value;
     }
   }
 
