@@ -35,7 +35,7 @@ interface CommandRules {
   /** The cluster level that introduced the command. Leaders reject it below that level, and so do replicas in older entries. */
   readonly level: number;
   /** `settle` if the command frees resources or resolves an unknown outcome, because admission control never rejects those. */
-  readonly work: Exclude<Work, 'query' | 'wait'>;
+  readonly work: Extract<Work, 'sale' | 'settle'>;
   /**
    * What makes a retry safe.
    * - `recorded`: only the stored answer under its request id prevents a second effect.

@@ -72,9 +72,11 @@ export type ServedEncoded<Method extends Codecs> = (...call: Parameters<Served<M
  * - `wait`: a read that may wait for a change. It is admitted like a query but not counted, because it uses no CPU while it waits.
  * - `query`: a read. Queries may fill only four fifths of the limit, so that sales continue during a flood of queries.
  * - `sale`: a command that takes seats or adds work.
+ * - `route`: a read that tells a client where to send its calls. It is rate-limited like a query but never shed, because a client
+ *   needs it before it can send a `settle` request.
  * - `settle`: a command that frees resources or resolves an unknown outcome. It is counted but never rejected.
  */
-export type Work = 'wait' | 'query' | 'sale' | 'settle';
+export type Work = 'wait' | 'query' | 'sale' | 'route' | 'settle';
 
 export interface RpcRules {
   readonly roles: Roles;
@@ -257,11 +259,11 @@ export const TYPED_CALLS: readonly Rpc[] = [...Object.values(KEYS), ...Object.va
 export const PLACEMENT_CATALOGUE = {
   getCluster: unary('Placement/GetCluster', pb.GetClusterRequest, pb.GetClusterResponse, {
     roles: EVERY_ROLE,
-    work: 'query',
+    work: 'route',
   }),
   getRoutes: unary('Placement/GetRoutes', pb.GetRoutesRequest, pb.GetRoutesResponse, {
     roles: EVERY_ROLE,
-    work: 'query',
+    work: 'route',
     batched: 'shared',
   }),
   liftSalesStop: unary('Placement/LiftSalesStop', pb.LiftSalesStopRequest, pb.LiftSalesStopResponse, {

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RailkvError } from '../../proto/errors.js';
 import { pb } from '../../proto/index.js';
+import { PLACEMENT } from '../../proto/services.js';
 import { Admission } from './admission.js';
 import { workOf } from './command-kind.js';
 import { NodeLimit } from './node-limit.js';
@@ -34,6 +35,14 @@ function refusal(run: () => void): RailkvError {
   }
   throw new Error('was not refused');
 }
+
+it.each(['getCluster', 'getRoutes'] as const)('admits %s on a full node, within the rate limit', (method) => {
+  const { made } = admission({ queriesBurst: 1 });
+  made.begin('buyers', 80);
+  const call = () => made.admit(PLACEMENT[method].work ?? 'settle', 'administrator');
+  expect(call()).toBe(true);
+  expect(refusal(call).reason).toBe('RATE_LIMITED');
+});
 
 describe('a token bucket', () => {
   it('allows a burst, then the steady rate, and returns the retry delay', () => {

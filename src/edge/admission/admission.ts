@@ -57,7 +57,7 @@ export class Admission {
    */
   admit(work: Work, caller: string, role?: CallerRole): boolean {
     const isRead = work === 'query' || work === 'wait';
-    if (isRead && role !== 'service') this.#admitRate(caller);
+    if ((isRead || work === 'route') && role !== 'service') this.#admitRate(caller);
     if (this.#node.capacity(isRead ? 'query' : work, caller) === 0)
       throw this.refuse(isRead ? 'query' : 'sale', 1);
     if (work !== 'wait') this.#node.began(caller);
