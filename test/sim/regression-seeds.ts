@@ -319,4 +319,10 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     backup: true,
     found: 'in a checker: it missed the money that a change within one run forwards in the same command',
   },
+  {
+    seed: 1798598270,
+    services: true,
+    shared: true,
+    found: 'in a checker: it missed a superseded request that left the history while group 0 had no leader',
+  },
 ];

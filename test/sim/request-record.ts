@@ -9,7 +9,9 @@
  */
 import type { GroupChange, GroupChangeProgress } from '../../src/client/routing/cluster-types.js';
 import { describeChange } from '../../src/server/host/membership/group-change.js';
+import { hostRowOf } from '../../src/server/host/replica/host-row.js';
 import type { HostedReplica } from '../../src/server/host/replica/hosted-replica.js';
+import { type GroupRequest, REQUESTS_KEPT, requestFromWire } from '../../src/shard/intent.js';
 import type { Cluster } from './cluster.js';
 import { newestMetas } from './members.js';
 import type { Shape } from './shape.js';
@@ -61,7 +63,7 @@ export class RequestRecord implements Checker {
   readonly name = 'RequestsAreKept';
   readonly #requests: Request[] = [];
   readonly #births = new Map<number, { readonly parent: number; readonly atMs: number }>();
-  /** The requests that group 0 has shown as not carried out, by group and request id. */
+  /** The requests that the cluster has shown as not carried out, by group and request id. */
   readonly #superseded = new Map<string, { group: number; text: string; atMs: number }>();
   #revision = 0;
 
@@ -115,6 +117,7 @@ export class RequestRecord implements Checker {
     const { nowMs } = this.cluster.time;
     for (const { node, replica } of changed) {
       if (replica.group === 0) this.#readResults(node);
+      if (replica.isLeader) this.#readOldestResult(replica);
       for (const request of this.#requests) {
         if (request.group !== replica.group) continue;
         if (request.endedMs === NEVER) request.sizes.add(replica.meta.configuration.voters.length);
@@ -129,9 +132,21 @@ export class RequestRecord implements Checker {
     if (view === undefined || view.revision <= this.#revision) return;
     this.#revision = view.revision;
     for (const { group, intent } of view.groups())
-      for (const { id, text, result } of intent?.requests ?? [])
-        if (result !== 'running' && result !== 'done' && !this.#superseded.has(`${group}/${id}`))
-          this.#superseded.set(`${group}/${id}`, { group, text, atMs: this.cluster.time.nowMs });
+      for (const request of intent?.requests ?? []) this.#readResult(group, request);
+  }
+
+  /**
+   * While group 0 has no leader, a group's leader answers from the group's own record of requests. The next request drops the oldest
+   * one of a full record, so group 0 may never show that one.
+   */
+  #readOldestResult({ group, meta }: HostedReplica): void {
+    const earlier = hostRowOf(meta).direct?.earlier ?? [];
+    if (earlier.length === REQUESTS_KEPT - 1) this.#readResult(group, requestFromWire(earlier[0]!));
+  }
+
+  #readResult(group: number, { id, text, result }: GroupRequest): void {
+    if (result !== 'running' && result !== 'done' && !this.#superseded.has(`${group}/${id}`))
+      this.#superseded.set(`${group}/${id}`, { group, text, atMs: this.cluster.time.nowMs });
   }
 
   /** Returns when the request was last shown as not carried out in one of the groups, or undefined if it never was. */

@@ -7,7 +7,7 @@ import { type GroupRequest, isUnadopted, requestFromWire } from '../../../shard/
 import type { PlacementView } from '../../../shard/placement-view.js';
 import type { GroupMeta } from '../../../store/state/group-meta.js';
 
-const hostRowOf = ({ host }: GroupMeta): pb.GroupHostRow.$Properties =>
+export const hostRowOf = ({ host }: GroupMeta): pb.GroupHostRow.$Properties =>
   host.length === 0 ? {} : pb.GroupHostRow.decode(host);
 
 /** Returns the encoded row with one of its fields replaced. */
