@@ -25,11 +25,19 @@ export function rankOn(own: RankingNode, group: number, node: string): Rank {
 }
 
 export function leaderView(own: RankingNode, replica: HostedReplica, change: GroupChange): LeaderView {
-  const { group, meta, raft } = replica;
+  const { group, meta, raft, backlogs } = replica;
   const { view, liveness } = own;
   const progress = raft.progress.map(
     ({ id, match, state }) =>
-      [id, { match, unapplied: replica.backlogs.get(id) ?? 0, ready: state === 'replicate' }] as const,
+      [
+        id,
+        {
+          match,
+          unapplied: backlogs.reported.get(id) ?? 0,
+          late: backlogs.isLate({ id, match }),
+          ready: state === 'replicate',
+        },
+      ] as const,
   );
   const nodes = [...new Set([...meta.members.map(({ node }) => node), ...namedNodes(change)])];
   const heard = nodes.filter((node) => liveness.isReachable(node));

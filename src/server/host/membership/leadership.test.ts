@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Backlogs } from '../replica/caught-up.js';
 import type { HostedReplica } from '../replica/hosted-replica.js';
 import { Leadership, type LeadingNode } from './leadership.js';
 
@@ -22,7 +23,7 @@ function stray() {
     },
     id: 1,
     isCurrentLeader: true,
-    backlogs: new Map(),
+    backlogs: new Backlogs(),
     meta: { host: new Uint8Array(0), configuration: { voters: [1, 2], ackQuorum: 2 } },
     members: new Map([
       [1, { node: 'n1' }],

@@ -116,7 +116,8 @@ export class Leadership {
       const returns = last?.target === target ? returnsOf(last, term, nowMs) : 0;
       if (last?.target === target && nowMs - last.atMs < backoffMs(last, term, returns)) continue;
       const to = this.#ready(replica).find(({ id }) => replica.members.get(id)?.node === node);
-      if (to === undefined || replica.raft.lastIndex - appliedBy(replica, to) > CAUGHT_UP_ENTRIES) continue;
+      if (to === undefined || replica.backlogs.isLate(to)) continue;
+      if (replica.raft.lastIndex - replica.backlogs.appliedBy(to) > CAUGHT_UP_ENTRIES) continue;
       this.#lastTransfers.set(group, { target, term, atMs: nowMs, returns });
       replica.raft.transferLeader(to.id);
       replica.stir();
@@ -148,17 +149,16 @@ export class Leadership {
     const rank = ({ id }: Progress): Rank => ranks.get(id) ?? RANK.lost;
     return replica.raft.progress
       .filter((each) => each.id !== replica.id && each.state === 'replicate' && isLive(rank(each)))
-      .sort((a, b) => rank(a) - rank(b) || appliedBy(replica, b) - appliedBy(replica, a) || a.id - b.id);
+      .sort(
+        (a, b) =>
+          rank(a) - rank(b) || replica.backlogs.appliedBy(b) - replica.backlogs.appliedBy(a) || a.id - b.id,
+      );
   }
 
   #rank({ group, members }: HostedReplica, id: ReplicaId): Rank {
     return rankOn(this.node, group, members.get(id)?.node ?? '');
   }
 }
-
-/** Estimates a follower's applied index from its match index and the backlog that it last reported. */
-const appliedBy = ({ backlogs }: HostedReplica, { id, match }: Progress): number =>
-  match - (backlogs.get(id) ?? 0);
 
 /** Counts how often the leadership has returned to this node. The count restarts if the last transfer was long ago. */
 function returnsOf(last: LastTransfer, term: Term, nowMs: number): number {

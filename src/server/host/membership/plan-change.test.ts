@@ -7,6 +7,7 @@ import { type LeaderView, planChange } from './plan-change.js';
 const LAST = 1_000;
 interface Copy {
   readonly match?: number;
+  readonly late?: boolean;
   readonly ready?: boolean;
   readonly heard?: boolean;
   readonly damaged?: boolean;
@@ -40,7 +41,10 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
     members,
     lastIndex: LAST,
     progress: new Map(
-      copies.map(({ match = LAST, ready = true }, at) => [at + 1, { match: at === 0 ? LAST : match, ready }]),
+      copies.map(({ match = LAST, ready = true, late = false }, at) => [
+        at + 1,
+        { match: at === 0 ? LAST : match, ready, late },
+      ]),
     ),
     heard: new Set([...nodesThat(({ heard }) => heard !== false), ...others]),
     damaged: new Set(nodesThat(({ damaged }) => damaged === true)),
@@ -59,6 +63,25 @@ function picture(ackQuorum: number, ...copies: readonly Copy[]): LeaderView {
 const remove = (node: string): GroupChange => ({ kind: 'removeReplica', node, ackQuorum: 0 });
 const SOUND: Copy = {};
 const LAGGING: Copy = { match: LAST - 129 };
+
+describe('a replica that has the whole log but applies it late', () => {
+  const LATE: Copy = { late: true };
+  const move: GroupChange = { kind: 'moveReplica', from: 'n3', to: 'n4', ackQuorum: 0 };
+  const beside = (third: Copy) => picture(2, SOUND, SOUND, third, { ...LATE, learner: true });
+
+  it('does not become the leader yet', () => {
+    const group = picture(2, SOUND, LATE, SOUND);
+    expect(planChange(group, { kind: 'transferLeader', node: 'n2' })).toMatchObject({ kind: 'wait' });
+  });
+
+  it('does not replace a working voter yet', () => {
+    expect(planChange(beside(SOUND), move)).toMatchObject({ kind: 'wait' });
+  });
+
+  it.each([{ heard: false }, { damaged: true }, LAGGING, LATE])('replaces a voter with %j', (third) => {
+    expect(planChange(beside(third), move)).toMatchObject({ kind: 'propose' });
+  });
+});
 
 it('a removed node cannot get a replica, but its replica can be removed', () => {
   const group = { ...picture(2, SOUND, SOUND, SOUND), removed: new Set(['n3', 'n4']) };

@@ -30,7 +30,12 @@ export interface LeaderView {
   /** The replication progress of the members. A member is absent while nothing is known about it. */
   readonly progress: ReadonlyMap<
     ReplicaId,
-    { readonly match: LogIndex; readonly unapplied?: number; readonly ready: boolean }
+    {
+      readonly match: LogIndex;
+      readonly unapplied?: number;
+      readonly late?: boolean;
+      readonly ready: boolean;
+    }
   >;
   /**
    * The reachable nodes. Like the other sets of nodes, it lists only nodes that host a member or that the change
@@ -427,6 +432,9 @@ function move(picture: LeaderView, change: Extract<GroupChange, { kind: 'moveRep
   if (leaving?.kind === 'refused') return leaving;
   const brought = bring(picture, to);
   if ('kind' in brought) return brought;
+  // The new voter must be able to take over if the leader fails. A repair does not wait for that, because the old voter cannot either.
+  if (isLate(picture, brought) && !isLate(picture, old) && lagOf(picture, old) === undefined)
+    return wait(`${to} is applying the entries that it has received`);
   const step = decide(picture, swap(brought.replica));
   if (step.kind !== 'propose') return step;
   return leaving ?? step;
@@ -486,10 +494,13 @@ function takeOver(picture: LeaderView, next: Member, doing: string): Step {
       `a new leader of group ${picture.group} needs ${electionQuorum(voters)} of ${voters.voters} votes, and only ${voters.live} voters work, so the change would stop its sales: start or replace ${away.map(({ node }) => node).join(', ')} first`,
     );
   }
-  if (toApply(picture, next) > CAUGHT_UP_ENTRIES)
+  if (toApply(picture, next) > CAUGHT_UP_ENTRIES || isLate(picture, next))
     return wait(`${next.node} takes over once it has caught up`);
   return { kind: 'transferLeader', to: next.replica, doing };
 }
+
+const isLate = ({ progress }: LeaderView, { replica }: Member): boolean =>
+  progress.get(replica)?.late === true;
 
 /** Estimates how many entries of the leader's log a member has yet to apply. */
 function toApply({ progress, lastIndex }: LeaderView, { replica }: Member): number {

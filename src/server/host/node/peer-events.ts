@@ -165,7 +165,7 @@ function takeMessage(
   } else if (message.type === 'snap') {
     if (!core.installs.offered(replica, message, fromNode)) replica.receive(message, sentMs);
   } else if (sender === fromNode) {
-    replica.backlogs.set(message.from, wire.unapplied ?? 0);
+    replica.backlogs.reported.set(message.from, wire.unapplied ?? 0);
     replica.receive(message, sentMs);
   } else if (sender === undefined) {
     // The sender joined in an entry that this replica has not applied yet. Its messages are needed for this replica to catch up.

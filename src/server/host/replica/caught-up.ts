@@ -1,5 +1,47 @@
+/** Decides whether another member of a group is far enough in the log to vote or to lead. */
+import type { LogIndex, ReplicaId } from '../../../raft/ids.js';
+import { TURN_TICKS } from './apply-turn.js';
+
 /**
  * A replica that lacks at most this many entries counts as caught up, so it may become a voter or the leader. The number is about as
  * many entries as are in flight under heavy load.
  */
 export const CAUGHT_UP_ENTRIES = 128;
+
+/** The least time between two samples of the commit index. It is longer than a follower that keeps up ever defers an entry. */
+const SAMPLE_INTERVAL = { ms: 1_000, ticks: 2 * TURN_TICKS } as const;
+
+interface Follower {
+  readonly id: ReplicaId;
+  readonly match: LogIndex;
+}
+
+/** The committed entries that the other members have not applied yet. */
+export class Backlogs {
+  /** The number of such entries that each member last reported. */
+  readonly reported = new Map<ReplicaId, number>();
+  #sample = { commit: 0, atMs: Number.NEGATIVE_INFINITY, ticks: 0 };
+  /** The commit index of the sample before the latest one. */
+  #dueIndex: LogIndex = 0;
+
+  tick(commit: LogIndex, nowMs: number): void {
+    const sample = this.#sample;
+    sample.ticks += 1;
+    if (sample.ticks < SAMPLE_INTERVAL.ticks || nowMs - sample.atMs < SAMPLE_INTERVAL.ms) return;
+    this.#dueIndex = sample.commit;
+    this.#sample = { commit, atMs: nowMs, ticks: 0 };
+  }
+
+  /** Estimates a follower's applied index. */
+  appliedBy({ id, match }: Follower): LogIndex {
+    return match - (this.reported.get(id) ?? 0);
+  }
+
+  /**
+   * True if the follower has not applied an entry that was committed one to two seconds ago. The number of entries does not show that,
+   * because an entry can hold a thousand sales, and a new replica must first rebuild the index of each run that they touch.
+   */
+  isLate(follower: Follower): boolean {
+    return this.appliedBy(follower) < this.#dueIndex;
+  }
+}

@@ -9,6 +9,7 @@ import type { Pace } from '../../../raft/tick.js';
 import type { GroupLog } from '../../../store/log/group-log.js';
 import { encodeMembers, type GroupMeta, type Member } from '../../../store/state/group-meta.js';
 import type { GroupState } from '../../../store/state/group-state.js';
+import type { Backlogs } from './caught-up.js';
 import type { Waiter } from './in-flight.js';
 
 export interface ReadRequest {
@@ -35,8 +36,7 @@ export interface HostedReplica {
   readonly leaderNode: string | undefined;
   readonly term: Term;
   readonly applied: Readonly<{ index: LogIndex; term: Term }>;
-  /** The number of committed but unapplied entries that each other member last reported. */
-  readonly backlogs: Map<ReplicaId, number>;
+  readonly backlogs: Backlogs;
   /** The last monotonic time at which the replica is known to have applied everything that its leader had committed. */
   readonly freshMs: number;
   readonly asleep: boolean;

@@ -28,8 +28,11 @@ export function livenessOf(
  * True if a reachable member has a backlog of committed but unapplied entries. The leader must stay awake then, because it would
  * otherwise not learn when the backlog is applied, and so would not know which member can take over.
  */
-export function hasReachableBacklog({ backlogs }: HostedReplica, liveness: ReplicaLiveness): boolean {
-  for (const [id, unapplied] of backlogs)
-    if (unapplied > CAUGHT_UP_ENTRIES && !liveness.isUnresponsive(id)) return true;
+export function hasReachableBacklog({ backlogs, raft }: HostedReplica, liveness: ReplicaLiveness): boolean {
+  for (const [id, unapplied] of backlogs.reported) {
+    // The core quiesces only if every reachable member has the whole log.
+    const isBehind = unapplied > CAUGHT_UP_ENTRIES || backlogs.isLate({ id, match: raft.lastIndex });
+    if (isBehind && !liveness.isUnresponsive(id)) return true;
+  }
   return false;
 }
