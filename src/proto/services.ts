@@ -72,8 +72,8 @@ export type ServedEncoded<Method extends Codecs> = (...call: Parameters<Served<M
  * - `wait`: a read that may wait for a change. It is admitted like a query but not counted, because it uses no CPU while it waits.
  * - `query`: a read. Queries may fill only four fifths of the limit, so that sales continue during a flood of queries.
  * - `sale`: a command that takes seats or adds work.
- * - `route`: a read that tells a client where to send its calls. It is rate-limited like a query but never shed, because a client
- *   needs it before it can send a `settle` request.
+ * - `route`: a lookup of nodes or routes. It is rate-limited like a query but never shed, because a client needs it before it can
+ *   send a `settle` request. It is not counted, so that lookups that wait for group 0 cannot displace sales.
  * - `settle`: a command that frees resources or resolves an unknown outcome. It is counted but never rejected.
  */
 export type Work = 'wait' | 'query' | 'sale' | 'route' | 'settle';

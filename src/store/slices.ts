@@ -13,13 +13,21 @@ export const costOf = (op: Op): number => OP_BYTES + (op.type === 'put' ? op.val
  * Runs all steps.
  * @param steps yields the cost of each step
  * @param slice the total cost after which it yields to the event loop
+ * @param sliceMs returns the time after which it yields, even if the cost is not reached
  */
-export async function inSlices(clock: Clock, steps: Iterable<number>, slice: number): Promise<void> {
+export async function inSlices(
+  clock: Clock,
+  steps: Iterable<number>,
+  slice: number,
+  sliceMs?: () => number,
+): Promise<void> {
   let left = slice;
+  let beganMs = clock.monotonicMs();
   for (const cost of steps) {
     left -= cost;
-    if (left > 0) continue;
+    if (left > 0 && (sliceMs === undefined || clock.monotonicMs() - beganMs < sliceMs())) continue;
     await new Promise<void>((resolve) => clock.soon(resolve));
     left = slice;
+    beganMs = clock.monotonicMs();
   }
 }

@@ -40,7 +40,8 @@ it.each(['getCluster', 'getRoutes'] as const)('admits %s on a full node, within 
   const { made } = admission({ queriesBurst: 1 });
   made.begin('buyers', 80);
   const call = () => made.admit(PLACEMENT[method].work ?? 'settle', 'administrator');
-  expect(call()).toBe(true);
+  expect(call()).toBe(false);
+  expect(made.stats().inFlight).toBe(80);
   expect(refusal(call).reason).toBe('RATE_LIMITED');
 });
 

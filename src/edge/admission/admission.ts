@@ -58,6 +58,7 @@ export class Admission {
   admit(work: Work, caller: string, role?: CallerRole): boolean {
     const isRead = work === 'query' || work === 'wait';
     if ((isRead || work === 'route') && role !== 'service') this.#admitRate(caller);
+    if (work === 'route') return false;
     if (this.#node.capacity(isRead ? 'query' : work, caller) === 0)
       throw this.refuse(isRead ? 'query' : 'sale', 1);
     if (work !== 'wait') this.#node.began(caller);

@@ -49,7 +49,7 @@ export class NodeLimit {
 
   /** Returns how many more requests of this class the caller may start now. */
   capacity(work: Work, caller: string): number {
-    if (work === 'settle' || work === 'route') return Number.POSITIVE_INFINITY;
+    if (work === 'settle') return Number.POSITIVE_INFINITY;
     this.#updateLimit();
     const own = this.#inFlightByCaller.get(caller) ?? 0;
     const limit =

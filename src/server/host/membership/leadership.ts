@@ -116,7 +116,11 @@ export class Leadership {
       const returns = last?.target === target ? returnsOf(last, term, nowMs) : 0;
       if (last?.target === target && nowMs - last.atMs < backoffMs(last, term, returns)) continue;
       const to = this.#ready(replica).find(({ id }) => replica.members.get(id)?.node === node);
-      if (to === undefined || replica.backlogs.isLate(to)) continue;
+      if (to === undefined) continue;
+      if (replica.backlogs.isLate(to)) {
+        replica.stir(); // a quiesced group would never report that the target has caught up
+        continue;
+      }
       if (replica.raft.lastIndex - replica.backlogs.appliedBy(to) > CAUGHT_UP_ENTRIES) continue;
       this.#lastTransfers.set(group, { target, term, atMs: nowMs, returns });
       replica.raft.transferLeader(to.id);

@@ -64,8 +64,8 @@ const remove = (node: string): GroupChange => ({ kind: 'removeReplica', node, ac
 const SOUND: Copy = {};
 const LAGGING: Copy = { match: LAST - 129 };
 
-describe('a replica that has the whole log but applies it late', () => {
-  const LATE: Copy = { late: true };
+describe('a replica that has nearly the whole log but applies it late', () => {
+  const LATE: Copy = { late: true, match: LAST - 20 };
   const move: GroupChange = { kind: 'moveReplica', from: 'n3', to: 'n4', ackQuorum: 0 };
   const beside = (third: Copy) => picture(2, SOUND, SOUND, third, { ...LATE, learner: true });
 
@@ -74,9 +74,12 @@ describe('a replica that has the whole log but applies it late', () => {
     expect(planChange(group, { kind: 'transferLeader', node: 'n2' })).toMatchObject({ kind: 'wait' });
   });
 
-  it('does not replace a working voter yet', () => {
-    expect(planChange(beside(SOUND), move)).toMatchObject({ kind: 'wait' });
-  });
+  it.each([SOUND, { late: true }, { ready: false }])(
+    'does not replace a voter that is ahead, with %j',
+    (third) => {
+      expect(planChange(beside(third), move)).toMatchObject({ kind: 'wait' });
+    },
+  );
 
   it.each([{ heard: false }, { damaged: true }, LAGGING, LATE])('replaces a voter with %j', (third) => {
     expect(planChange(beside(third), move)).toMatchObject({ kind: 'propose' });

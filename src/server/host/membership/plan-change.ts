@@ -433,7 +433,11 @@ function move(picture: LeaderView, change: Extract<GroupChange, { kind: 'moveRep
   const brought = bring(picture, to);
   if ('kind' in brought) return brought;
   // The new voter must be able to take over if the leader fails. A repair does not wait for that, because the old voter cannot either.
-  if (isLate(picture, brought) && !isLate(picture, old) && lagOf(picture, old) === undefined)
+  if (
+    isLate(picture, brought) &&
+    isLive(picture.rank(from)) &&
+    toApply(picture, brought) > toApply(picture, old)
+  )
     return wait(`${to} is applying the entries that it has received`);
   const step = decide(picture, swap(brought.replica));
   if (step.kind !== 'propose') return step;

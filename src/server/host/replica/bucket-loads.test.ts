@@ -5,7 +5,7 @@ import { requestRow, runBucket } from '../../../store/tickets/buckets.js';
 import { publish, purchase, RUN, T0 } from '../../../store/tickets/testing/commands.js';
 import { Replica } from '../../../store/tickets/testing/replica.js';
 import { BucketLoads } from './bucket-loads.js';
-import { DECODE_MS_MAX, LOADS_MAX, LoadQueue, READ_LOADS_MAX } from './load-queue.js';
+import { DECODE_MS, LOADS_MAX, LoadQueue, READ_LOADS_MAX } from './load-queue.js';
 
 const BUCKET = runBucket(RUN.line, RUN.train, RUN.date);
 
@@ -37,7 +37,7 @@ describe('a run with thousands of requests', () => {
     store.dropIndexes();
     const turns = new Turns();
     const owner = { state: store, machine, halt: expect.unreachable };
-    const loads = new BucketLoads(owner, new LoadQueue(turns.clock), turns.clock);
+    const loads = new BucketLoads(owner, new LoadQueue(), turns.clock);
     const isKnown = (train: string) =>
       machine.state.runs.peek(runBucket(RUN.line, train, RUN.date)) !== undefined;
     const large = loads.load([BUCKET]);
@@ -62,22 +62,22 @@ it('keeps each turn short while many buckets are decoded at once', async () => {
   const clock = { ...turns.clock, monotonicMs: () => nowMs };
   function* adopt() {
     for (let row = 0; row < ROWS; row += 1) {
-      nowMs += 1;
+      nowMs += 1 / 8;
       yield 100;
     }
   }
   const state = { isLoaded: () => false, load: async () => new Map() };
   const owner = { state, machine: { adopt }, halt: expect.unreachable };
   const buckets = Array.from({ length: LOADS_MAX }, (_, at) => `run${at}`);
-  const loaded = new BucketLoads(owner, new LoadQueue(clock), clock).load(buckets, true);
+  const loaded = new BucketLoads(owner, new LoadQueue(), clock).load(buckets, true);
   for (let isWaiting = true; isWaiting; ) {
     const beforeMs = nowMs;
     isWaiting = await turns.pass();
     // The first pass also includes the turn in which the loads began.
-    expect(nowMs - beforeMs).toBeLessThanOrEqual(2 * DECODE_MS_MAX);
+    expect(nowMs - beforeMs).toBeLessThanOrEqual(2 * DECODE_MS);
   }
   await loaded;
-  expect(nowMs).toBe(LOADS_MAX * ROWS);
+  expect(nowMs).toBe((LOADS_MAX * ROWS) / 8);
 });
 
 describe('loads of a node', () => {
@@ -111,7 +111,7 @@ describe('loads of a node', () => {
   beforeEach(() => {
     begun = [];
     finish = new Map();
-    queue = new LoadQueue(turns.clock);
+    queue = new LoadQueue();
   });
 
   it('have a concurrency limit for the reads of all groups, and start oldest first', async () => {

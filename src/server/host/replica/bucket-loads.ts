@@ -114,21 +114,14 @@ export class BucketLoads<Answer> {
     this.#begun.add(bucket);
     this.#refuseClosed();
     const rows = await this.replica.state.load(bucket, !isPaged(bucket));
-    await inSlices(this.clock, this.#adopt(bucket, rows), SLICE_BYTES);
+    await inSlices(this.clock, this.#adopt(bucket, rows), SLICE_BYTES, () => this.queue.sliceMs);
   }
 
   *#adopt(bucket: BucketId, rows: Rows): Generator<number, void> {
-    const { queue, clock } = this;
-    let steps: Iterator<number> | undefined;
-    for (;;) {
-      while (!queue.mayDecode) yield SLICE_BYTES;
+    this.#refuseClosed();
+    for (const bytes of this.replica.machine.adopt(bucket, rows)) {
+      yield ROW_BYTES + bytes;
       this.#refuseClosed();
-      const beganMs = clock.monotonicMs();
-      steps ??= this.replica.machine.adopt(bucket, rows)[Symbol.iterator]();
-      const step = steps.next();
-      queue.decoded(clock.monotonicMs() - beganMs);
-      if (step.done === true) return;
-      yield ROW_BYTES + step.value;
     }
   }
 

@@ -7,7 +7,7 @@ function verdicts(tickMs: number, unapplied: number): Set<boolean> {
   const backlogs = new Backlogs();
   backlogs.reported.set(2, unapplied);
   const all = Array.from({ length: 1_000 }, (_, commit) => {
-    backlogs.tick(commit, commit * tickMs);
+    backlogs.tick(commit, commit * tickMs, tickMs);
     return backlogs.isLate({ id: 2, match: commit });
   });
   return new Set(all.slice(-100));

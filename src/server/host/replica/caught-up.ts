@@ -8,8 +8,7 @@ import { TURN_TICKS } from './apply-turn.js';
  */
 export const CAUGHT_UP_ENTRIES = 128;
 
-/** The least time between two samples of the commit index. It is longer than a follower that keeps up ever defers an entry. */
-const SAMPLE_INTERVAL = { ms: 1_000, ticks: 2 * TURN_TICKS } as const;
+const SAMPLE_INTERVAL_MS_MIN = 1_000;
 
 interface Follower {
   readonly id: ReplicaId;
@@ -20,16 +19,16 @@ interface Follower {
 export class Backlogs {
   /** The number of such entries that each member last reported. */
   readonly reported = new Map<ReplicaId, number>();
-  #sample = { commit: 0, atMs: Number.NEGATIVE_INFINITY, ticks: 0 };
+  #sample = { commit: 0, atMs: Number.NEGATIVE_INFINITY };
   /** The commit index of the sample before the latest one. */
   #dueIndex: LogIndex = 0;
 
-  tick(commit: LogIndex, nowMs: number): void {
+  tick(commit: LogIndex, nowMs: number, tickMs: number): void {
     const sample = this.#sample;
-    sample.ticks += 1;
-    if (sample.ticks < SAMPLE_INTERVAL.ticks || nowMs - sample.atMs < SAMPLE_INTERVAL.ms) return;
+    // The interval must be longer than a follower that keeps up defers an entry. It is not counted in ticks, because a busy node skips some.
+    if (nowMs - sample.atMs < Math.max(SAMPLE_INTERVAL_MS_MIN, 2 * TURN_TICKS * tickMs)) return;
     this.#dueIndex = sample.commit;
-    this.#sample = { commit, atMs: nowMs, ticks: 0 };
+    this.#sample = { commit, atMs: nowMs };
   }
 
   /** Estimates a follower's applied index. */

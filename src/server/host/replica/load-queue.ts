@@ -3,7 +3,6 @@
  * Concurrency is limited, because a search that touches hundreds of runs would otherwise take disk and CPU time from sales. Loads that
  * are needed to apply a log entry start before loads for reads. Loads of the same kind start in order of arrival.
  */
-import type { Clock } from '../../../env/env.js';
 
 /** The most concurrent loads for reads. */
 export const READ_LOADS_MAX = 8;
@@ -14,10 +13,10 @@ export const READ_LOADS_MAX = 8;
 export const LOADS_MAX = 32;
 
 /**
- * The most time that all loads together spend decoding in one turn of the event loop. A replica that has just installed a snapshot
- * rebuilds the indexes of many runs at once, and one slice of each would take so long that its peers would consider the node down.
+ * The time for decoding that all loads share in one turn of the event loop. A replica that has just installed a snapshot rebuilds the
+ * indexes of many runs at once, and a full slice of each would take so long that its peers would consider the node down.
  */
-export const DECODE_MS_MAX = 20;
+export const DECODE_MS = 20;
 
 export interface Place {
   /** Resolves when the load may start. */
@@ -32,22 +31,10 @@ export class LoadQueue {
   readonly #forEntries = new Set<() => void>();
   readonly #forReads = new Set<() => void>();
   #taken = 0;
-  #decodedMs = 0;
 
-  constructor(private readonly clock: Pick<Clock, 'soon'>) {}
-
-  /** False if decoding has to wait for the next turn of the event loop. */
-  get mayDecode(): boolean {
-    return this.#decodedMs < DECODE_MS_MAX;
-  }
-
-  /** Counts the time of one step of decoding, which began while `mayDecode` was true. */
-  decoded(elapsedMs: number): void {
-    this.#decodedMs += elapsedMs;
-    if (this.mayDecode) return;
-    this.clock.soon(() => {
-      this.#decodedMs = 0;
-    });
+  /** How long each load in progress may decode in one turn of the event loop. */
+  get sliceMs(): number {
+    return DECODE_MS / this.#taken;
   }
 
   enter(forEntry: boolean): Place {
