@@ -28,9 +28,14 @@ async function expectGroupsOn(stage: Stage, nodes: readonly string[]): Promise<v
     return { routes, differing };
   };
   // Any node serves routes, and its table may trail that of the placement driver's leader.
-  const isRight = async () => ((await read()).differing.length === 0 ? true : undefined);
-  await stage.cluster.until('the routes are as requested', isRight, ROUTES_LAG_MS).catch(() => undefined);
-  const { routes, differing } = await read();
+  // The check uses the first table that agrees, because another read could go to a node that still trails.
+  const agreeing = async () => {
+    const seen = await read();
+    return seen.differing.length === 0 ? seen : undefined;
+  };
+  const { routes, differing } = await stage.cluster
+    .until('the routes are as requested', agreeing, ROUTES_LAG_MS)
+    .catch(read);
   stage.check(
     `all ${routes.length} groups have voters on ${nodes.join(', ')} and an ack quorum of ${ackQuorum} (${differing.length} differ)`,
     differing.length === 0,
