@@ -31,6 +31,7 @@ export class Refusal extends Error {
   }
 }
 
+const REQUEST_TIMEOUT = 408;
 const RETRY_MS = 1_000;
 /** Polls need far more connections than other calls. At 700 polls a second, 64 connections build a queue in this process above 90 ms of latency. */
 const CONNECTIONS = { poll: 512, other: 64 } as const;
@@ -111,12 +112,14 @@ export class Gateways {
     for (let broken = 0; ; ) {
       const url = new URL(`http://${this.addresses[(gateway + broken) % this.addresses.length]}/v1${path}`);
       const response = await exchange(poolFor(what), url, request).catch(() => undefined);
-      if (response === undefined) {
+      // The gateway closes a connection with 408 and no body if this process stalls between connecting and sending.
+      if (response === undefined || response.status === REQUEST_TIMEOUT) {
         this.crowd.refused(what, 'broken connection');
         broken += 1;
         if (broken > 1) await sleep(RETRY_MS);
         continue;
       }
+      if (!response.body?.length) throw new Error(`${what}: status ${response.status} without a body`);
       const value: unknown = JSON.parse(String(response.body));
       if (response.status < 300) return value as Response;
       const problem = value as Problem;
