@@ -71,8 +71,9 @@ class LongestFirst extends BaseSequencer {
 const shared = {
   setupFiles: ['test/fixed-seed.ts'],
   // Tests wait for events, never for a time. A busy machine can be many times slower, so the timeout ends only a test that hangs.
-  testTimeout: 300_000,
-  hookTimeout: 300_000,
+  // The longest test takes under seven minutes on two slow cores, and the orders demo may wait four minutes for redelivered tasks.
+  testTimeout: 900_000,
+  hookTimeout: 900_000,
   // Loading the product again for each file would take longer than the tests of most files. No test replaces a module.
   isolate: false,
   restoreMocks: true,

@@ -16,4 +16,4 @@ it('every phase of a sale day gets responses, no order fails, and the audit pass
     problems: [],
   });
   expect(figures.rows.filter(({ answered }) => answered > 0)).toHaveLength(8);
-}, 300_000);
+});

@@ -13,4 +13,4 @@ it('no acknowledged sale is lost when the leader of a line is killed', async () 
   expect(kill).toMatchObject({ lines: 2, pauseMs: expect.any(Number) });
   expect(kill!.answered).toBeGreaterThan(0);
   expect(kill!.sold).toBeGreaterThanOrEqual(kill!.answered);
-}, 300_000);
+});

@@ -11,4 +11,4 @@ it('an overloaded cluster loses no acknowledged sale', async () => {
   const { stdout } = await promisify(execFile)(process.execPath, [main, '--overload', ...short]);
   expect(stdout).toMatch(/^\| 5 x peak +\| \d+/m);
   expect(stdout).not.toContain('WRONG');
-}, 300_000);
+});

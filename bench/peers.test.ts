@@ -27,7 +27,7 @@ describe('railkv beside other systems', () => {
     expect(figures.works.map(({ ways }) => ways[0]?.name)).toEqual([stale, 'railkv', 'railkv']);
     for (const { name } of figures.systems) expect(figures.skipped.join()).not.toContain(`${name}:`);
     expect(readFileSync(page, 'utf8')).toContain('<svg');
-  }, 300_000);
+  });
 
   it('sells over many trains and answers searches over HTTP', async () => {
     const rows = '--works trains,search --systems PostgreSQL --lines 3 --trains 2 --days 1'.split(' ');
@@ -42,7 +42,7 @@ describe('railkv beside other systems', () => {
       // A cold gateway on a slow machine may shed searches or omit prices.
       expect(Object.keys(failures).filter((reason) => !/SERVER_BUSY|INCOMPLETE/.test(reason))).toEqual([]);
     }
-  }, 300_000);
+  });
 
   it('pays and notifies as many orders as it counts, and starts only the selected systems', async () => {
     const rows = ['--works', 'paid-256,paid-sold-out', '--systems', 'PostgreSQL'];
@@ -58,5 +58,5 @@ describe('railkv beside other systems', () => {
       for (const { turns } of ways) expect(turns[0]?.answered).toBeGreaterThan(0);
     }
     expect(works).toHaveLength(2);
-  }, 300_000);
+  });
 });

@@ -13,7 +13,7 @@ async function sustained(...flags: string[]): Promise<readonly RunFigures[]> {
   return (JSON.parse(stdout) as { runs: RunFigures[] }).runs;
 }
 
-describe('the sustained benchmark', { timeout: 300_000 }, () => {
+describe('the sustained benchmark', () => {
   it('sells every order on the runs of a feed, and restarts a node', async () => {
     const feed = ['--feed', join(projectRoot, 'examples/sample-feed'), '--from', '+2d'];
     const [run] = await sustained(...feed, '--orders', '400', '--cache', '1MiB');

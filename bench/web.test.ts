@@ -24,4 +24,4 @@ it('every kind of load of the web benchmark gets its responses', async () => {
     ).toEqual([]);
   }
   expect(verdicts.at(-1)).toContain(', 0 orders failed');
-}, 300_000);
+});

@@ -19,7 +19,7 @@ const groups = [
 ];
 
 describe.each(groups)('$voters voters with an ack quorum of $ackQuorum', (group) => {
-  test('stay safe and recover, with the members they have', { timeout: 600_000 }, () => {
+  test('stay safe and recover, with the members they have', () => {
     let committed = 0;
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
       committed += runSchedule({ seed, steps: STEPS, changesMembers: false, ...group }).committed;
@@ -27,7 +27,7 @@ describe.each(groups)('$voters voters with an ack quorum of $ackQuorum', (group)
     expect(committed).toBeGreaterThan(SEEDS * 3);
   });
 
-  test('stay safe and recover while members and the ack quorum change', { timeout: 600_000 }, () => {
+  test('stay safe and recover while members and the ack quorum change', () => {
     let committed = 0;
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
       committed += runSchedule({ seed, steps: STEPS, changesMembers: true, ...group }).committed;
@@ -41,7 +41,7 @@ describe.each([
   { preVote: true, checkQuorum: false },
   { preVote: false, checkQuorum: true, storageOrder: 'strict' as const },
 ])('a group with %o', (options) => {
-  test('stays safe and recovers too', { timeout: 600_000 }, () => {
+  test('stays safe and recovers too', () => {
     let committed = 0;
     for (let seed = FIRST; seed < FIRST + SEEDS; seed++) {
       const { voters, ackQuorum } = groups[seed % groups.length] as (typeof groups)[number];

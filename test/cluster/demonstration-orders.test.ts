@@ -1,20 +1,16 @@
 /** The orders demonstration in its short form. */
 
 import { expect, it } from 'vitest';
-import { ORDERS_MS_MAX, play } from './play-demo.js';
+import { play } from './play-demo.js';
 import { lacksS3 } from './s3-server.js';
 
-it(
-  'charges, notifies and refunds to the cent while services, bank and nodes are killed in turn',
-  async () => {
-    const said = await play('orders', '--scene', 'sale', '--short', '--orders', '12', '--at-once', '4');
-    expect(said.out).toMatch(/audit: nothing sold without money, nothing paid without a ticket or a refund/);
-    expect(said.out).toMatch(/export: 0 differences in [1-9]/);
-    expect(said.out).toMatch(/demo: passed\n$/);
-    expect(said.code).toBe(0);
-  },
-  ORDERS_MS_MAX,
-);
+it('charges, notifies and refunds to the cent while services, bank and nodes are killed in turn', async () => {
+  const said = await play('orders', '--scene', 'sale', '--short', '--orders', '12', '--at-once', '4');
+  expect(said.out).toMatch(/audit: nothing sold without money, nothing paid without a ticket or a refund/);
+  expect(said.out).toMatch(/export: 0 differences in [1-9]/);
+  expect(said.out).toMatch(/demo: passed\n$/);
+  expect(said.code).toBe(0);
+});
 
 it.skipIf(lacksS3())(
   'restores a lost cluster from S3, and refunds the missing sales to the cent',
@@ -36,5 +32,4 @@ it.skipIf(lacksS3())(
     );
     expect(said.out).toMatch(/demo: passed\n$/);
   },
-  ORDERS_MS_MAX,
 );

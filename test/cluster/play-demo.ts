@@ -5,12 +5,6 @@ import { onTestFinished } from 'vitest';
 import { type Said, watch } from './faults/command-line.js';
 import { projectRoot } from './project-root.js';
 
-/**
- * The timeout of the orders demo. Besides starting and killing processes, it may have to wait for the nodes to redeliver failed
- * tasks: two minutes for a payment task, and two more for the notification that follows it.
- */
-export const ORDERS_MS_MAX = 600_000;
-
 export async function play(...args: string[]): Promise<Said> {
   const script = join(projectRoot, 'dist/test/cluster/demo.js');
   const playing = watch(process.execPath, [script, ...args], { cwd: projectRoot });

@@ -24,5 +24,4 @@ test.skipIf(!isRoot || (process.env['RAILKV_CI'] === undefined && missingRequire
     expect(code, out + err).toBe(0);
     for (const name of ['deploy', ...CASES]) expect(out).toContain(`HOLDS: ${name} `);
   },
-  600_000,
 );

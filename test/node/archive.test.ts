@@ -431,5 +431,5 @@ describe('400 days with a rolling window and archiving', () => {
       for (const kind of ['rows', 'lists', 'cache'] as const)
         expect(bytes[kind], kind).toBeLessThan(1.03 * first!.bytes[kind]);
     }
-  }, 480_000);
+  });
 });

@@ -15,9 +15,7 @@ let cluster: Cluster;
 
 afterEach(() => cluster.shutDown());
 
-it('wakes no group while it follows 455 idle lines, and then delivers a sale', {
-  timeout: 240_000,
-}, async () => {
+it('wakes no group while it follows 455 idle lines, and then delivers a sale', async () => {
   cluster = await Cluster.start({ seed: 1 });
   const lines = Array.from({ length: 455 }, (_, at) => lineEntry(at === 0 ? undefined : `line${at}`));
   const groups = [

@@ -14,7 +14,7 @@ import { trainOnSale } from '../sim/train-on-sale.js';
 import { type Sale, World } from './linked-sale.js';
 import { JOB, restoreFiles, saveFiles } from './snapshot-files.js';
 
-it('twenty snapshots during linked sales and splits have no orphan', { timeout: 120_000 }, async () => {
+it('twenty snapshots during linked sales and splits have no orphan', async () => {
   const world = await World.open(...RIGS.find(([name]) => name === 'sandbox')!);
   onTestFinished(() => world.close());
   const { cluster } = world;

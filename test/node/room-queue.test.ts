@@ -129,9 +129,7 @@ function placeOf(room: Room, pass: string): number {
 
 const mean = (values: readonly number[]): number => values.reduce((a, b) => a + b) / values.length;
 
-it('serves 100,000 buyers fairly although one of two processes dies at the opening', {
-  timeout: 120_000,
-}, async () => {
+it('serves 100,000 buyers fairly although one of two processes dies at the opening', async () => {
   const scene = new Scene();
   const waves: string[][] = [];
   for (let wave = 0; wave < 9; wave += 1) {

@@ -26,10 +26,7 @@ let directory: string;
 let keys: string;
 
 // Loads the commands first, because simulated time would run on during the import of a module.
-beforeAll(
-  () => Promise.all(['passengers', 'report', 'check'].map((name) => runWith([name, '--help']))),
-  60_000,
-);
+beforeAll(() => Promise.all(['passengers', 'report', 'check'].map((name) => runWith([name, '--help']))));
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'railkv-staff-'));
   keys = join(directory, 'barcode.pub');

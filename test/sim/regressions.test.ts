@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { REGRESSION_SEEDS } from './regression-seeds.js';
-import { ALONE, complaint, PATIENCE_MS } from './seed-tests.js';
+import { ALONE, complaint } from './seed-tests.js';
 import { simulate } from './simulation.js';
 
 it.each(REGRESSION_SEEDS)(
@@ -9,5 +9,4 @@ it.each(REGRESSION_SEEDS)(
     const options = { ...ALONE, ...given };
     expect(complaint(await simulate(seed, options), options)).toBeUndefined();
   },
-  PATIENCE_MS,
 );

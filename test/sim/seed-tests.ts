@@ -2,8 +2,6 @@ import { replayCommand } from './cli/report.js';
 import type { PlanOptions } from './plan.js';
 import type { Outcome } from './simulation.js';
 
-/** The timeout for one seed. A seed needs one or two seconds of CPU time, which can take much longer on a busy machine. */
-export const PATIENCE_MS = 300_000;
 /** No services, no backup, no linked orders, no typed calls, and no users of transactions, locks and the change feed. */
 export const ALONE: PlanOptions = {
   services: false,

@@ -5,7 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { drawPlan, type FaultKind } from './plan.js';
-import { ALONE, complaint, PATIENCE_MS } from './seed-tests.js';
+import { ALONE, complaint } from './seed-tests.js';
 import { simulate } from './simulation.js';
 
 const first = Number(process.env['SIM_SEED'] ?? 1_000);
@@ -18,7 +18,6 @@ describe('a simulated cluster', () => {
   it.each(Array.from({ length: count }, (_, at) => first + at))(
     'keeps every promise under the faults of seed %i',
     async (seed) => expect(complaint(await simulate(seed, ALONE), ALONE)).toBeUndefined(),
-    PATIENCE_MS,
   );
 
   it.each(SEEDS_WITH_SERVICES)(
@@ -29,89 +28,60 @@ describe('a simulated cluster', () => {
       expect(complaint(outcome, options)).toBeUndefined();
       expect(outcome.figures.told).toBeGreaterThan(0);
     },
-    PATIENCE_MS,
   );
 
   it.each<FaultKind[]>([
     ['splitGroup', 'crashLeader', 'delay'],
     ['upgrade', 'clocksJump'],
-  ])(
-    'keeps the promises of transactions, locks and the change feed under %s and %s',
-    async (...kinds) => {
-      const options = { ...ALONE, keys: true, kinds, durationMs: 6_000 };
-      const outcome = await simulate(first, options);
-      expect(complaint(outcome, options)).toBeUndefined();
-      expect(outcome.figures.transactions).toBeGreaterThan(0);
-    },
-    PATIENCE_MS,
-  );
+  ])('keeps the promises of transactions, locks and the change feed under %s and %s', async (...kinds) => {
+    const options = { ...ALONE, keys: true, kinds, durationMs: 6_000 };
+    const outcome = await simulate(first, options);
+    expect(complaint(outcome, options)).toBeUndefined();
+    expect(outcome.figures.transactions).toBeGreaterThan(0);
+  });
 
   it.each<FaultKind[]>([
     ['twoChanges', 'addLearner', 'setReplication', 'withoutPlacement'],
     ['lowDisk', 'deadNode'],
-  ])(
-    'keeps every request, and bounds repairs and elections, under %s and %s',
-    async (...kinds) => {
-      const options = { ...ALONE, kinds, durationMs: kinds.includes('withoutPlacement') ? 8_000 : 1_000 };
-      const outcome = await simulate(SEED_WITH_A_SPARE_VOTER, options);
-      expect(complaint(outcome, options)).toBeUndefined();
-      expect(Object.keys(outcome.figures.byKind)).toEqual(expect.arrayContaining(kinds.slice(-2)));
-    },
-    PATIENCE_MS,
-  );
+  ])('keeps every request, and bounds repairs and elections, under %s and %s', async (...kinds) => {
+    const options = { ...ALONE, kinds, durationMs: kinds.includes('withoutPlacement') ? 8_000 : 1_000 };
+    const outcome = await simulate(SEED_WITH_A_SPARE_VOTER, options);
+    expect(complaint(outcome, options)).toBeUndefined();
+    expect(Object.keys(outcome.figures.byKind)).toEqual(expect.arrayContaining(kinds.slice(-2)));
+  });
 
-  it(
-    'runs each typed call once, and reads current data, under splits and crashes',
-    async () => {
-      const kinds: FaultKind[] = ['splitGroup', 'crashLeader'];
-      const options = { ...ALONE, typed: true, kinds, durationMs: 6_000 };
-      expect(complaint(await simulate(first, options), options)).toBeUndefined();
-    },
-    PATIENCE_MS,
-  );
+  it('runs each typed call once, and reads current data, under splits and crashes', async () => {
+    const kinds: FaultKind[] = ['splitGroup', 'crashLeader'];
+    const options = { ...ALONE, typed: true, kinds, durationMs: 6_000 };
+    expect(complaint(await simulate(first, options), options)).toBeUndefined();
+  });
 
-  it(
-    'serves only the registered lines of a shared group under splits and crashes',
-    async () => {
-      const kinds: FaultKind[] = ['splitGroup', 'crashLeader', 'crashPlacement'];
-      const options = { ...ALONE, shared: true, keys: true, kinds, durationMs: 6_000 };
-      expect(complaint(await simulate(first, options), options)).toBeUndefined();
-    },
-    PATIENCE_MS,
-  );
+  it('serves only the registered lines of a shared group under splits and crashes', async () => {
+    const kinds: FaultKind[] = ['splitGroup', 'crashLeader', 'crashPlacement'];
+    const options = { ...ALONE, shared: true, keys: true, kinds, durationMs: 6_000 };
+    expect(complaint(await simulate(first, options), options)).toBeUndefined();
+  });
 
-  it(
-    'settles linked orders and serves waiters in order under splits, crashes and evictions',
-    async () => {
-      const kinds: FaultKind[] = ['splitGroup', 'crashLeader', 'coldRows'];
-      const options = { ...ALONE, links: true, kinds, durationMs: 6_000 };
-      expect(complaint(await simulate(first, options), options)).toBeUndefined();
-    },
-    PATIENCE_MS,
-  );
+  it('settles linked orders and serves waiters in order under splits, crashes and evictions', async () => {
+    const kinds: FaultKind[] = ['splitGroup', 'crashLeader', 'coldRows'];
+    const options = { ...ALONE, links: true, kinds, durationMs: 6_000 };
+    expect(complaint(await simulate(first, options), options)).toBeUndefined();
+  });
 
-  it(
-    'restores the points of a backup of shared groups and linked orders under splits and crashes',
-    async () => {
-      const kinds: FaultKind[] = ['splitGroup', 'crashLeader'];
-      const options = { ...ALONE, backup: true, shared: true, links: true, kinds, durationMs: 6_000 };
-      expect(complaint(await simulate(first, options), options)).toBeUndefined();
-    },
-    PATIENCE_MS,
-  );
+  it('restores the points of a backup of shared groups and linked orders under splits and crashes', async () => {
+    const kinds: FaultKind[] = ['splitGroup', 'crashLeader'];
+    const options = { ...ALONE, backup: true, shared: true, links: true, kinds, durationMs: 6_000 };
+    expect(complaint(await simulate(first, options), options)).toBeUndefined();
+  });
 
-  it(
-    'does exactly the same again from the same seed',
-    async () => {
-      const [once, again] = [
-        await simulate(first, { durationMs: 2_000, ...ALONE, keys: true, backup: true }),
-        await simulate(first, { durationMs: 2_000, ...ALONE, keys: true, backup: true }),
-      ];
-      expect(again.hash).toBe(once.hash);
-      expect(again.figures.events).toBe(once.figures.events);
-    },
-    PATIENCE_MS,
-  );
+  it('does exactly the same again from the same seed', async () => {
+    const [once, again] = [
+      await simulate(first, { durationMs: 2_000, ...ALONE, keys: true, backup: true }),
+      await simulate(first, { durationMs: 2_000, ...ALONE, keys: true, backup: true }),
+    ];
+    expect(again.hash).toBe(once.hash);
+    expect(again.figures.events).toBe(once.figures.events);
+  });
 
   it('does something else from another seed', () => {
     const [one, other] = [1, 2].map((seed) => drawPlan(seed));

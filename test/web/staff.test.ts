@@ -197,7 +197,7 @@ describe.skipIf(lacksBrowser)('the staff site', () => {
     await conductor.page.context().setOffline(true);
     await press(conductor.page, 'Scan the next ticket');
     await conductor.page.getByRole('heading', { name: 'No result' }).waitFor();
-  }, 300_000);
+  });
 
   it("gives each person the rights of their role, and the shop's credentials none", async () => {
     const [offer] = (await operator.tickets.search({ from: 'VNP', to: 'AOH', date: addDays(date, 1) }))

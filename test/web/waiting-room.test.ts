@@ -56,12 +56,12 @@ beforeAll(async () => {
   const offers = await fetch(`${cluster.shop}/v1/offers?${new URLSearchParams(JOURNEY)}`);
   offerId = ((await offers.json()) as { data: { id: string }[] }).data[0]!.id;
   await run('room', 'create', 'spring', '--date', DATE, '--opens', '+1h');
-}, 240_000);
+});
 
 afterAll(async () => {
   await Promise.all(transports.map((transport) => transport.close()));
   await cluster.stop();
-}, 60_000);
+});
 
 const order = (passenger: string) => ({ offer, class: 'second', passengers: [passenger] });
 const reasonOf = (call: Promise<unknown>): Promise<string> =>
@@ -80,7 +80,7 @@ const purchase = (): pb.Purchase.$Properties => ({
   passengers: [{ passengerId: 'P1' }],
 });
 
-describe('before its turn', { timeout: 120_000 }, () => {
+describe('before its turn', () => {
   it('no caller of the SDK gets a seat', async () => {
     const { pass } = await buyer.rooms.join('spring');
     const other = { buyer: 'invented' };
@@ -191,7 +191,7 @@ async function tokenOf(name: string, role: string): Promise<string> {
   return (JSON.parse(out) as { token: string }).token;
 }
 
-describe('at its turn', { timeout: 120_000 }, () => {
+describe('at its turn', () => {
   it('an account with 1,000 early joins has one place and gets one order', async () => {
     await run('room', 'end', 'spring', '--yes');
     const opensMs = Date.now() + 5_000;

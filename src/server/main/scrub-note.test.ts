@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { until } from '../../../test/until.js';
 import { silentLogger } from '../../env/env.js';
 import { ScrubNote } from './scrub-note.js';
 
@@ -13,7 +14,7 @@ it('names the group that the scrubber was reading after a crash, and leaves noth
   await crashed.open(log);
   for (const group of [120, 7]) {
     crashed.write(group);
-    await vi.waitFor(() => expect(Number(readFileSync(join(directory, 'scrubbing'), 'utf8'))).toBe(group));
+    await until(() => Number(readFileSync(join(directory, 'scrubbing'), 'utf8')) === group);
   }
   await next.open(log);
   expect(log.info.mock.calls.map(([facts]) => facts)).toEqual([{ scrubbedGroup: 7 }]);

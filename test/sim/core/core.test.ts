@@ -1,22 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { drawSchedule, simulateCore } from './core-simulation.js';
 
-const PATIENCE_MS = 120_000;
-
 describe('bare consensus cores', () => {
-  it(
-    'satisfy the checkers of whole clusters across elections, crashes and reads',
-    () => {
-      const outcomes = Array.from({ length: 40 }, (_, seed) => simulateCore(seed));
-      expect(outcomes.flatMap(({ failure }) => (failure ? [failure.message] : []))).toEqual([]);
-      const sum = (of: 'elections' | 'crashes' | 'reads'): number =>
-        outcomes.reduce((total, { figures }) => total + figures[of], 0);
-      expect(sum('elections')).toBeGreaterThan(40);
-      expect(sum('crashes')).toBeGreaterThan(10);
-      expect(sum('reads')).toBeGreaterThan(40);
-    },
-    PATIENCE_MS,
-  );
+  it('satisfy the checkers of whole clusters across elections, crashes and reads', () => {
+    const outcomes = Array.from({ length: 40 }, (_, seed) => simulateCore(seed));
+    expect(outcomes.flatMap(({ failure }) => (failure ? [failure.message] : []))).toEqual([]);
+    const sum = (of: 'elections' | 'crashes' | 'reads'): number =>
+      outcomes.reduce((total, { figures }) => total + figures[of], 0);
+    expect(sum('elections')).toBeGreaterThan(40);
+    expect(sum('crashes')).toBeGreaterThan(10);
+    expect(sum('reads')).toBeGreaterThan(40);
+  });
 
   it('do exactly the same again from the same seed', () => {
     expect(simulateCore(7).hash).toBe(simulateCore(7).hash);

@@ -227,7 +227,7 @@ describe('railkv install with running units', () => {
     set({ after: 'no majority' });
     expect((await install(['--restart'])).stderr).toContain('is not ready after 120 s: no majority');
     expect(site.read('systemctl.log')).toBe('restart railkv@n1.service\n');
-  }, 60_000);
+  });
 
   it('fails if a job reports a fault of its own', async () => {
     const { site, copy, install, set } = await running();

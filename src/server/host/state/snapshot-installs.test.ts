@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { until } from '../../../../test/until.js';
 import type { Clock } from '../../../env/env.js';
 import type { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
@@ -100,7 +101,7 @@ describe('an offered snapshot', () => {
     );
     const message = offer(10, 1);
     expect(made.offered(replica, message, 'n2')).toBe(true);
-    await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
+    await until(() => !made.isInstalling(GROUP));
     expect(closed).toEqual([]);
     expect(received).toEqual([message]);
     expect(store.log.group(GROUP).lastIndex()).toBe(20);
@@ -115,7 +116,7 @@ describe('an offered snapshot', () => {
       throw new Error('the sender is gone');
     });
     expect(made.offered(replica, offer(10, 1), 'n2')).toBe(true);
-    await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
+    await until(() => !made.isInstalling(GROUP));
     await store.close();
   });
 
@@ -129,7 +130,7 @@ describe('an offered snapshot', () => {
     });
     const offered = async (): Promise<void> => {
       expect(made.offered(replica, offer(10, 1), 'n2')).toBe(true);
-      await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
+      await until(() => !made.isInstalling(GROUP));
     };
     await offered();
     await offered();
@@ -146,7 +147,7 @@ describe('an offered snapshot', () => {
       'n2',
     ]);
     void made.repair(GROUP, 1);
-    await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
+    await until(() => !made.isInstalling(GROUP));
     expect(pull).toHaveBeenCalledTimes(1);
     await expect(made.repair(GROUP, 1)).resolves.toBe('removed');
     expect(pull).toHaveBeenCalledTimes(1);
@@ -170,7 +171,7 @@ describe('a new replica', () => {
     });
     const begin = async (): Promise<void> => {
       void made.begin(GROUP, 1, 'n2');
-      await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
+      await until(() => !made.isInstalling(GROUP));
     };
     await begin();
     await begin();
@@ -185,7 +186,7 @@ describe('a new replica', () => {
     const store = await owned();
     const { made, read } = snapshots(store, { index: 9, term: 1 });
     void made.begin(GROUP, 1, 'n2');
-    await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
+    await until(() => !made.isInstalling(GROUP));
     expect(read()).toBe(1);
     await store.close();
   });
@@ -229,7 +230,7 @@ describe('a new replica', () => {
     void made.begin(20, 1, 'n2');
     expect(made.offered(replica, offer(10, 1), 'n2')).toBe(true);
     expect(pull).toHaveBeenCalledTimes(2);
-    await vi.waitFor(() => expect(made.isInstalling(GROUP)).toBe(false));
+    await until(() => !made.isInstalling(GROUP));
     await store.close();
   });
 });

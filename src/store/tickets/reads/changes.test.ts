@@ -77,7 +77,7 @@ describe('the feed of plain keys', () => {
   /** FEED_KEYS=3000000 gives the figure in docs/simulation.md. */
   const KEYS = Number(process.env.FEED_KEYS ?? 40_000);
 
-  it('finds ten changes among many keys by reading under 200 tree nodes', { timeout: 300_000 }, () => {
+  it('finds ten changes among many keys by reading under 200 tree nodes', () => {
     const group = new KeyGroup();
     group.run(put('first', ''));
     const { keys, revisions } = group.replica.machine.state;

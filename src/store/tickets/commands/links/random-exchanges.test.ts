@@ -145,4 +145,4 @@ function play(random: TestRandom): boolean {
 
 it('no seat has two owners, through restarts, snapshots and splits', () => {
   expect(Array.from({ length: 25 }, (_, seed) => play(seededRandom(seed)))).toContain(true);
-}, 120_000);
+});

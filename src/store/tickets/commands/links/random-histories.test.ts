@@ -169,4 +169,4 @@ it('money is conserved and the waitlist is fair, through amendments, evictions, 
     { numRuns: 25 },
   );
   expect([...seen].sort()).toEqual(['change', 'choice', 'leg', 'served', 'unserved']);
-}, 120_000);
+});

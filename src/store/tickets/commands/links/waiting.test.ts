@@ -155,7 +155,7 @@ it('500 refunded seats go to the first 500 of 1,000 waiters, while 256 buyers ke
   expect(waiters.map((id) => stateOf(train, id))).toEqual(
     waiters.map((_, at) => `${at < 500 ? 'sold' : `place ${at - 499}`}, paid 100`),
   );
-}, 120_000);
+});
 
 it('a waitlist that lacks a waiting order is reported as damage', () => {
   const train = soldOut();
