@@ -99,7 +99,9 @@ export function orderOf(
   command: pb.Command.$Properties,
 ): ModelOrder | undefined {
   const { checked } = command;
-  const orderId = (checked ?? (command.confirm ?? command.cancel ?? command.refund)?.order)?.orderId;
+  const report = command.openPayment ?? command.paid ?? command.unpaid ?? command.moneyBack ?? command.told;
+  const orderId = (checked ?? (command.confirm ?? command.cancel ?? command.refund ?? report)?.order)
+    ?.orderId;
   return orders.find(({ caller: owner, id }) => owner === (checked?.buyer ?? caller) && id === orderId);
 }
 

@@ -229,10 +229,14 @@ export class ReferenceModel {
       this.#requests.followOutcome(caller, command, answer, expectOnly);
       return;
     }
+    // The simulator does not report deletions, so a refusal is the first sign of one.
+    if (reasonOf(answer) === 'ORDER_NOT_FOUND') {
+      const named = orderOf(this.orders, caller, command);
+      if (named?.money.payment === '' && named.money.received.size === 0)
+        this.forgetDeleted(this.now, (order) => order === named);
+    }
     if (!command.requestId) {
-      const ref = (command.openPayment ?? command.paid ?? command.unpaid ?? command.moneyBack ?? command.told)
-        ?.order;
-      const order = this.orders.find(({ caller: owner, id }) => owner === caller && id === ref?.orderId);
+      const order = orderOf(this.orders, caller, command);
       if (order !== undefined) this.#say(order, command, expectOnly);
       else expectOnly(this.published ? 'ORDER_NOT_FOUND' : 'RUN_NOT_FOUND');
       return;
