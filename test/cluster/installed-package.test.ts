@@ -50,4 +50,4 @@ it('is installed from a git address with its command, which starts a cluster in 
   process.kill(-(running.child.pid ?? 0), 'SIGINT');
   await running.ended;
   expect(running.out).toMatch(/stopping all nodes\nstopped\n$/);
-}); // npm installs every development dependency and builds the project, which takes minutes on a busy machine
+});
