@@ -17,6 +17,11 @@ const soon = ({ command, answer }: Given): Given => ({
   answer,
 });
 
+const missed = (orderId: string): Given => ({
+  command: { paid: { order: { run: RUN, orderId }, payment: 'p1', amount: 200, currency: 'CNY' } },
+  answer: { refusal: { reason: 'ORDER_NOT_FOUND' } },
+});
+
 describe('the model', () => {
   it('ReplayAgrees: finds a seat that is not the tightest fit', () => {
     expect(log(publish, buy('o1', '1B', { to: 1 }))).toBe('ReplayAgrees');
@@ -47,14 +52,17 @@ describe('the model', () => {
   });
 
   it('ReplayAgrees: lets a payment miss an order only a day after its end (seed 1798638620)', () => {
-    const missed = (orderId: string): Given => ({
-      command: { paid: { order: { run: RUN, orderId }, payment: 'p1', amount: 200, currency: 'CNY' } },
-      answer: { refusal: { reason: 'ORDER_NOT_FOUND' } },
-    });
     const sale = [publish, buy('o1', '1A'), refund('r1', 'o1', '1A'), buy('o2', '1A')];
     expect(log(...sale.map(soon))).toBeUndefined();
     expect(world.see(applied(9, DAY_MS, [missed('o1')]))).toBe('ReplayAgrees');
     expect(world.see(applied(10, DAY_MS + 9, [missed('o1')]))).toBeUndefined();
     expect(world.see(applied(11, DAY_MS + 9, [missed('o2')]))).toBe('ReplayAgrees');
+  });
+
+  it('ReplayAgrees: finds that an order with a pending refund is gone', () => {
+    const { command } = missed('o1');
+    expect(log(...[publish, buy('o1', '1A'), refund('r1', 'o1', '1A')].map(soon))).toBeUndefined();
+    expect(world.see(applied(10, DAY_MS + 9, [{ command, answer: {} }]))).toBeUndefined();
+    expect(world.see(applied(11, DAY_MS + 9, [missed('o1')]))).toBe('ReplayAgrees');
   });
 });

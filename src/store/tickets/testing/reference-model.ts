@@ -230,7 +230,8 @@ export class ReferenceModel {
       return;
     }
     // The simulator does not report deletions, so a refusal is the first sign of one.
-    if (reasonOf(answer) === 'ORDER_NOT_FOUND') {
+    // A ticket check is no such sign, because it is also refused if its ticket does not match the order.
+    if (reasonOf(answer) === 'ORDER_NOT_FOUND' && !command.checked) {
       const named = orderOf(this.orders, caller, command);
       if (named?.money.payment === '' && named.money.received.size === 0)
         this.forgetDeleted(this.now, (order) => order === named);
