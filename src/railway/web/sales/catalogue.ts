@@ -209,10 +209,20 @@ export class Catalogue {
   }
 
   /** Drops the cached prices of one offer and its run. Other runs keep theirs, because any buyer can cause this call by sending a wrong price. */
-  forgetPrices(offerId: string): void {
+  async reloadPrices(offerId: string): Promise<void> {
     this.#memory.forgetFares(tripOfOfferId(offerId).run);
     this.#fares.delete(offerId);
     this.#offers.delete(offerId);
+  }
+
+  /** True if the view has too few seats for the order. It only chooses the order's class of admission, because the view may be out of date. */
+  looksSoldOut(offerId: string, className: string, passengers: number): boolean {
+    try {
+      return (this.#memory.seatsLeft(tripOfOfferId(offerId), className) ?? Infinity) < passengers;
+    } catch (error) {
+      if (error instanceof RailkvError) return false;
+      throw error;
+    }
   }
 
   forgetSeats(offerId: string): void {

@@ -79,8 +79,11 @@ export class Sales {
   readonly #catalogue: Catalogue;
   readonly #terms: LoadCache<SaleTerms>;
 
-  constructor(private readonly gateway: Gateway) {
-    this.#catalogue = new Catalogue(gateway);
+  constructor(
+    private readonly gateway: Gateway,
+    catalogue = new Catalogue(gateway),
+  ) {
+    this.#catalogue = catalogue;
     this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });
   }
 
@@ -89,7 +92,7 @@ export class Sales {
     return this.#catalogue.counters();
   }
 
-  /** Returns the stations with this code or name, or else suggestions. The result is cached for 60 s. */
+  /** Returns the stations with this code or name, or else suggestions. */
   stations(text: string): Promise<StationMatches> {
     return this.#catalogue.stations(text);
   }
@@ -104,7 +107,7 @@ export class Sales {
   }
 
   /**
-   * Returns the trains of a day with their seats and prices. Seats are cached for 1 s, and prices for 60 s.
+   * Returns the trains of a day with their seats and prices.
    * @throws RailkvError STATION_NOT_FOUND, with the text that matched no station in `metadata.station`.
    */
   search(query: OfferQuery): Promise<OfferList> {
@@ -112,7 +115,7 @@ export class Sales {
   }
 
   /**
-   * Returns the best journeys of a day with up to two changes. The result is cached for 1 s.
+   * Returns the best journeys of a day with up to two changes.
    * @throws RailkvError STATION_NOT_FOUND or SERVICES_AWAY.
    */
   itineraries(query: ItineraryQuery): Promise<ItineraryList> {
@@ -125,7 +128,7 @@ export class Sales {
   }
 
   /**
-   * Returns one offer with the stops of its train. It is cached like a search.
+   * Returns one offer with the stops of its train.
    * @throws RailkvError RUN_NOT_FOUND, LINE_NOT_FOUND, RUN_RETIRED, RUN_CANCELLED (with the railway's reason in `metadata.why`), or
    *   STATION_MISMATCH if an amendment has changed the stops.
    */
@@ -142,7 +145,7 @@ export class Sales {
   }
 
   /**
-   * Returns the state of a waiting room. It is cached for 1 s.
+   * Returns the state of a waiting room.
    * @throws RailkvError ROOM_NOT_FOUND, also if the room has ended.
    */
   room(id: string): Promise<Room> {
@@ -428,7 +431,7 @@ export class Sales {
       );
     } catch (error) {
       for (const { offer } of rides) {
-        if (hasReason(error, 'PRICE_CHANGED')) this.#catalogue.forgetPrices(offer);
+        if (hasReason(error, 'PRICE_CHANGED')) await this.#catalogue.reloadPrices(offer);
         if (hasReason(error, 'SEAT_TAKEN')) this.#catalogue.forgetSeats(offer);
       }
       throw withOrderId(error);

@@ -4,7 +4,7 @@
  */
 
 import { LRUCache } from 'lru-cache';
-import type { Room, RunKey, Station } from '../../../client/index.js';
+import type { Room, RunKey, Station, Trip } from '../../../client/index.js';
 import {
   LegCheck,
   type LegSource,
@@ -147,6 +147,11 @@ export class MemorySearch {
   /** Returns a station of the timetable that the latest search used. */
   station(code: string): Station | undefined {
     return this.#calendar?.stations.get(code);
+  }
+
+  seatsLeft({ run, from, to }: Trip, className: string): number | undefined {
+    const seats = this.#find(run)?.state.classes.find((each) => each.class === className);
+    return seats?.seatsLeft[pairAt(from.stop, to.stop)];
   }
 
   forgetFares(run: RunKey): void {
