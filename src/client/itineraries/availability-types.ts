@@ -84,6 +84,20 @@ export interface RunAvailability {
   }[];
 }
 
+/** A run whose fares `itineraries.fareTables` returns. */
+export interface FareTableQuery {
+  /** The run. */
+  readonly run: RunKey;
+  /** The version of the run's plan. The default is that of a run that has never been amended. */
+  readonly planVersion?: number;
+  /** The id of the run's schedule. With it and `classes`, the service prices the run from the timetable, which is much faster. */
+  readonly schedule?: string;
+  /** The run's classes. */
+  readonly classes?: readonly string[];
+  /** The hash of a table that the caller has. If the run has that table, the result has only its hash. */
+  readonly knownHash?: string;
+}
+
 /** The result of `itineraries.fareTables`. */
 export interface FareTables {
   /** Identifies the service process that responded. */
@@ -92,6 +106,10 @@ export interface FareTables {
   readonly version: number;
   /** The table of each run, in the order of the request. It is empty if the run does not exist in the requested plan version. */
   readonly tables: readonly (readonly TripFares[])[];
+  /** Identifies the fares, across processes and restarts. Services older than 0.6 have none. */
+  readonly contentHash?: string;
+  /** The hash of each table, if each run has a `schedule`. It is empty for a run without a table. Services older than 0.6 have none. */
+  readonly hashes?: readonly string[];
   /** The rules for changing trains, if the request had no runs. Times are in milliseconds, and 0 forbids the change. */
   readonly transfers?: {
     readonly withinStationMs: number;

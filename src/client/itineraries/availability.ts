@@ -39,12 +39,19 @@ const runAvailabilityFrom = (run: pb.RunAvailability): RunAvailability => ({
 });
 
 export function fareTablesFrom(response: pb.FareTablesResponse): FareTables {
-  const { issuer, version, currency, transfers } = response;
+  const { issuer, version, currency, transfers, contentHash } = response;
   const fares = response.fares.map((each) => tripFaresFrom(currency, each));
+  const sent = new Map<string, FareTables['tables'][number]>();
+  const tables = response.tables.map(({ hash, fares: positions }) => {
+    const table = sent.get(hash) ?? positions.map((at) => fares[at]!);
+    if (hash !== '' && table.length > 0) sent.set(hash, table);
+    return table;
+  });
   return {
     issuer,
     version,
-    tables: response.tables.map((table) => table.fares.map((at) => fares[at]!)),
+    tables,
+    ...(contentHash && { contentHash, hashes: response.tables.map(({ hash }) => hash) }),
     ...(transfers && {
       transfers: {
         withinStationMs: transfers.withinStationMs,

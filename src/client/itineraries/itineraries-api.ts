@@ -2,8 +2,8 @@
 
 import type { CallOptions, ReadCallOptions } from '../call-options.js';
 import type { TripFares } from '../orders/orders-api.js';
-import type { Offer, RunKey, SearchRequest, StopTime, UnansweredLine } from '../types/ticket-types.js';
-import type { Availability, AvailabilityQuery, FareTables } from './availability-types.js';
+import type { Offer, SearchRequest, StopTime, UnansweredLine } from '../types/ticket-types.js';
+import type { Availability, AvailabilityQuery, FareTableQuery, FareTables } from './availability-types.js';
 
 /** Finds journeys with up to two changes. */
 export interface ItinerariesApi {
@@ -33,12 +33,10 @@ export interface ItinerariesApi {
 
   /**
    * Returns the fares of all journeys of at most 32 runs. Pass no runs to read the present version. It needs the order service.
+   * If each run has a `schedule`, services from 0.6 accept 512 runs, and may return only the tables of the first ones.
    * @throws RailkvError SERVICES_AWAY, or NOT_IMPLEMENTED if the service is older than 0.5.
    */
-  fareTables(
-    runs: readonly { readonly run: RunKey; readonly planVersion?: number }[],
-    options?: CallOptions,
-  ): Promise<FareTables>;
+  fareTables(runs: readonly FareTableQuery[], options?: CallOptions): Promise<FareTables>;
 }
 
 /** The parameters of `itineraries.search`. */

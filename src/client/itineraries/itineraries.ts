@@ -114,7 +114,8 @@ export class Itineraries implements ItinerariesApi {
   }
 
   async fareTables(...[runs, options = {}]: Parameters<ItinerariesApi['fareTables']>): Promise<FareTables> {
-    return fareTablesFrom(await this.services.ask(ORDERS.fareTables, { runs: [...runs] }, options));
+    const asked = runs.map((each) => ({ ...each, classes: [...(each.classes ?? [])] }));
+    return fareTablesFrom(await this.services.ask(ORDERS.fareTables, { runs: asked }, options));
   }
 
   async timetable(

@@ -85,7 +85,7 @@ export class ServiceDirectory {
       rejectedBy.size === 0
         ? 'no services are connected to this cluster: start them with railkv services'
         : 'none of the processes connected to this cluster runs this service: start it with railkv services',
-      { metadata: { clusterId: this.#clusterId } },
+      { metadata: { clusterId: this.#clusterId, ...(rejectedBy.size > 0 && { unimplemented: path }) } },
     );
   }
 

@@ -30402,6 +30402,15 @@ export namespace railkv {
                 /** Run planVersion. */
                 planVersion: number;
 
+                /** Run schedule. */
+                schedule: string;
+
+                /** Run classes. */
+                classes: string[];
+
+                /** Run knownHash. */
+                knownHash: string;
+
                 /**
                  * Creates a new Run instance using the specified properties.
                  * @param [properties] Properties to set
@@ -30439,6 +30448,15 @@ export namespace railkv {
 
                     /** Run planVersion */
                     planVersion?: (number|null);
+
+                    /** Run schedule */
+                    schedule?: (string|null);
+
+                    /** Run classes */
+                    classes?: (string[]|null);
+
+                    /** Run knownHash */
+                    knownHash?: (string|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];
@@ -30485,6 +30503,9 @@ export namespace railkv {
 
             /** FareTablesResponse transfers. */
             transfers?: (railkv.v1.TransferRules|null);
+
+            /** FareTablesResponse contentHash. */
+            contentHash: string;
 
             /**
              * Creates a new FareTablesResponse instance using the specified properties.
@@ -30536,6 +30557,9 @@ export namespace railkv {
                 /** FareTablesResponse transfers */
                 transfers?: (railkv.v1.TransferRules.$Properties|null);
 
+                /** FareTablesResponse contentHash */
+                contentHash?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -30564,6 +30588,9 @@ export namespace railkv {
 
                 /** Table fares. */
                 fares: number[];
+
+                /** Table hash. */
+                hash: string;
 
                 /**
                  * Creates a new Table instance using the specified properties.
@@ -30599,6 +30626,9 @@ export namespace railkv {
 
                     /** Table fares */
                     fares?: (number[]|null);
+
+                    /** Table hash */
+                    hash?: (string|null);
 
                     /** Unknown fields preserved while decoding when enabled */
                     $unknowns?: Uint8Array[];

@@ -84,6 +84,13 @@ export interface FareTrip {
 export interface FareSource {
   /** A code or name of each station that the source knows. They determine which lines it covers. */
   readonly stations: readonly string[];
+  /** Sources with the same hash give the same fares. */
+  readonly hash: string;
+  /**
+   * Describes an instant by everything that a fare can depend on, such as the local time and the timeframes of its date. A source
+   * whose fares are the same on all dates does not have this method.
+   */
+  calendarAt?(atMs: number): string;
   /** Returns the fare, the reason why the journey has none, or undefined if the source does not know the journey. */
   of(trip: FareTrip): { readonly amount: number; readonly at: string } | { readonly why: string } | undefined;
 }

@@ -1,4 +1,6 @@
 /** Computes the fare of a ticket: the fixed fare for the pair of stations, or else the fare by distance, or else the feed's fare. */
+import { LRUCache } from 'lru-cache';
+import { contentHash } from '../../proto/plan-hash.js';
 import { classKey } from './class-names.js';
 import type { FareStop, FareTable, FareTrip, PairFare, Position, Rate } from './fare-table.js';
 import { coveredLines, linesInDoubt } from './resolve-fares.js';
@@ -19,6 +21,11 @@ export type Quote =
       readonly why: string;
     };
 
+const DAY_MS = 86_400_000;
+/** Local dates and UTC offsets change only at multiples of this time. */
+const QUARTER_HOUR_MS = 900_000;
+const DAY_KINDS_MAX = 4_096;
+
 export class Fares {
   /** The ids of the railway lines that the fares cover, including lines whose name a row may have mistyped (see `linesInDoubt`). */
   readonly lines: ReadonlySet<string>;
@@ -29,6 +36,8 @@ export class Fares {
   readonly #positions = new Map<string, Position[]>();
   readonly #rates: ReadonlyMap<string, Rate>;
   readonly #lineNames: ReadonlyMap<string, string>;
+  readonly #dayKinds = new LRUCache<number, string>({ max: DAY_KINDS_MAX });
+  #hash: string | undefined;
 
   /**
    * @param isSample True for railkv's sample fares. An unknown line in them is never taken for a mistyped name of an existing
@@ -50,6 +59,37 @@ export class Fares {
       for (const id of idsOf(position.line)) append(this.#positions, key(id, position.station), position);
     this.#lineNames = new Map(names.lines.map(({ line, name }) => [line, name]));
     this.#rates = new Map(table.rates.map((rate) => [classKey(rate.class), rate]));
+  }
+
+  /** Fares with the same hash give the same prices. The locations of rows are left out, because they differ between hosts. */
+  get hash(): string {
+    const { currency, pairs, rates, positions, feed } = this.table;
+    this.#hash ??= contentHash(
+      JSON.stringify(
+        [currency, pairs, rates, positions, feed?.hash, this.names.fingerprint],
+        (name, value: unknown) => (name === 'at' ? undefined : value),
+      ),
+    );
+    return this.#hash;
+  }
+
+  /**
+   * Describes the days on which a run travels. Two runs of one train and schedule have the same fares if their descriptions are equal,
+   * as for two working days under fares that differ at weekends.
+   */
+  kindOfDays(dayStartMs: number, arrivalMs: number): string {
+    const { feed } = this.table;
+    if (feed?.calendarAt === undefined) return '';
+    let kinds = '';
+    for (let startMs = dayStartMs; startMs <= arrivalMs; startMs += DAY_MS) {
+      if (!this.#dayKinds.has(startMs)) {
+        const instants: string[] = [];
+        for (let ms = 0; ms <= DAY_MS; ms += QUARTER_HOUR_MS) instants.push(feed.calendarAt(startMs + ms));
+        this.#dayKinds.set(startMs, contentHash(instants.join()));
+      }
+      kinds += this.#dayKinds.get(startMs)!;
+    }
+    return kinds;
   }
 
   /** True if the table names the station. */

@@ -3,6 +3,7 @@
  * between the two stations. If a station has no coordinates, the distance is estimated from the travel time.
  */
 import { formatAmount } from '../../client/currency.js';
+import { contentHash } from '../../proto/plan-hash.js';
 import { decimalNumber } from '../../text/decimal.js';
 import { FileError } from '../../text/file-error.js';
 import { readTable } from '../timetable/csv-table.js';
@@ -54,7 +55,8 @@ export async function loadTrialFares(path: string): Promise<FareTable> {
       origin && destination ? distanceKm(origin, destination) : Math.max(0, hours) * ASSUMED_KM_PER_HOUR;
     return { amount: BASE + PER_KM * Math.round(km), at: 'trial fares' };
   };
-  return { ...NO_FARES, feed: { stations: [...named.keys()], of }, isTrial: true };
+  const hash = contentHash(JSON.stringify([TRIAL_FARES_TEXT, places]));
+  return { ...NO_FARES, feed: { stations: [...named.keys()], hash, of }, isTrial: true };
 }
 
 /** Returns each station once, with the coordinates of the first of its stops that has some. */

@@ -36,7 +36,9 @@ import { BuyerOrders } from './buyer-orders.js';
 import { Checkout } from './checkout.js';
 import { eraseBuyer } from './erasure.js';
 import { FareQuotes } from './fare-quotes.js';
+import { FareTables } from './fare-tables.js';
 import { FareWatch } from './fare-watch.js';
+import { LineSchedules } from './line-schedules.js';
 import { invalid } from './order-intent.js';
 import type { PassengerIds } from './passenger-ids.js';
 import { Placing } from './placing.js';
@@ -56,7 +58,7 @@ const SETTLE_MS_MAX = 2_000;
 
 export interface OrdersOptions {
   /** A client that is authenticated with the role `service`. */
-  readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger'>;
+  readonly railkv: Pick<RailkvClient, 'tickets' | 'kv' | 'ledger' | 'itineraries'>;
   readonly payments: Pick<PaymentsService, 'begin' | 'look'> & ChecksPrices & TakesOrders;
   readonly rooms: Rooms;
   readonly contacts: Pick<Contacts, 'get' | 'set'>;
@@ -74,6 +76,7 @@ export interface OrdersOptions {
 export class Orders implements OrdersService, HasFaults, Worker {
   readonly #listed: BuyerOrders;
   readonly #quotes: FareQuotes;
+  readonly #tables: FareTables;
   readonly #fareWatch: FareWatch;
   readonly #steps: PlacingSteps;
   readonly #placing: Placing;
@@ -89,7 +92,8 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const pricing = new Pricing(railkv.tickets, tariff().isSample);
     this.#fareWatch = new FareWatch({ tickets: railkv.tickets, pricing, tariff, clock, log });
     const plans = new RunPlans(railkv.tickets, clock);
-    this.#quotes = new FareQuotes(plans, pricing, clock);
+    this.#quotes = new FareQuotes(plans, pricing);
+    this.#tables = new FareTables(new LineSchedules(railkv.itineraries), plans, pricing, clock);
     this.#listed = new BuyerOrders(railkv.kv);
     const soldOut = new SoldOutJourneys(railkv.tickets);
     this.#steps = new PlacingSteps({
@@ -149,7 +153,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     { runs }: pb.FareTablesRequest.$Properties,
     deadlineMs: number,
   ): Promise<pb.FareTablesResponse.$Properties> {
-    return await this.#quotes.tables(runs ?? [], this.options.tariff(), this.#call(deadlineMs));
+    return await this.#tables.read(runs ?? [], this.options.tariff(), this.#call(deadlineMs));
   }
 
   async place(

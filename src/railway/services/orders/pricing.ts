@@ -21,22 +21,19 @@ export class Pricing {
     private readonly isSample = false,
   ) {}
 
-  /** The result of the latest lookup. It stays the same object until the table or the meaning of a name changes. */
-  get latest(): Fares | undefined {
-    return this.#resolved?.fares;
-  }
-
   /**
    * Returns fares that can price the journeys of a run's plan. If the plan has a station that the fares do not know, the names
    * are looked up again, but only once for that station. One lookup is enough, because a station is registered before its runs
-   * are published. Concurrent callers share lookups.
+   * are published. Concurrent callers share lookups. The result stays the same object until the table or the meaning of a name
+   * changes.
    * @throws RailkvError if a lookup is needed and the cluster does not respond
    */
-  async faresFor(table: FareTable, plan: Plan): Promise<Fares> {
+  async faresFor(table: FareTable, plan?: Plan): Promise<Fares> {
     for (;;) {
       const resolved = this.#resolved;
-      if (resolved?.fares.table === table && this.#knows(plan, resolved)) return resolved.fares;
-      this.#markSeen(plan);
+      if (resolved?.fares.table === table && (plan === undefined || this.#knows(plan, resolved)))
+        return resolved.fares;
+      if (plan !== undefined) this.#markSeen(plan);
       if (this.#running === undefined) return await this.refresh(table);
       await this.#running;
     }

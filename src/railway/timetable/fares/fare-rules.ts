@@ -51,6 +51,8 @@ export interface FareRules {
   readonly prices: readonly (Price | NoPrice)[];
   /** The parts of the feed's fares that are not used, one sentence each. */
   readonly leftOut: readonly string[];
+  /** See `Timeframes`. Only v2 fares have it. */
+  calendarAt?(atMs: number): string;
   /** Returns all fares that apply to a journey. */
   match(leg: Leg, times: LegTimes): readonly (Price | NoPrice)[];
 }

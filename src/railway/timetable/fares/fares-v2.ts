@@ -68,6 +68,7 @@ export async function readFaresV2(feed: FeedSource, sold: SoldFares): Promise<Fa
       ),
       ...(feed.has('fare_attributes.txt') ? ['fare_attributes.txt, because v2 fares take precedence'] : []),
     ],
+    calendarAt: (atMs) => timeframes.calendarAt(atMs),
     match({ route, stops, from, to }, { departureMs, arrivalMs }) {
       const ends = [
         { stop: stops[from] ?? '', atMs: departureMs },

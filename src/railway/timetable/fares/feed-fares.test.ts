@@ -253,3 +253,29 @@ describe('the fares of a feed', () => {
     expect(coverage).toEqual({ kind: 'unusable', why: because(why) });
   });
 });
+
+describe('the identity of fares', () => {
+  const files = {
+    ...v2('from_timeframe_group_id,fare_product_id,rule_priority', ',low,', 'peak,high,1'),
+    'timeframes.txt': rows('timeframe_group_id,service_id', 'peak,fair'),
+    'calendar_dates.txt': rows('service_id,date,exception_type', 'fair,20261203,1'),
+  };
+
+  it('depends on the content and the products sold, and not on the path', async () => {
+    const hashOf = async (each: FeedFiles, sold: SoldFares = {}) =>
+      (await readFeedFares(writeFeed(each), sold))?.hash;
+    const hash = await hashOf(files);
+    expect(await hashOf(files)).toBe(hash);
+    expect(await hashOf(files, { fareProduct: ['low'] })).not.toBe(hash);
+    const moved = rows('service_id,date,exception_type', 'fair,20261204,1');
+    expect(await hashOf({ ...files, 'calendar_dates.txt': moved })).not.toBe(hash);
+  });
+
+  it('distinguishes two dates only if their timeframes or UTC offsets differ', async () => {
+    const fares = await readFeedFares(writeFeed(files));
+    const [first, ...others] = ['12-01', '12-02', '12-03', '07-01'].map((day) =>
+      fares?.calendarAt(Date.parse(`2026-${day}T12:00Z`)),
+    );
+    expect(others.map((each) => each === first)).toEqual([true, false, false]);
+  });
+});

@@ -4,6 +4,7 @@
  *
  * GTFS has no classes, so a price applies to every class.
  */
+import { createHash, type Hash } from 'node:crypto';
 import { formatAmount } from '../../../client/currency.js';
 import { plural } from '../../../text/format.js';
 import { type FeedSource, openFeed } from '../feed-source.js';
@@ -20,6 +21,10 @@ export interface FeedFares {
   readonly leftOut: readonly string[];
   /** The names of the stations at which the feed's trips call. */
   readonly stations: readonly string[];
+  /** The hash of the files that were read, and of the choice of products. */
+  readonly hash: string;
+  /** Describes an instant by its time of day, by which a trip is found, and by its timeframes. */
+  calendarAt(atMs: number): string;
   /** Returns one passenger's fare, or why the journey has none. The result is undefined for a journey of another timetable. */
   of(journey: Journey): Price | NoPrice | undefined;
 }
@@ -42,7 +47,8 @@ const FARE_FILES = [
  * @throws TimetableError if the feed or a fare file is malformed, or no price is usable
  */
 export async function readFeedFares(path: string, sold: SoldFares = {}): Promise<FeedFares | undefined> {
-  const feed = await openFeed(path);
+  const hash = createHash('sha256').update(JSON.stringify([sold.fareProduct, sold.fareMedium]));
+  const feed = hashing(await openFeed(path), hash);
   try {
     const misnamed = FARE_FILES.find((file) => feed.isMisnamed(file));
     if (misnamed !== undefined) throw new TimetableError(feed.missing(misnamed));
@@ -52,13 +58,28 @@ export async function readFeedFares(path: string, sold: SoldFares = {}): Promise
       throw new TimetableError(
         'a fare product or medium is named, but the feed has only GTFS-Fares v1, which has neither',
       );
-    return rules === undefined ? undefined : await faresOf(feed, rules, v2 === undefined ? 1 : 2);
+    if (rules === undefined) return undefined;
+    const fares = await faresOf(feed, rules, v2 === undefined ? 1 : 2);
+    return { ...fares, hash: hash.digest('hex') };
   } finally {
     feed.close();
   }
 }
 
-async function faresOf(feed: FeedSource, rules: FareRules, version: 1 | 2): Promise<FeedFares> {
+/** Adds each file that is read to its end to `hash`. A partial read is left out, because its length depends on timing. */
+const hashing = (feed: FeedSource, hash: Hash): FeedSource => ({
+  ...feed,
+  async *read(file) {
+    const content = createHash('sha256');
+    for await (const chunk of feed.read(file)) {
+      content.update(chunk);
+      yield chunk;
+    }
+    hash.update(file).update(content.digest());
+  },
+});
+
+async function faresOf(feed: FeedSource, rules: FareRules, version: 1 | 2): Promise<Omit<FeedFares, 'hash'>> {
   const prices = rules.prices.filter((price) => 'amount' in price);
   const currency = commonestCurrency(prices);
   if (currency === undefined) {
@@ -76,6 +97,7 @@ async function faresOf(feed: FeedSource, rules: FareRules, version: 1 | 2): Prom
       ...rules.leftOut,
       ...(foreign === 0 ? [] : [`${plural(foreign, 'price')} in other currencies than ${currency}`]),
     ],
+    calendarAt: (atMs) => `${journeys.timeOfDay(atMs)} ${rules.calendarAt?.(atMs) ?? ''}`,
     of(journey) {
       const legs = journeys.legsOf(journey);
       if (legs.length === 0) return undefined;

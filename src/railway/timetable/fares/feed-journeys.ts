@@ -131,7 +131,7 @@ export class FeedJourneys {
 
   /** Returns the trains that call at both stations. A station whose name the feed does not have is found by its id or its time. */
   #ridesOf({ from, to }: Journey): Ride[] {
-    const [departureS, arrivalS] = [this.#timeOfDay(from.departureMs), this.#timeOfDay(to.arrivalMs)];
+    const [departureS, arrivalS] = [this.timeOfDay(from.departureMs), this.timeOfDay(to.arrivalMs)];
     const [origins, destinations] = [this.#named(from), this.#named(to)];
     const ridesFrom = (calls: readonly Call[], isEnd: (station: FeedStation) => boolean): Ride[] => {
       const rides: Ride[] = [];
@@ -182,7 +182,7 @@ export class FeedJourneys {
   }
 
   /** @returns seconds since the start of the local day, or NaN */
-  #timeOfDay(atMs: number | undefined): number {
+  timeOfDay(atMs: number | undefined): number {
     if (atMs === undefined) return Number.NaN;
     const startMs = entryOf(this.#dayStartsMs, String(Math.floor(atMs / QUARTER_HOUR_MS)), () =>
       dayStartMs(dateIn(this.timezone, atMs), this.timezone),

@@ -21,6 +21,8 @@ export interface Timeframes {
   has(group: string): boolean;
   /** Whether an instant at the stop with this stop_id lies in one of the group's timeframes. */
   includes(group: string, stop: string, atMs: number): boolean;
+  /** Describes an instant. Instants with the same description lie in the same timeframes at every stop. */
+  calendarAt(atMs: number): string;
 }
 
 interface Service {
@@ -53,7 +55,7 @@ export async function readTimeframes(feed: FeedSource): Promise<Timeframes> {
     entryOf(groups, row.get('timeframe_group_id'), (): Timeframe[] => []).push({ fromS, untilS, service });
     entryOf(firstRows, id, () => row);
   }
-  if (groups.size === 0) return { has: () => false, includes: () => false };
+  if (groups.size === 0) return { has: () => false, includes: () => false, calendarAt: () => '' };
   await readServices(feed, services);
   for (const [id, row] of firstRows) {
     const service = services.get(id);
@@ -63,8 +65,19 @@ export async function readTimeframes(feed: FeedSource): Promise<Timeframes> {
   // The warnings are discarded, because the import reports them.
   const { timezone } = await readAgencies(feed, new Findings());
   const stations = await readStations(feed, new Findings());
+  const zones = [...new Set([timezone, ...[...stations.values()].map((each) => each.timezone || timezone)])];
   return {
     has: (group) => groups.has(group),
+    calendarAt: (atMs) =>
+      zones
+        .flatMap((zone) => {
+          const date = dateIn(zone, atMs);
+          return [
+            isoIn(zone, atMs).slice(11, 19),
+            ...[...services.values()].map((each) => runsOn(each, date)),
+          ];
+        })
+        .join(),
     includes(group, stop, atMs) {
       const zone = stations.get(stop)?.timezone || timezone;
       const [date, timeS = 0] = [dateIn(zone, atMs), gtfsTime(isoIn(zone, atMs).slice(11, 19))];

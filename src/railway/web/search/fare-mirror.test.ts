@@ -1,0 +1,243 @@
+/** Tests the gateway's fares together with the tables of the order service, on a virtual clock. */
+import { expect, it } from 'vitest';
+import {
+  type FareTableQuery,
+  RailkvError,
+  type RunAvailability,
+  type RunDetail,
+  type RunKey,
+} from '../../../client/index.js';
+import { fareTablesFrom } from '../../../client/itineraries/availability.js';
+import { VirtualClock } from '../../../client/testing/virtual-clock.js';
+import { silentLogger } from '../../../env/env.js';
+import { addDays } from '../../../proto/dates.js';
+import { pb } from '../../../proto/index.js';
+import { type FareTrip, NO_FARES } from '../../fares/fare-table.js';
+import { FakeTimetable } from '../../fares/testing/fare-fixtures.js';
+import { DEFAULT_RULES } from '../../sales/rules/rules.js';
+import { FareTables } from '../../services/orders/fare-tables.js';
+import { LineSchedules } from '../../services/orders/line-schedules.js';
+import { Pricing } from '../../services/orders/pricing.js';
+import { RunPlans } from '../../services/orders/run-plans.js';
+import type { Tariff } from '../../services/orders/tariff.js';
+import type { Gateway } from '../gateway.js';
+import { FareMirror, type PricedRun } from './fare-mirror.js';
+
+const DATES = Array.from({ length: 20 }, (_, at) => addDays('2030-01-01', at));
+const STOPS = ['ASH', 'ELM'].map((station, at) => ({
+  station,
+  name: station,
+  arrivalS: 600 * at,
+  departureS: 600 * at,
+}));
+const CLASSES = [{ class: 'second' }];
+const isSunday = (atMs: number): boolean => new Date(atMs).getUTCDay() === 0;
+
+const runOf = (line: string, date: string): PricedRun => ({
+  run: { line, train: 'T1', date },
+  planVersion: 0,
+  state: { schedule: 's', classes: CLASSES } as unknown as RunAvailability,
+  fares: undefined,
+});
+
+interface Service {
+  readonly tables: FareTables;
+  /** True if the process behaves like release 0.5. */
+  readonly isOld: boolean;
+  tariff: Tariff;
+}
+
+class Scene {
+  readonly clock = new VirtualClock();
+  readonly runs = ['hill', 'lake'].flatMap((line) => DATES.map((date) => runOf(line, date)));
+  readonly counts = { asked: 0, sent: 0, computed: 0, runReads: 0, walks: 0 };
+  readonly mirror = new FareMirror({
+    railkv: { itineraries: { fareTables: (runs: FareTableQuery[]) => this.#ask(runs) } },
+    clock: this.clock,
+    log: silentLogger,
+  } as unknown as Gateway);
+  services: Service[] = [];
+  lineDown = '';
+  away = new RailkvError('SERVICES_AWAY', 'no services');
+  #turn = 0;
+
+  /** The fare doubles on Sundays. The amount is also the time for a change, so that the rules differ with the fares. */
+  tariff(amount: number): Tariff {
+    const of = ({ from }: FareTrip) => {
+      this.counts.computed += 1;
+      return { amount: isSunday(from.departureMs!) ? 2 * amount : amount, at: '' };
+    };
+    const feed = {
+      stations: ['ASH', 'ELM'],
+      hash: `${amount}`,
+      calendarAt: (ms: number) => `${isSunday(ms)}`,
+      of,
+    };
+    return { fares: { ...NO_FARES, feed }, rules: { ...DEFAULT_RULES, minTransfer: amount } };
+  }
+
+  async start(amount: number, isOld = false): Promise<this> {
+    await this.clock.advance(1);
+    const reach = (line: string): void => {
+      if (line === this.lineDown) throw new RailkvError('UNREACHABLE', 'no replica responds');
+    };
+    const timetable = async (line: string) => {
+      reach(line);
+      const dayStartsMs = DATES.map((date) => Date.parse(date));
+      return [
+        {
+          hash: line,
+          schedules: [
+            { id: 's', line, train: 'T1', stops: STOPS, timezone: 'UTC', dates: DATES, dayStartsMs },
+          ],
+        },
+      ];
+    };
+    const run = async (key: RunKey) => {
+      reach(key.line);
+      this.counts.runReads += 1;
+      return {
+        run: key,
+        stops: STOPS,
+        dayStartMs: Date.parse(key.date),
+        inventory: CLASSES,
+        planVersion: 1,
+      } as unknown as RunDetail;
+    };
+    const tables = new FareTables(
+      new LineSchedules({ timetable }),
+      new RunPlans({ run }, this.clock),
+      new Pricing(new FakeTimetable()),
+      this.clock,
+    );
+    this.services.push({ tables, isOld, tariff: this.tariff(amount) });
+    return this;
+  }
+
+  async pass(seconds: number): Promise<void> {
+    for (let round = 0; round < 4 * seconds; round += 1) {
+      await this.mirror.refresh(() => {
+        this.counts.walks += 1;
+        return this.runs;
+      });
+      await this.clock.advance(250);
+    }
+  }
+
+  /** The distinct fares of all runs, with those of Sundays halved. A run without a table gives 0. */
+  get amounts(): number[] {
+    const amountOf = ({ run, fares }: PricedRun) =>
+      (fares?.table[0]?.classes[0]?.amount ?? 0) / (isSunday(Date.parse(run.date)) ? 2 : 1);
+    return [...new Set(this.runs.map(amountOf))];
+  }
+
+  async #ask(runs: FareTableQuery[]) {
+    this.#turn += 1;
+    const service = this.services[this.#turn % this.services.length];
+    if (service === undefined) throw this.away;
+    this.counts.asked += runs.length;
+    const asked = runs.map((each) =>
+      service.isOld ? { run: each.run } : { ...each, classes: [...each.classes!] },
+    );
+    const response = await service.tables.read(asked, service.tariff, {});
+    if (service.isOld) response.contentHash = '';
+    this.counts.sent += response.tables?.filter(({ fares }) => fares).length ?? 0;
+    return fareTablesFrom(pb.FareTablesResponse.decode(pb.FareTablesResponse.encode(response).finish()));
+  }
+}
+
+it('equal tables are computed and sent once, without reading a run, although fares depend on the date', async () => {
+  const scene = await new Scene().start(100);
+  const later = scene.runs.splice(3);
+  await scene.pass(5);
+  scene.runs.push(...later);
+  scene.mirror.invalidate();
+  expect(scene.mirror.status).toBe('loading');
+  await scene.pass(5);
+  expect([scene.mirror.status, scene.amounts]).toEqual(['current', [100]]);
+  // Each line has three kinds of day: Sundays, the days before them, and the rest.
+  expect(scene.counts).toEqual({ asked: 40, sent: 2, computed: 6, runReads: 0, walks: 2 });
+  expect(new Set(scene.runs.map(({ fares }) => fares)).size).toBe(2);
+});
+
+it('fares and rules stay while no service responds, and a restart reloads nothing', async () => {
+  const scene = await new Scene().start(100);
+  await scene.pass(2);
+  const [counts, rules] = [{ ...scene.counts }, scene.mirror.transferRules];
+  scene.services = [];
+  await scene.pass(120);
+  expect([scene.mirror.status, scene.amounts]).toEqual(['unreachable', [100]]);
+  await (await scene.start(100)).pass(30);
+  expect([scene.mirror.status, scene.counts]).toEqual(['current', counts]);
+  expect(scene.mirror.transferRules).toBe(rules);
+});
+
+it.each([false, true])(
+  'a reload of the files and a restart both bring new fares (release 0.5: %s)',
+  async (isOld) => {
+    const scene = await new Scene().start(100, isOld);
+    await scene.pass(2);
+    scene.services[0]!.tariff = scene.tariff(300);
+    await scene.pass(1);
+    expect(scene.amounts).toEqual([300]);
+    scene.services = [];
+    await (await scene.start(500, isOld)).pass(6);
+    expect([scene.amounts, scene.mirror.transferRules?.minTransfer]).toEqual([[500], 500]);
+  },
+);
+
+it.each([
+  [false, false],
+  [true, true],
+  [true, false],
+  [false, true],
+])('two services with different files cause no reloads (release 0.5: %s, %s)', async (first, second) => {
+  const scene = await (await new Scene().start(100, first)).start(300, second);
+  await scene.pass(5);
+  const [counts, rules] = [{ ...scene.counts }, scene.mirror.transferRules];
+  await scene.pass(90);
+  expect(scene.amounts).not.toContain(0);
+  expect(scene.counts).toEqual(counts);
+  expect(scene.mirror.transferRules).toBe(rules);
+  scene.services.pop();
+  await scene.pass(6);
+  expect(scene.amounts).toEqual([100]);
+});
+
+it.each([false, true])(
+  'a line that does not respond holds up no other line (release 0.5: %s)',
+  async (isOld) => {
+    const scene = await new Scene().start(100, isOld);
+    scene.lineDown = 'hill';
+    await scene.pass(5);
+    expect(scene.runs.filter(({ fares }) => fares)).toEqual(scene.runs.slice(DATES.length));
+    scene.lineDown = '';
+    await scene.pass(17);
+    expect(scene.amounts).toEqual([100]);
+  },
+);
+
+it('runs that the timetable does not list are read from the nodes', async () => {
+  const scene = await new Scene().start(100);
+  for (let days = 0; days < 50; days += 1) scene.runs.push(runOf('hill', addDays('2031-01-01', days)));
+  await scene.pass(1);
+  expect([scene.amounts, scene.counts.runReads]).toEqual([[100], 50]);
+});
+
+it('a recheck replaces a table immediately, and a flood of rechecks is bounded', async () => {
+  const scene = await new Scene().start(100);
+  await scene.pass(1);
+  scene.services[0]!.tariff = scene.tariff(300);
+  scene.counts.asked = 0;
+  for (const run of scene.runs) await scene.mirror.recheck(run);
+  expect([scene.amounts, scene.counts.asked]).toEqual([[300, 100], 16]);
+});
+
+it('services without tables are reported until a newer one starts', async () => {
+  const scene = new Scene();
+  scene.away = new RailkvError('SERVICES_AWAY', 'too old', { metadata: { unimplemented: 'FareTables' } });
+  await scene.pass(1);
+  expect(scene.mirror.status).toBe('unsupported');
+  await (await scene.start(100)).pass(2);
+  expect(scene.mirror.status).toBe('current');
+});

@@ -1,0 +1,250 @@
+/**
+ * Keeps the fares of all runs of the view. A table stays until its replacement has arrived. An outdated fare cannot be charged, because
+ * the order service rejects an order whose price differs with PRICE_CHANGED.
+ */
+import { LRUCache } from 'lru-cache';
+import {
+  type FareTables,
+  RailkvError,
+  type RunAvailability,
+  type RunKey,
+  type TripFares,
+} from '../../../client/index.js';
+import { describe } from '../../../env/describe.js';
+import { contentHash } from '../../../proto/plan-hash.js';
+import { FARE_TABLES_MAX, SCHEDULED_FARE_TABLES_MAX } from '../../../proto/stop-pairs.js';
+import type { TransferRules } from '../../sales/rules/transfer-rules.js';
+import type { Gateway } from '../gateway.js';
+import { editionOf, FareIssuers } from './fare-issuers.js';
+
+const CHECK_MS = 1_000;
+const CHECK_CALL = { timeoutMs: 2_000 } as const;
+const LOAD_CALL = { timeoutMs: 8_000 } as const;
+/** A round sends one request at a time, and begins none after this time or this many runs. */
+const ROUND_MS = 1_000;
+const ROUND_RUNS_MAX = 16_384;
+/** The backoff of a run that got no table. It keeps a line that does not respond from holding up the others. */
+const RETRY_MS_MIN = 1_000;
+const RETRY_MS_MAX = 16_000;
+const RECHECKS_PER_CHECK = 16;
+const DISTINCT_FARES_MAX = 50_000;
+/** The estimated sizes in memory of a table without its values, of one value, and of one distinct fare. */
+const TABLE_BYTES = 256;
+const CELL_BYTES = 8;
+const FARE_BYTES = 512;
+
+export interface RunFares {
+  /** The fares of each journey, by `pairAt`. Equal tables are one object. */
+  readonly table: readonly TripFares[];
+  readonly hash: string;
+  /** The edition of the fares under which the run has this table. */
+  readonly edition: string;
+}
+
+export interface PricedRun {
+  readonly run: RunKey;
+  readonly planVersion: number;
+  readonly state: RunAvailability;
+  fares: RunFares | undefined;
+}
+
+export class FareMirror {
+  readonly #issuers = new FareIssuers();
+  readonly #byHash = new Map<string, RunFares>();
+  /** The latest table of each schedule, which the schedule's other runs probably have too. */
+  readonly #bySchedule = new Map<string, RunFares>();
+  /** Equal fares are shared, because a national timetable has a hundred times fewer fares than journeys. */
+  readonly #distinct = new LRUCache<string, TripFares>({ max: DISTINCT_FARES_MAX });
+  readonly #retries = new WeakMap<PricedRun, { readonly dueMs: number; readonly waitMs: number }>();
+  readonly #rechecks = new Map<PricedRun, Promise<unknown>>();
+  #rechecksLeft = RECHECKS_PER_CHECK;
+  #contact: 'unknown' | 'responding' | 'unreachable' | 'unsupported' = 'unknown';
+  #checkDueMs = -Infinity;
+  /** When the runs are walked next. It is -Infinity while work is left, and Infinity if every run has a current table. */
+  #walkDueMs = -Infinity;
+  #isLoading = false;
+  #tableBytes = 0;
+
+  constructor(private readonly gateway: Pick<Gateway, 'railkv' | 'clock' | 'log'>) {}
+
+  /**
+   * `current` means that every run has been asked for. A run whose line does not respond may still lack its table. `unsupported` means
+   * that the services are too old for tables, or that none of them has fares.
+   */
+  get status(): 'unknown' | 'current' | 'loading' | 'unreachable' | 'unsupported' {
+    if (this.#contact !== 'responding') return this.#contact;
+    return this.#isLoading || this.#walkDueMs === -Infinity ? 'loading' : 'current';
+  }
+
+  /** The rules for changing trains, as the same object until they change. */
+  get transferRules(): TransferRules | undefined {
+    return this.#issuers.transferRules;
+  }
+
+  /** The estimated size in memory. The tables of dropped runs are released by the next walk. */
+  get bytes(): number {
+    return this.#tableBytes + FARE_BYTES * this.#distinct.size;
+  }
+
+  /** Makes the next round walk the runs. Call it when the view has gained runs. */
+  invalidate(): void {
+    this.#walkDueMs = -Infinity;
+  }
+
+  /**
+   * Runs one background round, which never rejects. Rounds must not overlap.
+   * @param runs Returns all runs that can have a table, the most urgent first.
+   */
+  async refresh(runs: () => Iterable<PricedRun>): Promise<void> {
+    const { clock } = this.gateway;
+    if (clock.monotonicMs() >= this.#checkDueMs) await this.#check();
+    if (this.#contact !== 'responding' || clock.monotonicMs() < this.#walkDueMs) return;
+    this.#isLoading = this.#walkDueMs === -Infinity;
+    const wanted = this.#walk(runs());
+    const endMs = clock.monotonicMs() + ROUND_MS;
+    while (wanted.length > 0 && clock.monotonicMs() < endMs) {
+      const batch = this.#batchOf(wanted);
+      const answered = await this.#load(batch, LOAD_CALL);
+      if (answered === 0) {
+        if (!this.#issuers.allHaveHashes) for (const run of batch) this.#postpone(run);
+        break;
+      }
+      wanted.splice(0, answered);
+    }
+    if (wanted.length > 0) this.invalidate();
+    this.#isLoading = false;
+  }
+
+  /** Reloads the table of one run after PRICE_CHANGED, and never rejects. The rate is limited, because any buyer can cause that error. */
+  async recheck(run: PricedRun): Promise<void> {
+    if (!this.#rechecks.has(run) && this.#rechecksLeft > 0) {
+      this.#rechecksLeft -= 1;
+      this.#rechecks.set(
+        run,
+        this.#load([run], CHECK_CALL).finally(() => this.#rechecks.delete(run)),
+      );
+    }
+    await this.#rechecks.get(run);
+  }
+
+  async #check(): Promise<void> {
+    const { railkv, clock } = this.gateway;
+    this.#checkDueMs = clock.monotonicMs() + CHECK_MS;
+    this.#rechecksLeft = RECHECKS_PER_CHECK;
+    try {
+      if (this.#issuers.record(await railkv.itineraries.fareTables([], CHECK_CALL))) this.invalidate();
+      this.#contact = 'responding';
+    } catch (error) {
+      // After a response, this error means that only processes without the order service are left.
+      this.#contact =
+        isUnimplemented(error) && this.transferRules === undefined ? 'unsupported' : 'unreachable';
+      this.#logFailure(error);
+    }
+  }
+
+  /** Returns the runs to load in this round, and releases the tables that no run has. */
+  #walk(runs: Iterable<PricedRun>): PricedRun[] {
+    const nowMs = this.gateway.clock.monotonicMs();
+    const [wanted, retried]: [PricedRun[], PricedRun[]] = [[], []];
+    const used = new Set<RunFares['table']>();
+    this.#walkDueMs = Infinity;
+    for (const run of runs) {
+      if (run.fares !== undefined) used.add(run.fares.table);
+      if (run.fares !== undefined && this.#issuers.isInForce(run.fares.edition)) continue;
+      const retry = this.#retries.get(run);
+      if (retry !== undefined && retry.dueMs > nowMs) this.#walkBy(retry.dueMs);
+      else if (wanted.length + retried.length === ROUND_RUNS_MAX) this.invalidate();
+      else (retry === undefined ? wanted : retried).push(run);
+    }
+    for (const index of [this.#byHash, this.#bySchedule])
+      for (const [key, { table }] of index) if (!used.has(table)) index.delete(key);
+    this.#tableBytes = [...used].reduce((sum, table) => sum + bytesOf(table), 0);
+    return [...wanted, ...retried.sort((a, b) => this.#retries.get(a)!.dueMs - this.#retries.get(b)!.dueMs)];
+  }
+
+  /** Services of release 0.5 fail a whole request if one line does not respond, so a retry asks them for one line only. */
+  #batchOf(wanted: readonly PricedRun[]): PricedRun[] {
+    if (this.#issuers.allHaveHashes) return wanted.slice(0, SCHEDULED_FARE_TABLES_MAX);
+    const batch = wanted.slice(0, FARE_TABLES_MAX);
+    const end = batch.findIndex((each) => this.#retries.has(each) && each.run.line !== batch[0]!.run.line);
+    return end < 0 ? batch : batch.slice(0, end);
+  }
+
+  /** @returns The number of runs, from the first, that the service has answered. */
+  async #load(runs: readonly PricedRun[], call: { readonly timeoutMs: number }): Promise<number> {
+    const known = runs.map(({ fares, state }) => this.#bySchedule.get(state.schedule) ?? fares);
+    const asked = runs.map(({ run, planVersion, state }, at) => ({
+      run,
+      planVersion,
+      schedule: state.schedule,
+      classes: state.classes.map((each) => each.class),
+      knownHash: known[at]?.hash ?? '',
+    }));
+    try {
+      const response = await this.gateway.railkv.itineraries.fareTables(asked, call);
+      if (this.#issuers.record(response)) this.invalidate();
+      this.#store(runs, known, response);
+      return response.tables.length;
+    } catch (error) {
+      this.#logFailure(error);
+      return 0;
+    }
+  }
+
+  #store(runs: readonly PricedRun[], known: readonly (RunFares | undefined)[], response: FareTables): void {
+    const edition = editionOf(response);
+    const texts = new Map<TripFares, string>();
+    const textOf = (fares: TripFares): string => {
+      if (!texts.has(fares)) texts.set(fares, JSON.stringify(fares));
+      return texts.get(fares)!;
+    };
+    for (const [at, sent] of response.tables.entries()) {
+      const run = runs[at]!;
+      const hash = response.hashes?.[at] || contentHash(sent.map(textOf).join());
+      let fares = this.#byHash.get(hash) ?? (known[at]?.hash === hash ? known[at] : undefined);
+      if (fares === undefined && sent.length > 0) {
+        fares = { table: sent.map((each) => this.#shared(each, textOf(each))), hash, edition };
+        this.#tableBytes += bytesOf(sent);
+      }
+      if (fares === undefined) {
+        this.#postpone(run);
+        continue;
+      }
+      run.fares = fares.edition === edition ? fares : { ...fares, edition };
+      this.#byHash.set(hash, run.fares);
+      this.#bySchedule.set(run.state.schedule, run.fares);
+      this.#retries.delete(run);
+    }
+  }
+
+  #shared(fares: TripFares, text: string): TripFares {
+    const known = this.#distinct.get(text);
+    if (known === undefined) this.#distinct.set(text, fares);
+    return known ?? fares;
+  }
+
+  #postpone(run: PricedRun): void {
+    const before = this.#retries.get(run);
+    const waitMs = before === undefined ? RETRY_MS_MIN : Math.min(RETRY_MS_MAX, 2 * before.waitMs);
+    const dueMs = this.gateway.clock.monotonicMs() + waitMs;
+    this.#retries.set(run, { dueMs, waitMs });
+    this.#walkBy(dueMs);
+  }
+
+  #walkBy(dueMs: number): void {
+    this.#walkDueMs = Math.min(this.#walkDueMs, dueMs);
+  }
+
+  #logFailure(error: unknown): void {
+    this.gateway.log[error instanceof RailkvError ? 'debug' : 'error'](
+      { error: describe(error) },
+      'reading fare tables failed',
+    );
+  }
+}
+
+const bytesOf = ({ length }: RunFares['table']): number => TABLE_BYTES + CELL_BYTES * length;
+
+const isUnimplemented = (error: unknown): boolean =>
+  error instanceof RailkvError &&
+  (error.reason === 'NOT_IMPLEMENTED' || error.metadata['unimplemented'] !== undefined);
