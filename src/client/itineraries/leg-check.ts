@@ -161,7 +161,7 @@ export class LegCheck<Leg extends Offer> {
     legs: readonly (Leg | undefined)[],
   ): CheckedItinerary<Leg> | undefined {
     if (!legs.every((leg) => leg !== undefined)) return undefined;
-    // A plan may avoid a full stretch by leaving a run and boarding it again, but the legs of a booking need different runs.
+    // A service older than 0.6 may avoid a full stretch by leaving a run and boarding it again, but the legs of a booking need different runs.
     if (this.#full.size > 0 && new Set(legs.map(({ run }) => nameOf(run))).size < legs.length)
       return undefined;
     const transfers: ItineraryTransfer[] = [];

@@ -229,10 +229,6 @@ it('follows transfers between particular trains, and avoids full stretches, as a
       (schedules, rules, asked, stations, full) => {
         const query = { ...asked, full };
         const found = search(schedules, rules, query, stations);
-        // The check of the legs removes an itinerary that boards one run twice.
-        fc.pre(
-          found.every((legs) => new Set(legs.map(({ run }) => run.train + run.date)).size === legs.length),
-        );
         const expected = bruteForce(ridesOf(schedules, query, stations), rules, query);
         expect(found.map(summary)).toEqual([...new Set(expected.map(summary))].sort());
       },

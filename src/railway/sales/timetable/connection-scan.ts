@@ -6,7 +6,6 @@
  * destination with at most k changes. A passenger who alights continues with a profile of round k - 1.
  */
 
-import type { RunKey } from '../../../client/index.js';
 import type { PlannedLeg } from '../../../client/itineraries/leg-check.js';
 import { addDays, daysAround } from '../../../proto/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
@@ -14,22 +13,17 @@ import { msToReach, type TransferTimes, timesAfter } from '../rules/transfer-rul
 import { CLOSED, type DayIndex } from './day-index.js';
 import { passedOver } from './end-stops.js';
 import { afterOneRide, hopsBetween } from './hop-selection.js';
+import { type Obstacles, OpenRides, type Party, type Restriction, SOME } from './open-rides.js';
 
-export interface ScanQuery {
+export interface ScanQuery extends Obstacles {
   /** Station codes. */
   readonly from: readonly string[];
   readonly to: readonly string[];
   /** See `PlanItinerariesRequest.from_ranks`. */
   readonly fromRanks?: readonly number[];
   readonly toRanks?: readonly number[];
-  /** The stretches that no ride may include entirely. */
-  readonly full?: readonly Stretch[];
   readonly changes: number;
-  /** The seconds to add to every change from a run. Infinity excludes the run. */
-  readonly obstacles: readonly { readonly run: RunKey; readonly lateS: number }[];
 }
-
-type Stretch = Pick<PlannedLeg, 'run' | 'fromStop' | 'toStop'>;
 
 export type Leg = PlannedLeg;
 
@@ -45,6 +39,13 @@ interface Exit {
   readonly next: Boarding | undefined;
 }
 
+/** The exits of a run that has only some open rides, in order of travel. */
+interface ExitList {
+  readonly exit: Exit;
+  readonly toStop: number;
+  readonly later: ExitList | undefined;
+}
+
 interface Boarding {
   readonly hop: number;
   readonly departureS: number;
@@ -56,18 +57,24 @@ type Profile = Boarding[];
 
 /** Later than any time of an index. It is an integer, because Infinity would slow the arithmetic of the scan. */
 const NEVER_S = 2 ** 29;
+/** The most scans that one search spends on itineraries that board a run twice. See `optimalItineraries`. */
+const SCANS_MAX = 7;
 
 /** Returns the legs of each itinerary that departs on the index's date, sorted by departure and then by changes. */
-export function findItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
+export function findItineraries(index: DayIndex, query: ScanQuery, party?: Party): Leg[][] {
   const [from, to] = [exactOf(query.from, query.fromRanks), exactOf(query.to, query.toRanks)];
-  let found = optimalItineraries(index, query);
+  let found = optimalItineraries(index, query, party);
   // A faster journey to another station of the city must not hide the journeys to the station that was asked for.
   if (from !== undefined || to !== undefined) {
-    const exact = optimalItineraries(index, {
-      ...query,
-      ...(from && { from, fromRanks: [] }),
-      ...(to && { to, toRanks: [] }),
-    });
+    const exact = optimalItineraries(
+      index,
+      {
+        ...query,
+        ...(from && { from, fromRanks: [] }),
+        ...(to && { to, toRanks: [] }),
+      },
+      party,
+    );
     found = [
       ...new Map(
         [...found, ...exact].map((legs) => [JSON.stringify(legs.map(({ run }) => run)), legs]),
@@ -83,19 +90,43 @@ function exactOf(codes: readonly string[], ranks: readonly number[] = []): strin
   return exact.length > 0 && exact.length < codes.length ? exact : undefined;
 }
 
-function optimalItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
-  const scan = new Scan(index, query);
+/**
+ * A scan may avoid a full ride by leaving a run and boarding it again, but the legs of a booking need different runs. Such an itinerary
+ * can hide valid ones. Those board the run either before the stop of the second boarding or not, so both cases are scanned.
+ */
+function optimalItineraries(index: DayIndex, query: ScanQuery, party: Party | undefined): Leg[][] {
+  const cases: Restriction[][] = [[]];
   const found: Leg[][] = [];
+  for (const restrictions of cases) {
+    let repeated: number | undefined;
+    for (const boarding of optimalBoardings(index, query, new OpenRides(index, query, party, restrictions))) {
+      const hop = secondBoarding(index, boarding);
+      if (hop === undefined) found.push(legsOf(index, boarding, 0));
+      else repeated = hop;
+    }
+    if (repeated === undefined || cases.length + 2 > SCANS_MAX) continue;
+    const [run, stop] = [index.run[repeated]!, index.stop[repeated]!];
+    cases.push(
+      [...restrictions, { run, forbids: (from) => from >= stop }],
+      [...restrictions, { run, forbids: (from) => from < stop }],
+    );
+  }
+  return (cases.length > 1 ? unbeaten(found) : found).filter(([first]) => first!.date === index.date);
+}
+
+/** Returns the first boardings of the optimal itineraries of the date, and of the next ones after it, which can beat those of other scans. */
+function optimalBoardings(index: DayIndex, query: ScanQuery, rides: OpenRides): Boarding[] {
+  const scan = new Scan(index, query, rides);
+  const found: Boarding[] = [];
   let onward: readonly Profile[] = index.network.transfers.map(() => []);
   let withFewerChanges: Profile = [];
   for (let changes = 0; changes <= query.changes; changes += 1) {
     const { origin, stations } = scan.round(onward, withFewerChanges, query.changes - changes);
-    for (const boarding of origin) {
+    for (const boarding of origin.slice(Math.max(0, positionFrom(origin, index.dayEndS)))) {
       const { departureS, exit } = boarding;
       if (1_000 * (exit.arrivalS - departureS) > index.network.rules.longestJourney) continue;
-      if ((firstFrom(withFewerChanges, departureS)?.exit.arrivalS ?? Infinity) <= exit.arrivalS) continue;
-      const legs = legsOf(index, boarding, 0);
-      if (legs[0]!.date === index.date) found.push(legs);
+      if ((firstFrom(withFewerChanges, departureS)?.exit.arrivalS ?? Infinity) > exit.arrivalS)
+        found.push(boarding);
     }
     onward = stations;
     withFewerChanges = origin;
@@ -103,13 +134,29 @@ function optimalItineraries(index: DayIndex, query: ScanQuery): Leg[][] {
   return found;
 }
 
+/** Returns the hop at which an itinerary boards a run that it has already used. */
+function secondBoarding(index: DayIndex, { hop, exit }: Boarding): number | undefined {
+  for (let later = exit.next; later !== undefined; later = later.exit.next)
+    if (index.run[later.hop] === index.run[hop]) return later.hop;
+  return exit.next && secondBoarding(index, exit.next);
+}
+
+/** Of equally good itineraries, the first is kept. */
+function unbeaten(found: readonly Leg[][]): Leg[][] {
+  const isAsGood = (a: Leg[], b: Leg[]): boolean =>
+    a.length <= b.length &&
+    a[0]!.departureMs >= b[0]!.departureMs &&
+    a.at(-1)!.arrivalMs <= b.at(-1)!.arrivalMs;
+  return found.filter(
+    (each, at) =>
+      !found.some((rival, rivalAt) => isAsGood(rival, each) && (rivalAt < at || !isAsGood(each, rival))),
+  );
+}
+
 class Scan {
   /** Flags by station number. */
   readonly #isOrigin: Uint8Array;
   readonly #isDestination: Uint8Array;
-  /** By run. */
-  readonly #lateS: Float64Array;
-  readonly #full: readonly (readonly Stretch[] | undefined)[];
   /** Flags by hop. */
   readonly #skipsOrigin: Uint8Array | undefined;
   readonly #skipsDestination: Uint8Array | undefined;
@@ -122,6 +169,7 @@ class Scan {
   constructor(
     private readonly index: DayIndex,
     query: ScanQuery,
+    private readonly rides: OpenRides,
   ) {
     const { network } = index;
     const flags = (codes: readonly string[]): Uint8Array => {
@@ -132,8 +180,6 @@ class Scan {
     };
     this.#isOrigin = flags(query.from);
     this.#isDestination = flags(query.to);
-    this.#lateS = latenessOf(index, query);
-    this.#full = stretchesOf(index, query);
     this.#skipsOrigin = passedOver(index, 'from', query.from, query.fromRanks);
     this.#skipsDestination = passedOver(index, 'to', query.to, query.toRanks);
   }
@@ -150,27 +196,27 @@ class Scan {
     known: Profile,
     ridesBefore: number,
   ): { origin: Profile; stations: Profile[] } {
-    const { network, runs, departureS, arrivalS, from, to, run, dayEndS } = this.index;
+    const { network, runs, departureS, arrivalS, from, to, run, stop, dayEndS } = this.index;
+    const { ofRun } = this.rides;
     const origin: Profile = [];
     const stations = network.transfers.map((): Profile => []);
     const exits = new Array<Exit | undefined>(runs.length).fill(undefined);
     const boardings = stations.map((_, at): Boarding[] | undefined =>
       network.dependsOnTrain[at] ? [] : undefined,
     );
-    const allExits = new Map<number, Exit[]>();
+    const allExits = new Map<number, ExitList>();
     const boards = this.#reachable(ridesBefore);
     const { alights, leastS } = this.#leadingOn(onward);
     let boundS = firstFrom(known, dayEndS)?.exit.arrivalS ?? NEVER_S;
     let next = 0;
-    const hops = hopsBetween(this.index, boards, alights, boundS);
+    const hops = hopsBetween(this.index, ofRun, boards, alights, boundS);
     for (let at = 0; at < hops.length; at += 1) {
       const hop = hops[at]!;
       const train = run[hop]!;
-      if (this.#lateS[train] === Infinity) continue;
       for (; next < known.length && known[next]!.departureS >= departureS[hop]!; next += 1)
         boundS = Math.min(boundS, known[next]!.exit.arrivalS);
       const end = to[hop]!;
-      const isPartlyFull = this.#full[train] !== undefined;
+      const isPartlyFull = ofRun[train] === SOME;
       if (isPartlyFull) exits[train] = undefined;
       if (end !== CLOSED && this.#isDestination[end] === 1 && this.#skipsDestination?.[hop] !== 1)
         exits[train] = { hop, arrivalS: arrivalS[hop]!, moves: 0, transferS: 0, next: undefined };
@@ -179,9 +225,13 @@ class Scan {
         arrivalS[hop]! + leastS[end]! <= Math.min(boundS, exits[train]?.arrivalS ?? NEVER_S)
       )
         exits[train] = this.#bestExit(hop, exits[train], onward);
-      const exit = isPartlyFull ? this.#exitWithSeats(hop, exits[train], allExits) : exits[train];
+      let exit = exits[train];
+      if (isPartlyFull && exit !== undefined && exit.arrivalS <= boundS)
+        allExits.set(train, { exit, toStop: stop[hop]! + 1, later: allExits.get(train) });
       const start = from[hop]!;
-      if (exit === undefined || exit.arrivalS > boundS || start === CLOSED || boards[start] === 0) continue;
+      if (start === CLOSED || boards[start] === 0) continue;
+      if (isPartlyFull) exit = this.#bestOpenExit(train, stop[hop]!, allExits.get(train));
+      if (exit === undefined || exit.arrivalS > boundS) continue;
       extend(stations[start]!, hop, departureS[hop]!, exit);
       boardings[start]?.push({ hop, departureS: departureS[hop]!, exit });
       if (this.#isOrigin[start] === 1 && this.#skipsOrigin?.[hop] !== 1)
@@ -191,25 +241,23 @@ class Scan {
     return { origin, stations };
   }
 
-  /** Records the exit after a hop of a partly full run, and returns the best exit for which a passenger who boards that hop has a seat. */
-  #exitWithSeats(hop: number, own: Exit | undefined, allExits: Map<number, Exit[]>): Exit | undefined {
-    const { run, stop } = this.index;
-    const train = run[hop]!;
-    const hasSeat = (exit: Exit): boolean =>
-      !this.#full[train]!.some(
-        ({ fromStop, toStop }) => stop[hop]! <= fromStop && toStop <= stop[exit.hop]! + 1,
-      );
-    const exits = [...(own ? [own] : []), ...(allExits.get(train) ?? [])]
-      .filter(hasSeat)
-      .sort((a, b) => a.arrivalS - b.arrivalS || a.moves - b.moves);
-    allExits.set(train, exits);
-    return exits[0];
+  /** Returns the best exit that ends an open ride from a stop. A tie goes to the earlier exit. */
+  #bestOpenExit(train: number, fromStop: number, exits: ExitList | undefined): Exit | undefined {
+    let best: Exit | undefined;
+    for (let each = exits; each !== undefined; each = each.later) {
+      const { exit, toStop } = each;
+      const isBetter = best === undefined || (exit.arrivalS - best.arrivalS || exit.moves - best.moves) < 0;
+      if (isBetter && this.rides.has(train, fromStop, toStop)) best = exit;
+    }
+    return best;
   }
 
   /** Two rides reach nearly every station, so those stations are not computed. */
   #reachable(rides: number): Uint8Array {
     if (rides === 0) return this.#isOrigin;
-    return rides === 1 ? afterOneRide(this.index, this.#isOrigin) : this.#isOrigin.slice().fill(1);
+    return rides === 1
+      ? afterOneRide(this.index, this.rides.ofRun, this.#isOrigin)
+      : this.#isOrigin.slice().fill(1);
   }
 
   /** Returns the stations at which alighting is useful, and for each the least time to the destination after a change there. */
@@ -232,7 +280,7 @@ class Scan {
   /** Compares staying on the run with changing after this hop. A tie goes to the change, so that no passenger rides out and back. */
   #bestExit(hop: number, staying: Exit | undefined, onward: readonly Profile[]): Exit | undefined {
     const { network, to, run } = this.index;
-    const alightsS = this.index.arrivalS[hop]! + this.#lateS[run[hop]!]!;
+    const alightsS = this.index.arrivalS[hop]! + this.rides.lateS[run[hop]!]!;
     let best = staying;
     for (const transfer of network.transfers[to[hop]!]!) {
       let transferS = transfer.neededS;
@@ -278,28 +326,6 @@ class Scan {
     }
     return found;
   }
-}
-
-function stretchesOf({ runs }: DayIndex, { full = [] }: ScanQuery): (Stretch[] | undefined)[] {
-  const trains = new Set(full.map(({ run }) => run.train));
-  return runs.map(({ schedule: { line, train }, date }) =>
-    trains.size > 0 && trains.has(train)
-      ? full.filter(({ run }) => run.train === train && run.date === date && run.line === line)
-      : undefined,
-  );
-}
-
-function latenessOf({ runs }: DayIndex, { obstacles }: ScanQuery): Float64Array {
-  const lateness = new Float64Array(runs.length);
-  if (obstacles.length === 0) return lateness;
-  const trains = new Set(obstacles.map(({ run }) => run.train));
-  const byRun = new Map(
-    obstacles.map(({ run, lateS }) => [JSON.stringify([run.line, run.train, run.date]), lateS]),
-  );
-  for (const [at, { schedule, date }] of runs.entries())
-    if (trains.has(schedule.train))
-      lateness[at] = byRun.get(JSON.stringify([schedule.line, schedule.train, date])) ?? 0;
-  return lateness;
 }
 
 /** Adds a boarding that departs no later than all others of the profile, unless one of them arrives as early. */

@@ -1,16 +1,17 @@
 /**
  * Selects the hops that a round of the connection scan can use. Most runs neither start at a station that the passenger can reach, nor lead
- * to one from which the journey continues. Sets of stations are flags by station number.
+ * to one from which the journey continues. Sets of stations are flags by station number. `open` is `OpenRides.ofRun`.
  */
 import { CLOSED, type DayIndex } from './day-index.js';
+import { NONE } from './open-rides.js';
 
 const has = (stations: Uint8Array, station: number): boolean => station !== CLOSED && stations[station] === 1;
 
 /** Returns the stations, and those at which a passenger can board after one ride from them, whatever the times. */
-export function afterOneRide(index: DayIndex, stations: Uint8Array): Uint8Array {
+export function afterOneRide(index: DayIndex, open: Uint8Array, stations: Uint8Array): Uint8Array {
   const { starts, from, to } = index.byRun;
   const reached = new Uint8Array(stations.length);
-  for (const run of runsAt(index, stations))
+  for (const run of runsAt(index, open, stations))
     for (let at = starts[run]!, isAboard = false; at < starts[run + 1]!; at += 1) {
       isAboard ||= has(stations, from[at]!);
       if (isAboard && to[at] !== CLOSED) reached[to[at]!] = 1;
@@ -25,13 +26,18 @@ export function afterOneRide(index: DayIndex, stations: Uint8Array): Uint8Array 
 /** Returns the hops that begin or end a ride from one set of stations to the other, in the index's order. Rides after `untilS` are left out. */
 export function hopsBetween(
   index: DayIndex,
+  open: Uint8Array,
   boards: Uint8Array,
   alights: Uint8Array,
   untilS: number,
 ): number[] {
   const { starts, from, to, hops } = index.byRun;
   const bits = new Int32Array((hops.length + 31) >>> 5);
-  for (const run of runsAt(index, callsAt(index, boards) < callsAt(index, alights) ? boards : alights)) {
+  for (const run of runsAt(
+    index,
+    open,
+    callsAt(index, boards) < callsAt(index, alights) ? boards : alights,
+  )) {
     let first = starts[run]!;
     let last = starts[run + 1]! - 1;
     if (first > last || index.departureS[hops[first]!]! > untilS) continue;
@@ -54,13 +60,14 @@ function callsAt({ calling }: DayIndex, stations: Uint8Array): number {
   return calls;
 }
 
-function runsAt({ runs, calling }: DayIndex, stations: Uint8Array): number[] {
+function runsAt({ runs, calling }: DayIndex, open: Uint8Array, stations: Uint8Array): number[] {
   const isCalling = new Uint8Array(runs.length);
   for (let station = 0; station < stations.length; station += 1) {
     const here = calling[station]!;
     if (stations[station] === 1) for (let at = 0; at < here.length; at += 1) isCalling[here[at]!] = 1;
   }
   const found: number[] = [];
-  for (let run = 0; run < isCalling.length; run += 1) if (isCalling[run] === 1) found.push(run);
+  for (let run = 0; run < isCalling.length; run += 1)
+    if (isCalling[run] === 1 && open[run] !== NONE) found.push(run);
   return found;
 }

@@ -1,4 +1,4 @@
-/** Plans journeys with changes by the timetable. It builds the index of a date when the date is first searched. */
+/** Plans journeys with changes by the timetable, and by the seats if the caller knows them. It builds the index of a date when the date is first searched. */
 
 import { LRUCache } from 'lru-cache';
 import { invalidArgument } from '../../../client/arguments.js';
@@ -16,6 +16,7 @@ import type { TransferRules } from '../rules/transfer-rules.js';
 import { findItineraries, type Leg, type ScanQuery } from './connection-scan.js';
 import { buildDayIndex, bytesOf, type DayIndex } from './day-index.js';
 import { Network, type Timetable } from './network.js';
+import type { DaySeats } from './open-rides.js';
 import type { TimetableCache } from './timetable-cache.js';
 
 /** The indexes of the dates that were searched least recently are dropped above this size. */
@@ -23,6 +24,12 @@ const INDEX_BYTES_MAX = 128 * 1_024 * 1_024;
 const RESULT_BYTES_MAX = 16 * 1_024 * 1_024;
 /** The estimated size of a leg in memory. */
 const LEG_BYTES = 320;
+
+/** A party, and the source of the seats that it needs. */
+export interface Seating {
+  readonly passengers: number;
+  readonly seats: { of(index: DayIndex): DaySeats };
+}
 
 export class Planner {
   readonly #days = new LRUCache<string, DayIndex>({
@@ -46,7 +53,10 @@ export class Planner {
     private readonly schedule = async (compute: () => Leg[][]): Promise<Leg[][]> => compute(),
   ) {}
 
-  async plan(request: pb.PlanItinerariesRequest.$Properties): Promise<Plan & { unread: UnansweredLine[] }> {
+  async plan(
+    request: pb.PlanItinerariesRequest.$Properties,
+    seating?: Seating,
+  ): Promise<Plan & { unread: UnansweredLine[] }> {
     const date = request.date ?? '';
     if (!/^[1-9]/.test(date) || !isCalendarDate(date))
       throw invalidArgument(
@@ -56,7 +66,7 @@ export class Planner {
     const query = queryOf(request);
     const { timetable, unread } = await this.timetables.current();
     const network = this.#networkOf(timetable);
-    const found = (await this.#find(network, date, query)).filter(
+    const found = (await this.#find(network, date, query, seating)).filter(
       ([first]) => first!.departureMs >= (request.afterMs ?? 0),
     );
     const nextMs = found[ITINERARIES_MAX]?.[0]?.departureMs;
@@ -74,17 +84,24 @@ export class Planner {
     return this.#network ? this.#networkOf(this.#network.timetable).unmatched : [];
   }
 
-  async #find(known: Network, date: string, query: ScanQuery): Promise<Leg[][]> {
-    const key = JSON.stringify([date, query]);
+  async #find(
+    known: Network,
+    date: string,
+    query: ScanQuery,
+    seating: Seating | undefined,
+  ): Promise<Leg[][]> {
+    const asked = JSON.stringify([date, query]);
     const compute = (): Leg[][] => {
       // The network may have been replaced while this search waited, and the caches belong to the present one.
       const index = this.#days.get(date) ?? buildDayIndex(this.#network ?? known, date);
-      const found = this.#results.get(key) ?? findItineraries(index, query);
+      const party = seating && { size: seating.passengers, seats: seating.seats.of(index) };
+      const key = party ? `${asked} ${party.size} ${party.seats.version}` : asked;
+      const found = this.#results.get(key) ?? findItineraries(index, query, party);
       this.#days.set(date, index);
       this.#results.set(key, found);
       return found;
     };
-    return this.#results.get(key) ?? (await this.schedule(compute));
+    return (seating ? undefined : this.#results.get(asked)) ?? (await this.schedule(compute));
   }
 
   #networkOf(timetable: Timetable): Network {

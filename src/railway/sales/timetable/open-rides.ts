@@ -1,0 +1,92 @@
+/**
+ * Decides which rides one scan may use. It judges whole rides and not hops, because a quota can open a long ride over a hop that is
+ * closed by itself, and a ride can be full although each of its hops has a seat.
+ */
+import type { RunKey } from '../../../client/index.js';
+import { pairAt } from '../../../proto/stop-pairs.js';
+import type { DayIndex } from './day-index.js';
+
+/** The largest party that can book each ride. The lists are by position in `DayIndex.runs`. */
+export interface DaySeats {
+  /** It changes whenever a value does. */
+  readonly version: number;
+  /** The smallest and the largest value of each run. */
+  readonly least: Uint8Array;
+  readonly most: Uint8Array;
+  /** The values by `pairAt`, for the runs in which they differ. */
+  readonly tables: readonly (Uint8Array | undefined)[];
+}
+
+export interface Party {
+  readonly size: number;
+  readonly seats: DaySeats;
+}
+
+export interface Obstacles {
+  /** The seconds to add to every change from a run. Infinity excludes the run. */
+  readonly obstacles: readonly { readonly run: RunKey; readonly lateS: number }[];
+  /** The stretches that no ride may include entirely. */
+  readonly full?: readonly { readonly run: RunKey; readonly fromStop: number; readonly toStop: number }[];
+}
+
+/** Forbids some rides of the run at a position of the index. */
+export interface Restriction {
+  readonly run: number;
+  forbids(fromStop: number, toStop: number): boolean;
+}
+
+/** The values of `OpenRides.ofRun`, besides 0 for a run whose rides are all open. */
+export const SOME = 1;
+export const NONE = 2;
+
+export class OpenRides {
+  /** How many rides of each run are open. */
+  readonly ofRun: Uint8Array;
+  /** The delays, by run. */
+  readonly lateS: Uint32Array;
+  readonly #restrictions = new Map<number, Restriction[]>();
+
+  constructor(
+    { runs }: DayIndex,
+    { obstacles, full = [] }: Obstacles,
+    private readonly party: Party | undefined,
+    restrictions: readonly Restriction[],
+  ) {
+    this.ofRun = new Uint8Array(runs.length);
+    this.lateS = new Uint32Array(runs.length);
+    if (party !== undefined) {
+      const { least, most } = party.seats;
+      for (let run = 0; run < runs.length; run += 1)
+        if (least[run]! < party.size) this.ofRun[run] = most[run]! < party.size ? NONE : SOME;
+    }
+    for (const each of restrictions) this.#restrict(each);
+    const trains = new Set([...obstacles, ...full].map(({ run }) => run.train));
+    if (trains.size === 0) return;
+    for (const [at, { schedule, date }] of runs.entries()) {
+      if (!trains.has(schedule.train)) continue;
+      const isMeant = ({ run }: { readonly run: RunKey }): boolean =>
+        run.train === schedule.train && run.date === date && run.line === schedule.line;
+      const lateS = obstacles.findLast(isMeant)?.lateS ?? 0;
+      if (lateS === Infinity) this.ofRun[at] = NONE;
+      else this.lateS[at] = lateS;
+      for (const { fromStop, toStop } of full.filter(isMeant))
+        this.#restrict({ run: at, forbids: (from, to) => from <= fromStop && toStop <= to });
+    }
+  }
+
+  /** Whether a ride is open, on a run that has SOME. */
+  has(run: number, fromStop: number, toStop: number): boolean {
+    const table = this.party?.seats.tables[run];
+    if (table !== undefined && table[pairAt(fromStop, toStop)]! < this.party!.size) return false;
+    return (
+      this.#restrictions.size === 0 ||
+      !this.#restrictions.get(run)?.some((each) => each.forbids(fromStop, toStop))
+    );
+  }
+
+  #restrict(restriction: Restriction): void {
+    const { run } = restriction;
+    this.ofRun[run] ||= SOME;
+    this.#restrictions.set(run, [...(this.#restrictions.get(run) ?? []), restriction]);
+  }
+}
