@@ -2,6 +2,7 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type ServerResponse } from 'node:http';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,14 +17,19 @@ import { startWebCluster } from './web-cluster.js';
 const lacksNginx = process.env['RAILKV_CI'] === undefined && spawnSync('nginx', ['-v']).error !== undefined;
 
 /** Starts nginx, and returns a site whose requests go through it. */
-async function startNginx(folder: string, [http, https]: readonly number[], gateways: readonly string[]) {
+async function startNginx(
+  folder: string,
+  [http, https]: readonly number[],
+  gateways: readonly string[],
+  config = readDeployed('nginx.conf'),
+) {
   const subject = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=IP:127.0.0.1'];
   const files = ['-keyout', 'tickets.key', '-out', 'tickets.crt'];
   execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...subject, ...files], {
     cwd: folder,
     stdio: 'pipe',
   });
-  const site = readDeployed('nginx.conf')
+  const site = config
     .replace(/10\.0\.0\.2(\d):7500/g, (_, number) => new URL(gateways[number - 1] ?? '').host)
     .replace('listen 80', `listen 127.0.0.1:${http}`)
     .replace('listen 443', `listen 127.0.0.1:${https}`)
@@ -73,6 +79,62 @@ async function startNginx(folder: string, [http, https]: readonly number[], gate
     .toBe(200);
   return { request: send, log: () => log };
 }
+
+/** Starts nginx with two connections for searches to each of two servers. They pass requests with a query to `search`, and accept the others. */
+async function startWithFakeGateways(
+  search: (response: ServerResponse, gateway: number) => void,
+): ReturnType<typeof startNginx> {
+  const folder = mkdtempSync(join(tmpdir(), 'railkv-nginx-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const ports = await freePorts(4);
+  const gateways = ports.slice(2).map(async (port, at) => {
+    const server = createServer(({ url }, response) =>
+      url?.includes('?') ? search(response, at) : response.end(),
+    );
+    onTestFinished(() => server.close().closeAllConnections());
+    await once(server.listen(port, '127.0.0.1'), 'listening');
+    return `http://127.0.0.1:${port}`;
+  });
+  const config = readDeployed('nginx.conf').replace(/max_conns=\d+/g, 'max_conns=2');
+  return startNginx(folder, ports, await Promise.all(gateways), config);
+}
+
+describe.skipIf(lacksNginx)('nginx', () => {
+  const SEARCHES = [
+    '/v1/offers?from=A',
+    '/v1/itineraries?from=A',
+    '/en/trains?from=A',
+    '/tickets/zh/trains?from=A',
+  ];
+
+  it('retries a refused search at the other gateway, and marks neither as down', async () => {
+    let refusing = [0, 1];
+    let attempts = 0;
+    const site = await startWithFakeGateways((response, gateway) => {
+      attempts += 1;
+      response.writeHead(refusing.includes(gateway) ? 503 : 200).end('from a gateway');
+    });
+    for (const path of SEARCHES) {
+      const response = await site.request(path, {});
+      expect([response.status, await response.text()]).toEqual([503, 'from a gateway']);
+    }
+    expect(attempts).toBe(2 * SEARCHES.length);
+    for (refusing of [[0], [1]])
+      for (const path of SEARCHES) expect((await site.request(path, {})).status).toBe(200);
+  });
+
+  it('forwards a payment while searches hold all of their connections, and refuses a further search', async () => {
+    const waiting: ServerResponse[] = [];
+    const site = await startWithFakeGateways((response) => waiting.push(response));
+    const searches = SEARCHES.map((path) => site.request(path, {}));
+    await expect.poll(() => waiting.length, { timeout: 60_000 }).toBe(4);
+    const { status, headers } = await site.request('/v1/offers?from=B', {});
+    expect([status, headers.get('retry-after')]).toEqual([503, '1']);
+    expect((await site.request('/v1/orders/a/payment', { method: 'POST' })).status).toBe(200);
+    for (const response of waiting) response.end();
+    for (const response of await Promise.all(searches)) expect(response.status).toBe(200);
+  });
+});
 
 describe.skipIf(lacksNginx)('behind nginx, the shop', () => {
   it('signs a visitor in and out, survives long addresses and many cookies, and outlives a gateway', async () => {
