@@ -25,7 +25,12 @@ export async function startGateway(
   writeFileSync(config, `${readFileSync(nodes.configPath, 'utf8')}\n${section}`);
   const flags = ['--config', config, '--only', 'shop', '--shop', shop, '--http', http];
   const args = [...profileFlags(), join(dist, 'src/cli/main.js'), 'web', ...flags];
-  const server = new ServerProcess('the gateway', args, nodes.logPath('gateway'), () => isReady(origin));
+  const server = new ServerProcess(
+    'the gateway',
+    args,
+    nodes.logPath('gateway'),
+    async () => (await fetch(`http://${http}/readyz`)).ok && (await isReady(origin)),
+  );
   server.start();
   await server.untilReady();
   return { server, origin, http };

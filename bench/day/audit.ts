@@ -11,7 +11,7 @@ import { PATIENT_READ, SETUP_CONCURRENCY } from '../cluster/trains.js';
 import type { OfferList } from '../web/searches.js';
 import type { DayCluster } from './day-cluster.js';
 import type { Receipt } from './passengers.js';
-import { searchPathOf } from './timetable.js';
+import { searchPathOf, seatsOf } from './timetable.js';
 
 /** The journeys of this many of the latest orders are searched. */
 const SEARCHED = 200;
@@ -47,9 +47,7 @@ export async function collectEvidence(
     const shown = data
       .find(({ id }) => id === offerIdOf(receipt.trip))
       ?.classes.find((each) => each.class === receipt.class);
-    const seats = planOf(receipt)
-      .coaches.filter((coach) => coach.class === receipt.class)
-      .reduce((sum, { rows, letters, missing = [] }) => sum + rows * letters.length - missing.length, 0);
+    const seats = seatsOf(planOf(receipt), receipt.class);
     taken.set(receipt.reference, seats - (shown?.seatsLeft ?? Number.NaN));
   }
   const stored: Receipt[] = [];

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { RailkvClient } from '../../src/client/index.js';
 import type { NodeProcesses } from '../../test/cluster/node-processes.js';
+import type { ServerProcess } from '../../test/cluster/server-process.js';
 import { BenchCluster } from '../cluster/bench-cluster.js';
 import { startGateway } from '../cluster/gateway.js';
 import { startServices } from '../cluster/paid-cluster.js';
@@ -14,12 +15,25 @@ import { searchPathOf, type Timetable } from './timetable.js';
 /** The kind of each process in `DayCluster.pids`. */
 export const PROCESS_KINDS = ['nodes', 'nodes', 'nodes', 'bank', 'services', 'gateway'] as const;
 
+export type ByKind = Readonly<Record<string, number>>;
+
+/** Sums values in the order of `DayCluster.pids` by the kind of their process. */
+export function byKind(values: readonly number[]): ByKind {
+  const sums = { gateway: 0, nodes: 0, services: 0, bank: 0 };
+  for (const [at, kind] of PROCESS_KINDS.entries()) sums[kind] += values[at] ?? 0;
+  return sums;
+}
+
+export type Restarted = 'nodes' | 'services' | 'gateway';
+
 export interface DayCluster {
   readonly processes: NodeProcesses;
   readonly client: RailkvClient;
   /** The origin of the gateway. */
   readonly origin: string;
   readonly pids: readonly number[];
+  /** Kills these processes, starts them together, and waits until they are ready. */
+  restart(kinds: readonly Restarted[]): Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -46,17 +60,35 @@ export async function startDayCluster(
     'exit',
   );
   if (code !== 0) throw new Error(`the import of ${timetable.feed} exited with ${code}`);
-  const { client, services } = await startServices(directory, dist, nodes, timetable.feed);
   const [path] = timetable.journeys(1).map(searchPathOf);
-  const { server, origin } = await startGateway(directory, dist, processes, async (at) =>
-    isComplete((await (await fetch(`${at}${path}`)).json()) as OfferList),
-  );
+  const [{ client, services }, { server, origin }] = await Promise.all([
+    startServices(directory, dist, nodes, timetable.feed),
+    startGateway(directory, dist, processes, async (at) =>
+      isComplete((await (await fetch(`${at}${path}`)).json()) as OfferList),
+    ),
+  ]);
   const others = [...services, server];
-  const pids = [...nodes.pids, ...others.map(({ pid }) => pid)];
+  const all = (): ServerProcess[] => [...processes.running.values(), ...others];
+  const pids = (): number[] => all().map(({ pid }) => pid);
+  const restart = async (kinds: readonly string[]): Promise<void> => {
+    const chosen = all().filter((_, at) => kinds.includes(PROCESS_KINDS[at]!));
+    await Promise.all(chosen.map((each) => each.end('SIGKILL')));
+    for (const each of chosen) each.start();
+    for (const each of chosen) await each.untilReady();
+  };
   const stop = async (): Promise<void> => {
-    dismissLoadOf(pids);
+    dismissLoadOf(pids());
     await Promise.all([client.close(), ...others.map((each) => each.end('SIGTERM'))]);
     await nodes.stop();
   };
-  return { processes, client, origin, pids, stop };
+  return {
+    processes,
+    client,
+    origin,
+    get pids() {
+      return pids();
+    },
+    restart,
+    stop,
+  };
 }

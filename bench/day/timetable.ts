@@ -36,6 +36,8 @@ export const DAY_S = 86_400;
 const DAYS_AHEAD = 4;
 /** A load repeats its searches after this many, which is long after any cached response has expired. */
 const SEARCHES = 100_000;
+/** A small timetable has no more different searches than about this many for each run. */
+const SEARCHES_PER_RUN = 50;
 
 export interface Timetable {
   readonly title: string;
@@ -44,7 +46,7 @@ export interface Timetable {
   readonly dateFlags: readonly string[];
   readonly runs: readonly RunPlan[];
   /** Draws two random stops of a random run for each journey, so that busy pairs of stations come up more often. */
-  journeys(length: number): Trip[];
+  journeys(length: number, among?: readonly RunPlan[]): Trip[];
 }
 
 export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
@@ -58,9 +60,9 @@ export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
   if (runs.length === 0)
     throw new Error(`${feed} has no train from ${from} on: give one of its dates with --from`);
   const random = seededRandom(1);
-  const journey = (): Trip => {
+  const journey = (among: readonly RunPlan[]): Trip => {
     for (;;) {
-      const { run, stops } = random.pick(runs)!;
+      const { run, stops } = random.pick(among)!;
       const first = random.below(stops.length - 1);
       const last = first + 1 + random.below(stops.length - 1 - first);
       const [start, end] = [stops[first]!, stops[last]!];
@@ -81,11 +83,17 @@ export async function readTimetable(flags: TimetableFlags): Promise<Timetable> {
     feed,
     dateFlags: ['--from', from, '--days', String(days), '--as', as],
     runs,
-    journeys: (length) => Array.from({ length }, journey),
+    journeys: (length, among = runs) => Array.from({ length }, () => journey(among)),
   };
 }
 
 export const searchPathOf = ({ run, from, to }: Trip): string =>
   `/v1/offers?from=${encodeURIComponent(from.station)}&to=${encodeURIComponent(to.station)}&date=${run.date}`;
 
-export const searchPaths = (timetable: Timetable): string[] => timetable.journeys(SEARCHES).map(searchPathOf);
+export const searchPaths = (timetable: Timetable, among = timetable.runs): string[] =>
+  timetable.journeys(Math.min(SEARCHES, SEARCHES_PER_RUN * among.length), among).map(searchPathOf);
+
+export const seatsOf = ({ coaches }: RunPlan, name: string): number =>
+  coaches
+    .filter((coach) => coach.class === name)
+    .reduce((sum, { rows, letters, missing = [] }) => sum + rows * letters.length - missing.length, 0);

@@ -45,13 +45,13 @@ export function dismissLoadOf(servers: readonly number[]): void {
  * Runs one load and measures it.
  * @param processes The number of generator processes that share the load.
  * @param servers The process ids of the servers.
- * @param started Called when the generators have finished their preparations.
+ * @param prepared Called when the generators have finished their preparations. The load starts once it has returned.
  */
 export async function drive(
   load: Loop,
   processes: number,
   servers: readonly number[],
-  started?: () => void,
+  prepared?: () => Promise<void> | void,
 ): Promise<Driven> {
   loads += 1;
   const children = Array.from({ length: processes }, (_, i) => childFor(`${servers}: ${load.module} ${i}`));
@@ -65,7 +65,7 @@ export async function drive(
       }),
     ),
   );
-  started?.();
+  await prepared?.();
   const serversUs = cpuWithin(servers, load);
   const results = await Promise.all(children.map((child) => child.run()));
   const done = results.reduce((sum, result) => sum + result.done, 0);

@@ -128,7 +128,7 @@ async function httpCheckout(
   return (n, buyer) => checkOutOverHttp(http, purchase(runs, n, buyer), price, buyer);
 }
 
-/** Orders one seat through a gateway. `url` is the payment link. */
+/** Orders one seat through a gateway. `url` is the payment link. The reason of a failure begins with `PAYMENT_` once the seat is held. */
 export async function checkOutOverHttp(
   http: HttpClient,
   wanted: { readonly offer: Trip; readonly class: string },
@@ -143,7 +143,11 @@ export async function checkOutOverHttp(
     { ...headers, 'idempotency-key': buyer },
     order,
   );
-  const { url } = await http.post<{ url: string }>(`/v1/orders/${id}/payment`, headers, {});
+  const { url } = await http
+    .post<{ url: string }>(`/v1/orders/${id}/payment`, headers, {})
+    .catch((error: Error & { reason?: string }) => {
+      throw Object.assign(new Error(error.message), { reason: `PAYMENT_${error.reason ?? error.message}` });
+    });
   return { url, reference, seat: tickets[0].seat };
 }
 

@@ -1,0 +1,111 @@
+/** The phases of the sale day in their order. bench/README.md has the same list as a table. */
+import { type SearchOptions, searches } from '../web/searches.js';
+import type { DayCluster, Restarted } from './day-cluster.js';
+import type { Pace, Phases, Row, Work } from './phases.js';
+import { type LateBuyerOptions, lateBuyers, sellOut } from './sell-out.js';
+import { searchPaths, type Timetable } from './timetable.js';
+
+export const SCENES = [
+  'cold-start',
+  'new-gateway',
+  'new-services',
+  'search-flood',
+  'order-flood',
+  'sell-out',
+] as const;
+type Scene = (typeof SCENES)[number];
+
+export interface SceneFlags {
+  readonly scenes: readonly Scene[];
+  readonly rate: number;
+  readonly seconds: number;
+  readonly phaseSeconds: number;
+  readonly times: number;
+}
+
+export const SEARCHES_PER_ORDER = 50;
+/** A page of the shop costs about as much as this many searches of the API, because it also plans connections. */
+const SEARCHES_PER_PAGE = 10;
+/** One in this many runs of the first date does not sell out. */
+const SPARED_EVERY = 10;
+/** Estimates the peak of orders from that of searches, so that enough buyers are registered beforehand. */
+const SEARCHES_PER_ORDER_AT_PEAK = 15;
+const IN_FLIGHT = 64;
+const SOLD_OUT_TRIPS_MAX = 500;
+
+const closedLoop = (atOnce: number): Pace => ({ rate: 0, atOnce });
+/** The limit is that of a proxy, which caps its connections to the gateways. */
+const openLoop = (rate: number): Pace => ({ rate: Math.max(1, rate), atOnce: 2_000 });
+
+/** @returns The searches that reached the gateway in their flood, as a multiple of their peak rate, or 0 without a flood. */
+export async function playDay(
+  phases: Phases,
+  { origin, client }: DayCluster,
+  timetable: Timetable,
+  { scenes, rate, seconds, phaseSeconds, times }: SceneFlags,
+): Promise<number> {
+  const [date] = timetable.runs.map(({ run }) => run.date).sort();
+  const firstDate = timetable.runs.filter(({ run }) => run.date === date);
+  const soldOut = new Set(firstDate.filter((_, at) => at % SPARED_EVERY > 0));
+  const onSale = timetable.runs.filter((plan) => !soldOut.has(plan));
+  const api: SearchOptions = { origin, paths: searchPaths(timetable), isChecked: true };
+  const searching = (pace = openLoop(rate)): Work => ({
+    name: 'searches',
+    module: searches,
+    options: api,
+    ...pace,
+  });
+  const ordering = (pace = openLoop(rate / SEARCHES_PER_ORDER), expected = pace.rate * phaseSeconds): Work =>
+    phases.orders(pace, timetable.journeys(Math.ceil(expected) + 1, onSale));
+  const usual = (phase: string, duration = phaseSeconds): Promise<unknown> =>
+    phases.play(phase, duration, searching(), ordering(undefined, (duration * rate) / SEARCHES_PER_ORDER));
+  const restart = async (scene: Scene, ...kinds: Restarted[]): Promise<void> => {
+    if (!scenes.includes(scene)) return;
+    await phases.restart(scene, kinds, phaseSeconds / 4, searching());
+    await usual(scene);
+  };
+  const flood = async (scene: Scene, ...works: Work[]): Promise<Row | undefined> => {
+    if (!scenes.includes(scene)) return undefined;
+    const row = await phases.play(scene, phaseSeconds, ...works);
+    await usual(`after ${scene}`);
+    return row;
+  };
+
+  await restart('cold-start', 'nodes', 'services', 'gateway');
+  await restart('new-gateway', 'gateway');
+  await restart('new-services', 'services');
+  // The long phase follows the restarts, so that it also shows their late effects, such as data that expires.
+  await usual('the day', seconds);
+
+  const searchPeak = await phases.play('peak', phaseSeconds, searching(closedLoop(IN_FLIGHT)));
+  const buyers = Math.ceil((phaseSeconds * searchPeak.perSecond) / SEARCHES_PER_ORDER_AT_PEAK) + 1;
+  const orderPeak = await phases.play(
+    'peak',
+    phaseSeconds,
+    ordering(closedLoop(Math.min(IN_FLIGHT, buyers)), buyers),
+  );
+  const searched = await flood('search-flood', searching(openLoop(times * searchPeak.perSecond)), ordering());
+  const orderFlood = openLoop(times * orderPeak.perSecond);
+  await flood('order-flood', searching(), ordering(orderFlood));
+
+  if (scenes.includes('sell-out') && soldOut.size > 0) {
+    await sellOut(client, [...soldOut]);
+    const shop: SearchOptions = {
+      origin,
+      paths: searchPaths(timetable, firstDate).map((path) => path.replace('/v1/offers', '/en/trains')),
+    };
+    const late: LateBuyerOptions = {
+      origin,
+      trips: timetable.journeys(Math.min(SOLD_OUT_TRIPS_MAX, soldOut.size), [...soldOut]),
+    };
+    await phases.play(
+      'sell-out',
+      phaseSeconds,
+      { name: 'pages of the shop', module: searches, options: shop, ...openLoop(rate / SEARCHES_PER_PAGE) },
+      { name: 'orders for full trains', module: lateBuyers, options: late, ...orderFlood },
+      ordering(),
+    );
+  }
+  if (searched === undefined) return 0;
+  return times - (searched.failures['NOT_SENT'] ?? 0) / phaseSeconds / searchPeak.perSecond;
+}
