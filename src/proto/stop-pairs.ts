@@ -7,7 +7,7 @@ export const FARE_TABLES_MAX = 32;
 /** The same limit for a request that names the schedule of each run. Services of release 0.5 do not accept it. */
 export const SCHEDULED_FARE_TABLES_MAX = 512;
 /** The most groups, dates and runs of one read of availability. */
-export const AVAILABILITY_MAX = { groups: 1_024, dates: 128, runs: 1_024 } as const;
+export const AVAILABILITY_MAX = { groups: 1_024, dates: 512, runs: 1_024 } as const;
 
 /** The position of a journey in a table. The order is 0-1, 0-2, 1-2, 0-3 and so on. */
 export const pairAt = (from: number, to: number): number => (to * (to - 1)) / 2 + from;

@@ -11,12 +11,12 @@ import { RailkvError } from '../proto/errors.js';
 import type { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP, prefixEnd, SPACE_PLAIN } from '../proto/keys.js';
 import { salesFromWire, salesToWire } from '../proto/placement-names.js';
+import type { CatalogueStation } from '../proto/station-catalogue.js';
 import { stationFromWire } from '../proto/stations.js';
 import { LEVEL_OF, levelFromWire, PLACEMENT_FORMAT } from '../proto/versions.js';
 import type { BucketId, BucketStore, Rows } from '../store/state/bucket.js';
 import type { ApplyContext, StateMachine, StateMachineFactory } from '../store/state/state-machine.js';
 import { adopted, NOT_ALL_REPORTED, nextGroupId, noteRecoveries } from './after-recovery.js';
-import type { CatalogueStation } from './catalogue.js';
 import { raiseLevel } from './cluster-level.js';
 import {
   FIRST_LINE_GROUP,

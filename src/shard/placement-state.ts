@@ -6,10 +6,10 @@ import { pb } from '../proto/index.js';
 import { PLACEMENT_GROUP } from '../proto/keys.js';
 import { leaderZonesFromWire, leaderZonesToWire } from '../proto/leader-zones.js';
 import { type RoomSettings, roomSettingsFromWire, roomSettingsToWire } from '../proto/rooms.js';
+import { Catalogue, type CatalogueStation } from '../proto/station-catalogue.js';
 import { stationFromWire, wholeStationToWire } from '../proto/stations.js';
 import { FIRST_LEVEL } from '../proto/versions.js';
 import type { BucketStore, RowKey, Rows } from '../store/state/bucket.js';
-import { Catalogue, type CatalogueStation } from './catalogue.js';
 import {
   decodeGroup,
   decodeNode,

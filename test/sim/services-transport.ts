@@ -42,7 +42,7 @@ export class ServicesTransport extends SimClientTransport {
   constructor(
     cluster: Cluster,
     private readonly caller: Caller,
-    private readonly services: () => SimServices,
+    private readonly services: (path: string) => SimServices,
   ) {
     super(cluster);
   }
@@ -79,7 +79,7 @@ export class ServicesTransport extends SimClientTransport {
     request: Q,
     attempt: Attempt,
   ): unknown {
-    const { orders, payments, rooms, itineraries, clock } = this.services();
+    const { orders, payments, rooms, itineraries, clock } = this.services(method.path);
     for (const [methods, service] of [
       [ORDERS, orders],
       [PAYMENTS, payments],

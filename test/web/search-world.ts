@@ -3,11 +3,16 @@ import { type Order, RailkvError, type RunKey } from '../../src/client/index.js'
 import { trainKey } from '../../src/proto/keys.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { listOffers, type OfferQuery, pricedOffer } from '../../src/railway/sales/search/search.js';
-import { itineraryListJson, offerListJson } from '../../src/railway/web/api/resources.js';
+import { itineraryListJson, offerDetailJson, offerListJson } from '../../src/railway/web/api/resources.js';
 import { itineraryListBytes, offerListBytes } from '../../src/railway/web/api/search-encoding.js';
-import { MemorySearch } from '../../src/railway/web/search/memory-search.js';
+import { ConnectionSearch } from '../../src/railway/web/search/connection-search.js';
+import { DirectReads } from '../../src/railway/web/search/direct-reads.js';
+import { findOffer, findTrains } from '../../src/railway/web/search/train-search.js';
+import type { SearchView } from '../../src/railway/web/search/view.js';
 import { dateIn } from '../../src/text/time-zones.js';
 import type { ClusterOptions } from '../sim/cluster.js';
+import { CLIENTS } from '../sim/network.js';
+import { OrderServices } from '../sim/order-services.js';
 import { SeededRandom } from '../sim/seeded-random.js';
 import { type SimGateway, simGateway } from './sim-gateway.js';
 
@@ -22,7 +27,8 @@ const ZONE = 'Asia/Shanghai';
 type Change = [name: string, change: () => Promise<OfferQuery[]>];
 
 export class SearchWorld {
-  memory: MemorySearch;
+  view: SearchView;
+  #connections: ConnectionSearch;
   readonly runs: RunKey[] = [];
   readonly #orders: Order[] = [];
   #made = 0;
@@ -31,7 +37,8 @@ export class SearchWorld {
     readonly sim: SimGateway,
     readonly random: SeededRandom,
   ) {
-    this.memory = new MemorySearch(sim.gateway, async () => []);
+    this.view = sim.view;
+    this.#connections = new ConnectionSearch(sim.view);
   }
 
   static async start(seed: number, options: Partial<ClusterOptions> = {}): Promise<SearchWorld> {
@@ -43,7 +50,7 @@ export class SearchWorld {
       for (let train = 0; train < 3; train += 1) await world.#publishTrain(line);
     }
     world.#setFares();
-    await world.sleep(1_000);
+    await world.sleep(3_000);
     return world;
   }
 
@@ -56,21 +63,29 @@ export class SearchWorld {
     return { from, to, date: this.random.pick(DATES) };
   }
 
-  /** Searches until the memory has the answers. The first search also starts the check of the fares. */
-  async warm(query: OfferQuery): Promise<void> {
-    for (let turn = 0; turn < 40; turn += 1) {
-      const found = [await this.memory.offers(query), await this.memory.itineraries(query)];
-      if (turn > 0 && !found.includes(undefined)) return;
-      await this.sleep(300);
-    }
-    throw new Error(`the memory never answers ${JSON.stringify(query)}`);
+  /** Replaces the gateway's view, and waits until the new one is ready. */
+  async restartGateway(bytesMax?: number): Promise<void> {
+    this.view.stop();
+    this.view = this.sim.newView(bytesMax);
+    this.#connections = new ConnectionSearch(this.view);
+    await this.sim.drive(this.view.start());
   }
 
-  /** Returns the JSON of both searches without their ages: from the gateway's memory, and from linearizable reads through the SDK. */
+  /** Waits until the view answers alone. */
+  async warm(query: OfferQuery): Promise<void> {
+    for (let turn = 0; turn < 40; turn += 1) {
+      await this.sleep(300);
+      const found = [await findTrains(this.view, query), await this.#connections.find(query)];
+      if (found.every((each) => each?.isPartial === false)) return;
+    }
+    throw new Error(`the view never answers ${JSON.stringify(query)}`);
+  }
+
+  /** Returns the JSON of both searches and of one offer without their ages: from the view, and from linearizable reads through the SDK. */
   async bothResults(query: OfferQuery) {
     const { railkv, clock } = this.sim.gateway;
     const request = { ...query, wider: true, read: 'linearizable' } as const;
-    const sources = { railkv, fares: railkv.orders.fares, rooms: async () => [], call: {} };
+    const sources = { railkv, fares: railkv.orders.fares, rooms: () => [], call: {} };
     const direct = await listOffers(sources, query, await railkv.tickets.search(request), clock.wallMs());
     const found = await railkv.itineraries.search(request);
     const itineraries = found.itineraries.map((each) => ({
@@ -80,16 +95,21 @@ export class SearchWorld {
     const parsed = (json: Buffer | string): unknown => ({
       ...JSON.parse(json.toString()),
       ageMs: 0,
-      noTrains: undefined,
     });
+    const first = direct.offers.slice(0, 1);
+    const details = await Promise.all(
+      first.map((offer) => new DirectReads(this.sim.gateway, this.view).offer(offer)),
+    );
     return {
       fromNodes: {
+        offers: details.map(offerDetailJson),
         direct: parsed(JSON.stringify(offerListJson(direct))),
         connections: parsed(JSON.stringify(itineraryListJson({ ...found, itineraries }))),
       },
       fromMemory: {
-        direct: parsed(offerListBytes((await this.memory.offers(query))!)),
-        connections: parsed(itineraryListBytes((await this.memory.itineraries(query))!)),
+        offers: first.map((offer) => offerDetailJson(findOffer(this.view, offer)!.result)),
+        direct: parsed(offerListBytes((await findTrains(this.view, query))!.result)),
+        connections: parsed(itineraryListBytes((await this.#connections.find(query))!.result)),
       },
     };
   }
@@ -154,6 +174,32 @@ export class SearchWorld {
         await this.#register([line], 1);
         await this.#publishTrain(line);
       },
+      'late polls': async (run) => {
+        for (const { id } of cluster.nodes) cluster.network.clog(id, CLIENTS);
+        const sold = this.#sell(run);
+        await this.sleep(4_000);
+        cluster.network.heal();
+        await sold;
+      },
+      'a restart of a node': async (run) => {
+        const node = this.random.pick(cluster.nodes);
+        node.kill();
+        await this.#sell(run);
+        await this.sim.drive(node.start());
+        await this.sleep(3_000);
+      },
+      'a restart of the gateway': () => this.restartGateway(),
+      'a restart of the services': async () => {
+        await this.#addServices();
+        this.sim.processes.shift();
+      },
+      'two services with different fares, of which one stays': async ({ line }) => {
+        this.#setFares(await this.#addServices());
+        await this.#publishTrain(line);
+        await this.sleep(3_000);
+        this.sim.processes.splice(this.#below(2), 1);
+        await this.sleep(7_000);
+      },
       'a split': async (run) => {
         const key = trainKey(run.line, run.train);
         const [route] = await railway.cluster.routes({ keys: [key] });
@@ -170,7 +216,15 @@ export class SearchWorld {
         await this.sleep(5_000);
       },
     };
-    return Object.entries(ofRun).map(([name, change]) => [name, () => this.#changeOneRun(change)]);
+    const addDate = async (): Promise<OfferQuery[]> => {
+      const date = '2026-12-24';
+      await this.publish({ line: 'east', train: 'S1', date }, STATIONS, 30_000);
+      return [date, '2026-12-20', '2027-01-09'].map((each) => ({ from: 'A', to: 'C', date: each }));
+    };
+    return [
+      ...Object.entries(ofRun).map(([name, change]): Change => [name, () => this.#changeOneRun(change)]),
+      ['a new date', addDate],
+    ];
   }
 
   async publish(run: RunKey, stations: readonly string[], startS: number): Promise<void> {
@@ -193,7 +247,6 @@ export class SearchWorld {
     this.runs.push(run);
   }
 
-  /** The run's journeys are searched before the change too, so that the gateway has an old state to correct. */
   async #changeOneRun(change: (run: RunKey) => Promise<unknown>): Promise<OfferQuery[]> {
     const { run, stops, dayStartMs } = await this.sim.railway.tickets.run(this.random.pick(this.runs));
     const queries = stops.slice(0, 2).map(({ station, departureS, timezone = ZONE }) => ({
@@ -231,7 +284,19 @@ export class SearchWorld {
     for (const date of DATES) await this.publish({ line, train, date }, stations, startS);
   }
 
-  #setFares(): void {
+  /** Starts another service process, with the fares and rules of the first. */
+  async #addServices(): Promise<OrderServices> {
+    const { cluster, processes } = this.sim;
+    const { fares, rules } = processes[0]!;
+    const added = Object.assign(await OrderServices.start(cluster, processes[0]), {
+      fares: { ...fares },
+      rules,
+    });
+    processes.push(added);
+    return added;
+  }
+
+  #setFares(services = this.sim.processes[0]!): void {
     const pairs = ['first', 'second'].flatMap((name) =>
       STATIONS.flatMap((from) =>
         STATIONS.map((to) => ({
@@ -244,7 +309,6 @@ export class SearchWorld {
         })),
       ),
     );
-    const { services } = this.sim;
     services.fares = {
       currency: 'CNY',
       pairs: pairs.filter(() => this.random.chance(0.7)),

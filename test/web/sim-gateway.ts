@@ -13,7 +13,9 @@ import type { Caller } from '../../src/proto/principal.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
 import { readSource } from '../../src/railway/timetable/publish/source.js';
 import type { Gateway, Identity } from '../../src/railway/web/gateway.js';
+import { Catalogue } from '../../src/railway/web/sales/catalogue.js';
 import { Sales } from '../../src/railway/web/sales/sales.js';
+import { SearchView } from '../../src/railway/web/search/view.js';
 import { projectRoot } from '../cluster/project-root.js';
 import type { Cluster, ClusterOptions } from '../sim/cluster.js';
 import { OrderServices } from '../sim/order-services.js';
@@ -38,10 +40,19 @@ export const headerIdentity: Identity = {
 export interface SimGateway {
   readonly gateway: Gateway;
   readonly sales: Sales;
+  readonly catalogue: Catalogue;
+  /** It follows a change within a second of virtual time. */
+  readonly view: SearchView;
+  /** Returns the view of another gateway, which has not started. */
+  newView(bytesMax?: number): SearchView;
+  /** Runs virtual time until the promise settles. */
+  drive<Value>(call: Promise<Value>): Promise<Value>;
   /** `cluster.run(ms)` lets time pass. Call `cluster.shutDown()` after the test. */
   readonly cluster: Cluster;
   /** Its `fares` and `rules` can be replaced. A waiting room needs the sales mode `paid` and `services.rooms.start()`. */
   readonly services: OrderServices;
+  /** The service processes, which receive the calls in turn. At first `services` is the only one. */
+  readonly processes: OrderServices[];
   /** An operator's client, for publishing, amending and delaying trains. */
   readonly railway: RailkvClient;
   readonly barcodes: BarcodeVerifier;
@@ -72,7 +83,12 @@ export async function simGateway(
   const clock = new NodeClock(cluster.time);
   const env = { clock, random: cluster.random.fork(), log: silentLogger };
   const seeds = cluster.nodes.map(({ address }) => address);
-  const transport = new ServicesTransport(cluster, CALLER, () => services);
+  const processes = [services];
+  const turns = new Map<string, number>();
+  const transport = new ServicesTransport(cluster, CALLER, (path) => {
+    turns.set(path, (turns.get(path) ?? 0) + 1);
+    return processes[turns.get(path)! % processes.length]!;
+  });
   const railkv = await cluster.finish(connectOver(transport, env, { seeds, caller: CALLER.id }));
   const driver = new TimeDriver(cluster.time);
   let keysMade = 0;
@@ -84,11 +100,23 @@ export async function simGateway(
     basePath: new URL(publicUrl).pathname.replace(/\/$/, ''),
     newKey: () => `test-key-${++keysMade}`,
   };
+  // The view's background reads must not run virtual time, which would then never stop. Only a buyer waits for `recheck`.
+  const newView = (bytesMax?: number): SearchView => new SearchView({ ...gateway, railkv }, bytesMax);
+  const view = newView();
+  const recheck = view.fares.recheck.bind(view.fares);
+  view.fares.recheck = (run) => driver.drive(recheck(run));
+  await driver.drive(view.start());
+  const catalogue = new Catalogue(gateway, view);
   return {
     gateway,
-    sales: new Sales(gateway),
+    sales: new Sales(gateway, catalogue),
+    catalogue,
+    view,
+    newView,
+    drive: (call) => driver.drive(call),
     cluster,
     services,
+    processes,
     railway: driver.client(await connect(cluster, 'railway')),
     barcodes: new BarcodeVerifier(
       createPublicKey(BARCODE_KEY).export({ type: 'spki', format: 'pem' }).toString(),
@@ -101,7 +129,8 @@ export async function simGateway(
 }
 
 /** Publishes one day of the sample timetable. */
-export async function publishSample({ railway, gateway }: SimGateway, date: string): Promise<void> {
+export async function publishSample(sim: SimGateway, date: string): Promise<void> {
+  const { railway, gateway } = sim;
   const path = join(projectRoot, 'examples/sample-feed');
   const plan = await readSource({
     path,
@@ -112,4 +141,5 @@ export async function publishSample({ railway, gateway }: SimGateway, date: stri
   });
   await railway.tickets.registerLines(plan.lines);
   await Promise.all([...plan.runs()].map((run) => railway.tickets.publish(run)));
+  await sim.sleep(2_000);
 }

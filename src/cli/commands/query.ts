@@ -119,7 +119,7 @@ async function search(
     railkv,
     call,
     fares: () => Promise.resolve(fares),
-    rooms: () => Promise.resolve([]),
+    rooms: () => [],
   };
   const all = await listOffers(sources, { ...journey, date }, shown, invocation.terminal.now());
   const list = selectOffers(all, selection);

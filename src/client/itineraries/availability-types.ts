@@ -20,7 +20,7 @@ export interface AvailabilityCursor {
 export interface AvailabilityQuery {
   /** The node whose replicas are read. */
   readonly nodeId: string;
-  /** At most 128 dates of origin. */
+  /** At most 512 dates of origin, or 128 for a node of 0.5. */
   readonly dates: readonly string[];
   /** One cursor for each of at most 1,024 groups. */
   readonly cursors: readonly AvailabilityCursor[];
@@ -70,6 +70,8 @@ export interface RunAvailability {
   readonly open: boolean;
   /** The reason of the cancellation, if the run is cancelled. */
   readonly cancelled: string | undefined;
+  /** The reason of the latest amendment, if there is one. A node of 0.5 does not report it. */
+  readonly amended?: string | undefined;
   /** The sale times: no opening, one for the run or one for each stop, and the seconds by which the closing precedes a departure. */
   readonly sale: { readonly opensMs: readonly number[]; readonly closesBeforeS: number } | undefined;
   /** The latest report of delays. */

@@ -286,14 +286,14 @@ export function lineFrom(line: pb.Line): Line {
   return { ...found, fares: line.fares === pb.LineFares.LINE_FARES_RECORDED ? 'recorded' : 'assumed' };
 }
 
-export function stationLinesFrom(found: pb.StationLines): StationLines {
-  const { station } = found;
+export function stationLinesFrom(found: pb.StationLines.$Properties): StationLines {
+  const { station, elsewhere } = found;
   return {
-    asked: found.asked,
-    lines: [...found.lines],
+    asked: found.asked ?? '',
+    lines: [...(found.lines ?? [])],
     ...(station && { station: stationFromWire(station) }),
-    near: found.near.map(stationFromWire),
-    ...(found.elsewhere.length > 0 && { elsewhere: found.elsewhere.map(stationFromWire) }),
+    near: (found.near ?? []).map(stationFromWire),
+    ...(elsewhere?.length ? { elsewhere: elsewhere.map(stationFromWire) } : {}),
     ...(found.wider && { wider: true }),
   };
 }

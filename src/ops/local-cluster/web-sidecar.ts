@@ -25,7 +25,8 @@ export interface WebSidecarOptions {
   readonly say: (text: string) => void;
 }
 
-const START_TIMEOUT_MS = 60_000;
+/** A gateway may load its view for 60 s before it is ready. */
+const START_TIMEOUT_MS = 120_000;
 const STOP_TIMEOUT_MS = 15_000;
 const STDERR_KEPT_MAX = 4_096;
 const READY = /^ready: shop (\S+) console (\S+) .* staff (\S+)\s/m;

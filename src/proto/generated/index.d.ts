@@ -24516,6 +24516,9 @@ export namespace railkv {
             /** RunAvailability classes. */
             classes: railkv.v1.ClassAvailability[];
 
+            /** RunAvailability amendReason. */
+            amendReason: string;
+
             /**
              * Creates a new RunAvailability instance using the specified properties.
              * @param [properties] Properties to set
@@ -24583,6 +24586,9 @@ export namespace railkv {
 
                 /** RunAvailability classes */
                 classes?: (railkv.v1.ClassAvailability.$Properties[]|null);
+
+                /** RunAvailability amendReason */
+                amendReason?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -96,7 +96,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
     );
     const gateway = await exitOnSignalDuring(started, signals);
     serving = serveUntilStopped(gateway, signals, SHUTDOWN);
-    terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`);
+    void gateway.ready.then(() => terminal.err(`ready: ${Object.entries(gateway.urls).flat().join(' ')}\n`));
     await serving.stopped;
   } finally {
     for (const each of credentials) each.stop();

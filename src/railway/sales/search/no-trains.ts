@@ -35,25 +35,36 @@ export async function lineDates(
   line: string,
   options: ReadCallOptions,
 ): Promise<LineDates> {
-  /** The latest arrival of each date of origin. */
-  const arrivals = new Map<string, number>();
+  const runs: { date: string; arrivalMs: number }[] = [];
   let timezone: string | undefined;
   for await (const { run, arrivalMs, fromTimezone } of tickets.runs(line, options)) {
-    arrivals.set(run.date, Math.max(arrivalMs, arrivals.get(run.date) ?? 0));
+    runs.push({ date: run.date, arrivalMs });
     timezone ??= fromTimezone;
   }
+  return datesOfRuns(runs, timezone);
+}
+
+export function datesOfRuns(
+  runs: readonly { readonly date: string; readonly arrivalMs: number }[],
+  timezone: string | undefined,
+): LineDates {
+  /** The latest arrival of each date of origin. */
+  const arrivals = new Map<string, number>();
+  for (const { date, arrivalMs } of runs) arrivals.set(date, Math.max(arrivalMs, arrivals.get(date) ?? 0));
   const dates = [...arrivals].flatMap(([date, arrivalMs]) => [date, dateIn(timezone ?? 'UTC', arrivalMs)]);
   return { dates: [...new Set(dates)], timezone };
 }
 
-interface EmptySearch {
+type Departures = readonly Pick<Offer, 'departureMs'>[];
+
+export interface EmptySearch {
   readonly date: string;
   /** The lines that serve both places. */
   readonly lines: readonly string[];
   readonly departed: readonly Offer[];
   readonly hasCancelled: boolean;
-  readonly datesOf: (line: string) => Promise<LineDates>;
-  readonly offersOn: (date: string) => Promise<readonly Offer[]>;
+  readonly datesOf: (line: string) => LineDates | Promise<LineDates>;
+  readonly departuresOn: (date: string) => Departures | Promise<Departures>;
 }
 
 export async function explainNoTrains(
@@ -74,12 +85,13 @@ export async function explainNoTrains(
   const dates = [...new Set(calendars.flatMap((each) => each.dates))].filter((each) => each >= today).sort();
   const later = dates.filter((each) => each > date);
   const others = [...later, ...dates.filter((each) => each < date).reverse()];
-  let reason: NoTrains['reason'] = later.length > 0 || dates.includes(date) ? 'not-that-day' : 'not-on-sale';
+  let reason: NoTrains['reason'] =
+    later.length > 0 || dates.includes(date) || search.hasCancelled ? 'not-that-day' : 'not-on-sale';
   if (departed.length > 0) reason = 'departed';
   if (date < today) reason = 'past';
   let isServed = departed.length > 0 || search.hasCancelled;
   for (const other of others.slice(0, probesMax)) {
-    const offers = await search.offersOn(other);
+    const offers = await search.departuresOn(other);
     if (offers.some(({ departureMs }) => departureMs > nowMs))
       return other > date ? { reason, nextDate: other } : { reason, lastDate: other };
     isServed ||= offers.length > 0;

@@ -14,7 +14,7 @@ import {
 } from '../../../client/index.js';
 import { offerIdOf } from '../ids.js';
 import { type CancelledTrain, cancelledTrains } from './cancelled-trains.js';
-import { explainNoTrains, type LineDates, lineDates, type NoTrains } from './no-trains.js';
+import { type EmptySearch, explainNoTrains, lineDates, type NoTrains } from './no-trains.js';
 import { type Places, placeOf } from './places.js';
 
 export interface OfferQuery {
@@ -76,33 +76,22 @@ export interface ItineraryList extends Omit<ItinerarySearchResult, 'itineraries'
   readonly itineraries: readonly PricedItinerary[];
 }
 
-/** Returns a cached value, or else the result of `load`. */
-interface Cache<Value> {
-  get(key: string, load: () => Promise<Value>): Promise<Value>;
-}
+export type OtherDates = Pick<EmptySearch, 'datesOf' | 'departuresOn'>;
 
 /** The reads that supplement the trains. The timetable is useful without them, so none of their failures fails a search. */
 export interface SearchSources {
   readonly railkv: RailkvClient;
   /** Returns the fares in the order of `offers`, with undefined for those that cannot be read. */
   readonly fares: (offers: readonly Offer[]) => Promise<readonly (TripFares | undefined)[]>;
-  readonly rooms: () => Promise<readonly Room[]>;
+  readonly rooms: () => readonly Room[];
   /** The options of the reads of cancelled trains and other dates. */
   readonly call: { readonly timeoutMs?: number };
-  readonly caches?: {
-    readonly cancelled: Cache<readonly CancelledTrain[]>;
-    readonly noTrains: Cache<NoTrains>;
-    readonly lineDates: Cache<LineDates>;
-  };
+  /** By default, the dates of a line are read from the nodes. */
+  readonly datesOf?: OtherDates['datesOf'];
 }
 
-const cached = <Value>(
-  cache: Cache<Value> | undefined,
-  key: string,
-  load: () => Promise<Value>,
-): Promise<Value> => (cache === undefined ? load() : cache.get(key, load));
-
-function ignoreRefusal(error: unknown): undefined {
+/** Rethrows an error that is not the cluster's. */
+export function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof RailkvError)) throw error;
 }
 
@@ -113,18 +102,15 @@ export async function listOffers(
   found: SearchResult,
   nowMs: number,
 ): Promise<OfferList> {
-  const { railkv, call, caches } = sources;
+  const { railkv, call, datesOf = (line) => lineDates(railkv, line, { ...call, read: 'stale' }) } = sources;
   const request = { ...query, wider: true };
-  const key = JSON.stringify(query);
   const { matched = [] } = found;
   const places = { from: placeOf(matched, query.from), to: placeOf(matched, query.to) };
   // A line that did not respond is not asked again, because waiting for it would delay the result further.
   const isWhole = found.unanswered.length === 0;
   const [offers, cancelled = []] = await Promise.all([
     priceOffers(sources, found.offers, nowMs),
-    isWhole
-      ? cached(caches?.cancelled, key, () => cancelledTrains(railkv, request, call)).catch(ignoreRefusal)
-      : undefined,
+    isWhole ? cancelledTrains(railkv, request, call) : undefined,
   ]);
   const list = {
     offers,
@@ -134,38 +120,27 @@ export async function listOffers(
     pricesMissing: offers.some(({ fares }) => fares === undefined),
     ageMs: found.ageMs,
   };
-  return isWhole && matched.length > 0 && query.train === undefined
-    ? await explained(sources, query, list, nowMs)
-    : list;
+  if (matched.length === 0 || query.train !== undefined) return list;
+  const departuresOn = async (date: string): Promise<readonly Offer[]> => {
+    const other = await railkv.tickets.search({ ...request, ...call, date });
+    if (other.unanswered.length > 0) throw new RailkvError('UNREACHABLE', 'a line did not respond');
+    return other.offers;
+  };
+  return await explained({ datesOf, departuresOn }, query.date, list, nowMs);
 }
 
 /** Adds `noTrains` to a complete list that has no train left to take. */
 export async function explained(
-  { railkv, call, caches }: SearchSources,
-  query: OfferQuery,
+  other: OtherDates,
+  date: string,
   list: OfferList,
   nowMs: number,
 ): Promise<OfferList> {
-  const { offers, cancelled, places } = list;
-  if (offers.some(({ sale }) => sale !== 'departed')) return list;
-  const explain = (): Promise<NoTrains> =>
-    explainNoTrains(
-      {
-        date: query.date,
-        lines: places.from.lines.filter((line) => places.to.lines.includes(line)),
-        departed: offers,
-        hasCancelled: cancelled.length > 0,
-        datesOf: (line) =>
-          cached(caches?.lineDates, line, () => lineDates(railkv, line, { ...call, read: 'stale' })),
-        offersOn: async (date) => {
-          const other = await railkv.tickets.search({ ...query, ...call, wider: true, date });
-          if (other.unanswered.length > 0) throw new RailkvError('UNREACHABLE', 'a line did not respond');
-          return other.offers;
-        },
-      },
-      nowMs,
-    );
-  const noTrains = await cached(caches?.noTrains, JSON.stringify(query), explain).catch(ignoreRefusal);
+  const { offers, cancelled, places, unanswered } = list;
+  if (unanswered.length > 0 || offers.some(({ sale }) => sale !== 'departed')) return list;
+  const lines = places.from.lines.filter((line) => places.to.lines.includes(line));
+  const search = { ...other, date, lines, departed: offers, hasCancelled: cancelled.length > 0 };
+  const noTrains = await explainNoTrains(search, nowMs).catch(ignoreRefusal);
   return { ...list, ...(noTrains && { noTrains }) };
 }
 
@@ -174,27 +149,13 @@ const CONNECTION_PROBES_MAX = 3;
 
 /** Explains why a day has no connection between places that no direct train serves. */
 export function explainNoConnections(
-  { railkv, call, caches }: SearchSources,
-  query: ItineraryQuery,
+  other: OtherDates,
+  date: string,
   { from }: Places,
-  search: (query: ItineraryQuery) => Promise<ItineraryList>,
   nowMs: number,
 ): Promise<NoTrains> {
-  return cached(caches?.noTrains, `connections ${JSON.stringify(query)}`, () =>
-    explainNoTrains(
-      {
-        date: query.date,
-        lines: from.lines,
-        departed: [],
-        hasCancelled: false,
-        datesOf: (line) =>
-          cached(caches?.lineDates, line, () => lineDates(railkv, line, { ...call, read: 'stale' })),
-        offersOn: async (date) => (await search({ ...query, date })).itineraries.map(({ legs }) => legs[0]!),
-      },
-      nowMs,
-      CONNECTION_PROBES_MAX,
-    ),
-  );
+  const search = { ...other, date, lines: from.lines, departed: [], hasCancelled: false };
+  return explainNoTrains(search, nowMs, CONNECTION_PROBES_MAX);
 }
 
 export async function priceOffers(
@@ -202,10 +163,7 @@ export async function priceOffers(
   offers: readonly Offer[],
   nowMs: number,
 ): Promise<PricedOffer[]> {
-  const [fares, rooms = []] = await Promise.all([
-    sources.fares(offers),
-    sources.rooms().catch(ignoreRefusal),
-  ]);
+  const [fares, rooms] = [await sources.fares(offers), sources.rooms()];
   return offers.map((offer, at) => pricedOffer(offer, fares[at], rooms, nowMs));
 }
 

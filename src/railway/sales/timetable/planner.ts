@@ -48,7 +48,7 @@ export class Planner {
    * @param schedule Decides when a computation runs.
    */
   constructor(
-    private readonly timetables: TimetableCache,
+    private readonly timetables: Pick<TimetableCache, 'current'>,
     private readonly rules: () => TransferRules,
     private readonly schedule = async (compute: () => Leg[][]): Promise<Leg[][]> => compute(),
   ) {}

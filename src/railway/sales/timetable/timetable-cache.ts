@@ -1,10 +1,12 @@
 /**
- * Keeps the timetables of all lines in memory. Only searches cause a refresh, so an idle service sends nothing. A line that does not
- * respond keeps its last timetable.
+ * Keeps the timetables of all lines in memory. A service refreshes it through `current`, so that an idle one sends nothing, and a gateway
+ * calls `read` in the background. A line that does not respond keeps its last timetable.
  */
 import type {
   RailkvClient,
+  RunAvailability,
   Station,
+  StationLines,
   TimetablePage,
   TrainSchedule,
   UnansweredLine,
@@ -33,6 +35,9 @@ export interface TimetableSource {
 export interface CachedTimetable {
   /** It stays the same object until a train or a station changes. */
   readonly timetable: Timetable;
+  readonly lines: readonly string[];
+  /** The catalogue's entry for each station at which a train calls, also if that train is cancelled. */
+  readonly registered: readonly { readonly station: Station; readonly lines: readonly string[] }[];
   /** The lines that have never been read. */
   readonly unread: readonly UnansweredLine[];
 }
@@ -55,13 +60,6 @@ export class TimetableCache {
     return this.#cached;
   }
 
-  /** Like `current`, but never waits. Returns undefined until the first read has ended. */
-  peek(): Timetable | undefined {
-    if (this.#cached === undefined) this.#refreshing();
-    else void this.#refreshIfOld(this.#cached);
-    return this.#cached?.timetable;
-  }
-
   /** Returns a cached schedule, which may be one that only cancelled or suspended runs have. */
   schedule(line: string, train: string, id: string): TrainSchedule | undefined {
     const isWanted = (each: TrainSchedule): boolean => each.id === id && each.train === train;
@@ -70,6 +68,12 @@ export class TimetableCache {
       if (found !== undefined) return found;
     }
     return undefined;
+  }
+
+  /** True if the cached schedules list the run, or omit it because it is cancelled or suspended. */
+  agreesWith({ run, schedule, cancelled, suspension }: RunAvailability): boolean {
+    const isRunning = cancelled === undefined && suspension === undefined;
+    return this.schedule(run.line, run.train, schedule)?.dates.includes(run.date) === isRunning;
   }
 
   /** Reads one line immediately, for `schedule`. The timetable has the result after its next refresh. */
@@ -92,7 +96,7 @@ export class TimetableCache {
 
   #refreshing(): { readonly done: Promise<CachedTimetable>; readonly waited: Promise<void> } {
     if (this.#refresh !== undefined) return this.#refresh;
-    const done = this.#read();
+    const done = this.read();
     const waited = new Promise<void>((resolve) => {
       const timer = this.env.clock.after(WAIT_MS, resolve);
       void done
@@ -109,7 +113,8 @@ export class TimetableCache {
     return this.#refresh;
   }
 
-  async #read(): Promise<CachedTimetable> {
+  /** Reads all lines and their stations. Only the pages that have changed are transferred. */
+  async read(): Promise<CachedTimetable> {
     const readMs = this.env.clock.monotonicMs();
     const lines = (await this.source.tickets.lines(READ)).map(({ line }) => line).sort();
     const unread: UnansweredLine[] = [];
@@ -123,27 +128,39 @@ export class TimetableCache {
     });
     const pages = lines.flatMap((line) => this.#pages.get(line) ?? []);
     const schedules = pages.flatMap((page) => page.schedules);
-    const stations = await this.#stationsOf(schedules);
-    const fingerprint = JSON.stringify([pages.map(({ hash }) => hash), stations]);
+    const registered = await this.#registered([
+      ...schedules,
+      ...pages.flatMap((page) => page.idleSchedules ?? []),
+    ]);
+    const fingerprint = JSON.stringify([pages.map(({ hash }) => hash), registered]);
+    // The catalogue adds the cities, the transfers and the alternative names.
+    const stations = stationsOf(schedules);
+    for (const { station } of registered) if (stations.has(station.code)) stations.set(station.code, station);
     const timetable =
-      this.#cached?.fingerprint === fingerprint ? this.#cached.timetable : { schedules, stations };
-    this.#cached = { timetable, unread, fingerprint, readMs };
+      this.#cached?.fingerprint === fingerprint
+        ? this.#cached.timetable
+        : { schedules, stations: [...stations.values()] };
+    this.#cached = { timetable, lines, registered, unread, fingerprint, readMs };
     return this.#cached;
   }
 
-  /** The catalogue adds the cities, the transfers and the alternative names. */
-  async #stationsOf(schedules: readonly TrainSchedule[]): Promise<Station[]> {
-    const stations = new Map<string, Station>();
-    for (const { stops } of schedules)
-      for (const { station: code, name } of stops)
-        if (!stations.has(code)) stations.set(code, { code, name });
-    const codes = [...stations.keys()];
-    for (let at = 0; at < codes.length; at += STATIONS_PER_REQUEST)
-      for (const { asked, station } of await this.source.tickets.stations(
-        codes.slice(at, at + STATIONS_PER_REQUEST),
-        { ...READ, transfers: true },
-      ))
-        if (station?.code === asked) stations.set(asked, station);
-    return [...stations.values()];
+  async #registered(schedules: readonly TrainSchedule[]): Promise<CachedTimetable['registered']> {
+    const codes = [...stationsOf(schedules).keys()];
+    const found: StationLines[] = [];
+    while (codes.length > 0)
+      found.push(
+        ...(await this.source.tickets.stations(codes.splice(0, STATIONS_PER_REQUEST), {
+          ...READ,
+          transfers: true,
+        })),
+      );
+    return found.flatMap(({ asked, station, lines }) => (station?.code === asked ? { station, lines } : []));
   }
+}
+
+function stationsOf(schedules: readonly TrainSchedule[]): Map<string, Station> {
+  const stations = new Map<string, Station>();
+  for (const { stops } of schedules)
+    for (const { station: code, name } of stops) if (!stations.has(code)) stations.set(code, { code, name });
+  return stations;
 }

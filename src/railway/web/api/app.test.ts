@@ -122,8 +122,8 @@ describe('public reads', () => {
   it.each([SEARCH, SEARCH.replace('VNP', 'Nowhere')])(
     'cause at most two loads for 10,000 equal searches within a second: %s',
     async (path) => {
-      const sales = new Sales(sim.gateway);
-      app = apiApp(sim.gateway, sales, headerIdentity);
+      const { sales } = sim;
+      await sim.sleep(3_000);
       const queries = vi.spyOn(sim.cluster.nodes[0]!.services.placement, 'findStations');
       const responses: Promise<Response>[] = [];
       for (let batch = 0; batch < 10; batch += 1) {
@@ -135,9 +135,8 @@ describe('public reads', () => {
       const statuses = (await Promise.all(responses)).map(({ status }) => status);
       expect(new Set(statuses)).toEqual(new Set([path === SEARCH ? 200 : 404]));
       expect(sales.cacheCounters().loads).toBeLessThanOrEqual(2);
-      // A load looks up the stations twice. The memory looks up each of the two names, and the stations of its timetable.
-      expect(queries.mock.calls.length).toBeLessThanOrEqual(5);
-      expect(queries).toHaveBeenCalled();
+      // Only an unknown name is looked up.
+      expect(queries.mock.calls.length).toBeLessThanOrEqual(path === SEARCH ? 0 : 2);
     },
   );
 });
@@ -179,7 +178,7 @@ describe('an order', () => {
       headers: { location: `https://tickets.example/shop/v1/orders/${id}` },
     });
     await send('POST', `/orders/${id}/cancel`);
-    app = apiApp(sim.gateway, new Sales(sim.gateway), headerIdentity);
+    app = apiApp(sim.gateway, new Sales(sim.gateway, sim.catalogue), headerIdentity);
     expect((await place({}, { 'idempotency-key': '"one-key-1"' })).body).toMatchObject({
       id,
       state: 'cancelled',

@@ -3,9 +3,8 @@
 import { selectOffers } from '../../sales/search/selection.js';
 import { calendarEntry } from '../../sales/ticket/calendar-entry.js';
 import { ticketFile } from '../../sales/ticket/ticket-document.js';
-import { STATIONS_MS } from '../sales/catalogue.js';
+import { OFFERS_MS, STATIONS_MS } from '../sales/catalogue.js';
 import { TERMS_MS } from '../sales/sales.js';
-import { OFFERS_MS } from '../search/seat-mirror.js';
 import { BOOKING_OPERATIONS } from './booking-operations.js';
 import { KEY_OPERATIONS } from './key-operations.js';
 import { buyerCall, type Operation, orderFile, publicRead } from './operation.js';

@@ -22,11 +22,14 @@ import { guardConsole } from '../identity/console-guard.js';
 import { type IdentitySettings, shopIdentity } from '../identity/shop-identity.js';
 import { StaffSessions } from '../identity/staff-sessions.js';
 import { TokenClients } from '../identity/token-clients.js';
+import { Catalogue } from '../sales/catalogue.js';
 import { Sales } from '../sales/sales.js';
+import { SearchView } from '../search/view.js';
 import { shopApp } from '../shop/app.js';
 import { refusalPage } from '../shop/pages/errors.js';
 import { staffApp } from '../staff/app.js';
 import { readAssets } from './asset-files.js';
+import { registerViewMetrics } from './view-metrics.js';
 import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
 import { WebMetrics } from './web-metrics.js';
 
@@ -61,7 +64,7 @@ export interface GatewayOptions extends IdentitySettings {
   readonly certificate: (() => ServerCertificate) | undefined;
   readonly brand?: Brand | undefined;
   readonly trustedProxies: readonly string[];
-  readonly limits: ListenerLimits & IdentitySettings['limits'];
+  readonly limits: ListenerLimits & IdentitySettings['limits'] & { readonly viewMemory?: number | undefined };
 }
 
 export interface RunningGateway {
@@ -73,6 +76,8 @@ export interface RunningGateway {
     readonly metrics: string;
     readonly staff?: string;
   };
+  /** Resolves when the view has loaded its first dates, unless the gateway stops first. The listeners serve before that. */
+  readonly ready: Promise<void>;
   /** Finishes the requests in progress, and closes the listeners and the connections to the cluster. */
   stop(): Promise<void>;
 }
@@ -102,6 +107,8 @@ class GatewayRun {
   readonly #listeners: WebListener[] = [];
   readonly #clients: Pick<RailkvClient, 'close'>[] = [];
   readonly #watches: ClusterWatch[] = [];
+  #view: SearchView | undefined;
+  #viewLoaded: Promise<void> | undefined;
   #poller: ClusterPoller | undefined;
   readonly #reload: PeriodicTask;
   #httpsUntilMs: number | undefined;
@@ -139,7 +146,11 @@ class GatewayRun {
       options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
     const staff = options.staff && (await this.#serveStaff(options.staff));
     if (options.certificate !== undefined) this.#reload.start();
-    this.#notReady = undefined;
+    // `railkv install` recognises a process that is starting by the end of this text.
+    this.#notReady = 'the first dates are loading, because the gateway is starting';
+    const ready = Promise.resolve(this.#viewLoaded).then(() => {
+      this.#notReady = undefined;
+    });
     env.log.info(
       { shop: shop?.address, console: console?.address, staff: staff?.address, http },
       'gateway listening',
@@ -153,6 +164,7 @@ class GatewayRun {
     return {
       env,
       urls,
+      ready,
       stop: () => this.stop(),
     };
   }
@@ -180,7 +192,11 @@ class GatewayRun {
   #shop(gateway: Gateway, watch: ClusterWatch): Mount[] {
     const blocker = (): Refusal | undefined => (watch.notReady === undefined ? undefined : NO_CLUSTER);
     const { identity, auth } = shopIdentity(gateway, this.options);
-    const sales = new Sales(gateway);
+    this.#view = new SearchView(gateway, this.options.limits.viewMemory);
+    this.#viewLoaded = this.#view.start();
+    const catalogue = new Catalogue(gateway, this.#view);
+    registerViewMetrics(catalogue, this.#metrics.registry);
+    const sales = new Sales(gateway, catalogue);
     this.#metrics.watchCache(() => sales.cacheCounters());
     return [
       {
@@ -255,6 +271,7 @@ class GatewayRun {
     this.#notReady = 'the gateway is shutting down';
     this.#reload.stop();
     this.#poller?.stop();
+    this.#view?.stop();
     for (const watch of this.#watches) watch.stop();
     await Promise.all(this.#listeners.map((listener) => listener.close(DRAIN_MS)));
     await Promise.all([...this.#clients.map((client) => client.close()), this.#http.close()]);

@@ -4,6 +4,7 @@ import { runOf } from '../../../../test/sim/split-world.js';
 import { FARE, JOURNEY, type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js';
 import { RailkvError, type TicketsApi } from '../../../client/index.js';
 import { offerIdOf, orderIdOf, referenceOfOrderId, tripOfOfferId } from '../../sales/ids.js';
+import { Catalogue } from './catalogue.js';
 import { type BuyerOrder, type OrderRequest, Sales } from './sales.js';
 
 const ALICE = { name: 'alice' };
@@ -58,20 +59,23 @@ describe('a search', () => {
     });
   });
 
-  it('reloads seats after a second, and fares within a minute', async () => {
+  it('reloads seats after a second, and fares within two', async () => {
     await place();
     sim.services.fares = flatFares(60_000);
     const second = async () => (await sim.sales.search(JOURNEY)).offers[0]?.classes[0];
     expect(await second()).toMatchObject({ seatsLeft: 25, price: FARE });
     await sim.cluster.run(1_000);
     expect(await second()).toMatchObject({ seatsLeft: 24 });
-    await sim.cluster.run(60_000);
+    await sim.cluster.run(1_000);
     expect(await second()).toMatchObject({ price: 60_000 });
   });
 
   it('shows the trains without prices if the order service fails', async () => {
-    vi.spyOn(sim.services.orders, 'fares').mockRejectedValue(new RailkvError('SERVER_BUSY', 'busy'));
-    const { offers, pricesMissing } = await sim.sales.search({ ...JOURNEY, to: 'NKH' });
+    for (const method of ['fares', 'fareTables'] as const)
+      vi.spyOn(sim.services.orders, method).mockRejectedValue(new RailkvError('SERVER_BUSY', 'busy'));
+    const view = sim.newView();
+    await sim.drive(view.start());
+    const { offers, pricesMissing } = await new Catalogue(sim.gateway, view).search(JOURNEY);
     expect(pricesMissing).toBe(true);
     expect(offers.map(({ classes }) => classes[0]?.price)).toEqual([undefined, undefined]);
   });
@@ -98,7 +102,7 @@ describe('a search', () => {
 });
 
 describe('a replica that is a minute behind', () => {
-  /** Returns a gateway whose stale reads return the present state from now on. With `isLeaderless`, all other reads fail. */
+  /** Returns a gateway with an empty view, whose stale reads return the present state from now on. With `isLeaderless`, all other reads fail. */
   async function lagging(isLeaderless = false): Promise<Sales> {
     const { railkv } = sim.gateway;
     const { tickets } = railkv;
@@ -118,7 +122,8 @@ describe('a replica that is a minute behind', () => {
     const replaced = new Proxy(tickets, {
       get: (target, name): unknown => Reflect.get(reads, name) ?? Reflect.get(target, name),
     });
-    return new Sales({ ...sim.gateway, railkv: { ...railkv, tickets: replaced } });
+    const gateway = { ...sim.gateway, railkv: { ...railkv, tickets: replaced } };
+    return new Sales(gateway, new Catalogue(gateway, sim.newView()));
   }
 
   it.each([

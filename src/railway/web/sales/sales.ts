@@ -40,7 +40,7 @@ import type { Language } from '../../sales/texts/language.js';
 import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-document.js';
 import type { Buyer, Gateway } from '../gateway.js';
 import { type CacheCounters, LoadCache } from '../search/load-cache.js';
-import { Catalogue } from './catalogue.js';
+import type { Catalogue } from './catalogue.js';
 import type {
   BookingRequest,
   BuyerOrder,
@@ -81,7 +81,7 @@ export class Sales {
 
   constructor(
     private readonly gateway: Gateway,
-    catalogue = new Catalogue(gateway),
+    catalogue: Catalogue,
   ) {
     this.#catalogue = catalogue;
     this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });

@@ -1,7 +1,6 @@
 /** The requests and results of `Sales`. Amounts are integers in the currency's smallest unit, and times are milliseconds since the epoch. */
-import type { JoinedRoom, PassStanding, Station, StopDelay, StopUse } from '../../../client/index.js';
+import type { JoinedRoom, PassStanding, Station } from '../../../client/index.js';
 import type { OrderView } from '../../sales/order-view.js';
-import type { PricedOffer } from '../../sales/search/search.js';
 
 export type {
   ItineraryList,
@@ -13,33 +12,13 @@ export type {
   PricedOffer,
   SaleState,
 } from '../../sales/search/search.js';
+export type { JourneyStop, OfferDetail } from '../search/offer-detail.js';
 
 export interface StationMatches {
   /** True if the text is the code or a name of the first station. */
   readonly exact: boolean;
   /** The matches and suggestions, best first. */
   readonly stations: readonly Station[];
-}
-
-export interface JourneyStop {
-  /** The index of the stop in the run. */
-  readonly stop: number;
-  readonly station: string;
-  readonly name: string;
-  readonly timezone: string;
-  readonly arrivalMs: number;
-  readonly departureMs: number;
-  readonly boarding?: StopUse;
-  readonly alighting?: StopUse;
-  /** Present if the train is late at this stop. */
-  readonly delay?: StopDelay;
-}
-
-export interface OfferDetail extends PricedOffer {
-  /** All stops of the run. The journey is the part from `from.stop` to `to.stop`. */
-  readonly stops: readonly JourneyStop[];
-  /** The reason of the run's latest amendment, if it has been amended. */
-  readonly amended?: string;
 }
 
 /** A passenger has either the number of an identity document, of which only a pseudonym is stored, or an id of the caller's own. */

@@ -1,13 +1,28 @@
 /** The gateway's copy of one group's runs, in one range version and recovery epoch, with its cursors and its age. */
 import type { AvailabilityCursor, GroupAvailability, Route, RunAvailability } from '../../../client/index.js';
+import type { Clock } from '../../../env/env.js';
+import { DAY_MS } from '../../../proto/dates.js';
 import type { TimetableCache } from '../../sales/timetable/timetable-cache.js';
+import type { FollowedDate, FollowedDates } from './followed-dates.js';
 import { LineRuns } from './line-runs.js';
 
-/** A date of origin that is followed. A date that is dropped and searched again is a new object, and so is loaded again. */
-export interface FollowedDate {
-  readonly date: string;
-  /** When a search last needed the date, in monotonic milliseconds. */
-  usedMs: number;
+/** Seat counts are shown, with their age, for this long after the last complete poll. */
+export const SHOWN_MS_MAX = 30_000;
+/** A group that has failed for this long is not waited for. */
+const FAILING_MS = 10_000;
+const PRICING_MS = 500;
+
+export interface MirrorEvents {
+  /** A run was loaded, published or amended, and so has no fares. */
+  runAdded(): void;
+  /** A poll has shown a change of the lines, the stations or the trains that run. */
+  timetableChanged(): void;
+}
+
+interface GroupContext extends MirrorEvents {
+  readonly clock: Clock;
+  readonly dates: FollowedDates;
+  readonly timetables: TimetableCache;
 }
 
 /** A cursor with this revision reads no run, and returns the group's present revision. */
@@ -24,22 +39,27 @@ export class FollowedGroup {
    */
   readonly loading = new Map<FollowedDate, AvailabilityCursor>();
   readonly loaded = new Set<FollowedDate>();
-  /** Resolves when the poll in progress ends. */
-  poll: Promise<void> | undefined;
-  /** The monotonic time at which the last complete poll ended, and the age that its replica reported. */
-  polledMs = -Infinity;
-  replicaAgeMs = Infinity;
+  isPolling = false;
   /** Every change that was acknowledged before this monotonic time is included. */
   freshMs = -Infinity;
   retiredUntil = '';
   /** True from a failed read until the next successful poll. */
   isFailing = false;
+  /** The monotonic times of the last complete poll and of a node's last response, or of the creation if there was none. */
+  #polledMs: number;
+  #respondedMs: number;
+  #advancedMs = -Infinity;
   #revision = 0;
   #recoveryEpoch: number | undefined;
   #turn: number;
 
   /** The leader is asked first, because it has the changed runs in memory, whereas a follower applies entries lazily. */
-  constructor(public route: Route) {
+  constructor(
+    public route: Route,
+    private readonly context: GroupContext,
+  ) {
+    this.#polledMs = context.clock.monotonicMs();
+    this.#respondedMs = this.#polledMs;
     this.id = route.group;
     this.cursor = { group: route.group, revision: FROM_NOW, nextRun: '' };
     this.#turn = Math.max(
@@ -53,15 +73,69 @@ export class FollowedGroup {
     return replicas[this.#turn % replicas.length]?.nodeId ?? '';
   }
 
+  get isTooOld(): boolean {
+    return this.#since(this.#polledMs) > SHOWN_MS_MAX;
+  }
+
+  /** True once the loading has ended, and the runs have had a moment to get their fares. */
+  get isComplete(): boolean {
+    return this.loaded.size > 0 && !this.isFailing && this.#since(this.#advancedMs) >= PRICING_MS;
+  }
+
+  get keepsFailing(): boolean {
+    return this.isFailing && this.#since(this.#polledMs) > FAILING_MS;
+  }
+
+  /** True if the group has no counts to show, and a direct read would fail too. */
+  get isSilent(): boolean {
+    return (
+      this.isFailing &&
+      (this.loaded.size === 0 || this.isTooOld) &&
+      this.#since(this.#respondedMs) > FAILING_MS
+    );
+  }
+
+  /** Records a stored page of a poll that was sent at `sentMs` for these dates. */
+  polled({ next, ageMs }: GroupAvailability, dates: readonly FollowedDate[], sentMs: number): void {
+    this.cursor = next;
+    this.isFailing = false;
+    this.#respondedMs = this.context.clock.monotonicMs();
+    for (const each of dates)
+      if (!this.loaded.has(each) && !this.loading.has(each) && this.context.dates.get(each.date) === each)
+        this.loading.set(each, { group: this.id, revision: 0, nextRun: '' });
+    if (next.nextRun !== '') return;
+    this.#polledMs = this.#respondedMs;
+    this.freshMs = Math.max(this.freshMs, sentMs - ageMs);
+  }
+
+  /** Records a stored page of a date's load. */
+  advance(date: FollowedDate, next: AvailabilityCursor): void {
+    if (!this.loading.delete(date)) return;
+    this.#advancedMs = this.context.clock.monotonicMs();
+    if (next.nextRun === '') this.loaded.add(date);
+    else this.loading.set(date, next);
+  }
+
+  failed(nodeId: string, hasResponded: boolean): void {
+    this.isFailing = true;
+    if (hasResponded) this.#respondedMs = this.context.clock.monotonicMs();
+    this.avoid(nodeId);
+  }
+
   /** Turns to the next replica, unless that has happened since the node was asked. */
   avoid(nodeId: string): void {
     if (nodeId === this.nodeId) this.#turn += 1;
   }
 
-  /** True if the group has split or was recovered, so that this copy must be discarded. */
-  isOutdatedBy({ rangeVersion, recoveryEpoch }: GroupAvailability): boolean {
+  /** True if this copy must be discarded, because the group has split or was recovered, or no replica reaches its revision any more. */
+  isOutdatedBy({ rangeVersion, recoveryEpoch, revision }: GroupAvailability): boolean {
     this.#recoveryEpoch ??= recoveryEpoch;
-    return rangeVersion > this.route.epoch.rangeVersion || recoveryEpoch > this.#recoveryEpoch;
+    const isBehind = revision < this.#revision || recoveryEpoch < this.#recoveryEpoch;
+    return (
+      rangeVersion > this.route.epoch.rangeVersion ||
+      recoveryEpoch > this.#recoveryEpoch ||
+      (isBehind && this.isTooOld)
+    );
   }
 
   /** The highest revision that a replica has reported. */
@@ -74,34 +148,43 @@ export class FollowedGroup {
    * @param revisionMin The value of `revision` when the page was requested.
    * @returns False if the replica lags behind another, or a schedule cannot be found. The page must then be read again.
    */
-  async apply(
-    page: GroupAvailability,
-    revisionMin: number,
-    dates: ReadonlyMap<string, FollowedDate>,
-    timetables: TimetableCache,
-  ): Promise<boolean> {
+  async apply(page: GroupAvailability, revisionMin: number): Promise<boolean> {
     const isSameEpoch =
       page.rangeVersion === this.route.epoch.rangeVersion && page.recoveryEpoch === this.#recoveryEpoch;
     if (!isSameEpoch || page.revision < revisionMin) return false;
     this.#revision = Math.max(this.#revision, page.revision);
     if (page.retiredUntil > this.retiredUntil) this.retiredUntil = page.retiredUntil;
-    const store = (state: RunAvailability): boolean =>
-      !dates.has(state.run.date) ||
-      this.#line(state.run.line).update(state, ({ run, schedule }) =>
-        timetables.schedule(run.line, run.train, schedule),
-      );
-    const unknown = page.runs.filter((state) => !store(state));
+    const unknown = page.runs.filter((state) => !this.#store(state));
     if (unknown.length === 0) return true;
     await Promise.allSettled(
-      [...new Set(unknown.map(({ run }) => run.line))].map((line) => timetables.readLine(line)),
+      [...new Set(unknown.map(({ run }) => run.line))].map((line) => this.context.timetables.readLine(line)),
     );
-    return unknown.every(store);
+    return unknown.every((state) => this.#store(state));
   }
 
   drop(followed: FollowedDate): void {
     this.loading.delete(followed);
     this.loaded.delete(followed);
     for (const runs of this.lines.values()) runs.dropDate(followed.date);
+  }
+
+  /** @returns False if the run's schedule is unknown. */
+  #store(state: RunAvailability): boolean {
+    const { context } = this;
+    const date = context.dates.get(state.run.date);
+    if (date === undefined) return true;
+    const opensMs = state.sale?.opensMs[0];
+    if (opensMs) date.leadDays = Math.ceil((state.dayStartMs - opensMs) / DAY_MS);
+    const update = this.#line(state.run.line).update(state, ({ run, schedule }) =>
+      context.timetables.schedule(run.line, run.train, schedule),
+    );
+    if (update === 'new-plan') context.runAdded();
+    if (update !== 'stored' && !context.timetables.agreesWith(state)) context.timetableChanged();
+    return update !== 'unknown-schedule';
+  }
+
+  #since(ms: number): number {
+    return this.context.clock.monotonicMs() - ms;
   }
 
   #line(line: string): LineRuns {

@@ -1,9 +1,16 @@
 /** The followed runs of one line in one group, indexed by station. Each schedule is stored once for all its dates. */
-import type { OfferStop, RunAvailability, StopTime, StopUse, TrainSchedule } from '../../../client/index.js';
+import type {
+  OfferStop,
+  RunAvailability,
+  RunKey,
+  StopTime,
+  StopUse,
+  TrainSchedule,
+} from '../../../client/index.js';
 import { addDays, daysAround } from '../../../proto/dates.js';
-import { pairAt, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
+import { TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
 import { dateIn } from '../../../text/time-zones.js';
-import type { PricedRun } from './fare-tables.js';
+import type { PricedRun } from './fare-mirror.js';
 
 export interface Pattern {
   readonly schedule: TrainSchedule;
@@ -12,6 +19,8 @@ export interface Pattern {
   readonly destinations: readonly OfferStop[];
   /** By date of origin. */
   readonly runs: Map<string, LiveRun>;
+  /** The classes of a run without sales, which the other such runs share. */
+  unsold?: RunAvailability['classes'];
 }
 
 /** A run in one version of its plan. An amendment replaces the object, and so drops its fares. */
@@ -44,14 +53,18 @@ export class TravelDate {
   }
 }
 
-/** The estimated sizes in memory of a run without its tables, and of one value of a table. */
-const RUN_BYTES = 1_024;
+/** The estimated sizes in memory of a run without sales, of a class with sales, and of one number of a table. */
+const RUN_BYTES = 448;
+const CLASS_BYTES = 160;
 const CELL_BYTES = 8;
+
+/** With `unknown-schedule`, the run was not stored. */
+export type RunUpdate = 'stored' | 'suspension-changed' | 'new-plan' | 'unknown-schedule';
 
 const NONE: ReadonlySet<never> = new Set();
 
 export class LineRuns {
-  /** The estimated size in memory, once every run has sales in all classes and has its fares. */
+  /** The estimated size in memory. */
   bytes = 0;
   readonly cancelled = new Set<LiveRun>();
   readonly #byTrain = new Map<string, Set<Pattern>>();
@@ -64,31 +77,43 @@ export class LineRuns {
     return undefined;
   }
 
-  /**
-   * Stores the state of a run, unless a later one is known.
-   * @returns False if the run's schedule is new, and `scheduleOf` does not have it either.
-   */
-  update(state: RunAvailability, scheduleOf: (state: RunAvailability) => TrainSchedule | undefined): boolean {
+  on(date: string): LiveRun[] {
+    return Array.from(this.#byTrain.keys(), (train) => this.run(train, date)).filter(
+      (live) => live !== undefined,
+    );
+  }
+
+  /** Stores the state of a run, unless a later one is known. */
+  update(
+    state: RunAvailability,
+    scheduleOf: (state: RunAvailability) => TrainSchedule | undefined,
+  ): RunUpdate {
     const { run, planVersion } = state;
     const known = this.run(run.train, run.date);
-    if (known !== undefined && known.state.revision >= state.revision) return true;
+    if (known !== undefined && known.state.revision >= state.revision) return 'stored';
     if (known?.planVersion === planVersion) {
-      known.state = state;
-      return true;
+      const before = known.state;
+      known.state = compacted(state, known.run, known.pattern);
+      this.bytes += bytesOf(state) - bytesOf(before);
+      return Boolean(before.suspension) === Boolean(state.suspension) ? 'stored' : 'suspension-changed';
     }
     const isSame = ({ schedule }: Pattern): boolean => schedule.id === state.schedule;
     const pattern = [...(this.#byTrain.get(run.train) ?? NONE)].find(isSame) ?? patternOf(scheduleOf(state));
-    if (pattern === undefined) return false;
+    if (pattern === undefined) return 'unknown-schedule';
     if (known !== undefined) this.#remove(known);
-    this.#add({ run, planVersion, fares: undefined, pattern, source: this.source, state });
-    return true;
+    this.#add({
+      run,
+      planVersion,
+      fares: undefined,
+      pattern,
+      source: this.source,
+      state: compacted(state, run, pattern),
+    });
+    return 'new-plan';
   }
 
   dropDate(date: string): void {
-    for (const train of this.#byTrain.keys()) {
-      const live = this.run(train, date);
-      if (live !== undefined) this.#remove(live);
-    }
+    for (const live of this.on(date)) this.#remove(live);
   }
 
   /** Appends the rides that a node's QueryLine finds. */
@@ -106,14 +131,14 @@ export class LineRuns {
         index.set(key, (index.get(key) ?? new Set<Pattern>()).add(pattern));
     pattern.runs.set(live.run.date, live);
     if (live.state.cancelled !== undefined) this.cancelled.add(live);
-    this.bytes += bytesOf(live);
+    this.bytes += bytesOf(live.state);
   }
 
   #remove(live: LiveRun): void {
     const { pattern } = live;
     pattern.runs.delete(live.run.date);
     this.cancelled.delete(live);
-    this.bytes -= bytesOf(live);
+    this.bytes -= bytesOf(live.state);
     if (pattern.runs.size > 0) return;
     for (const [index, key] of this.#keysOf(pattern)) {
       index.get(key)?.delete(pattern);
@@ -129,12 +154,50 @@ export class LineRuns {
 
 export const hasTables = ({ pattern }: LiveRun): boolean => pattern.origins.length <= TABLE_STOPS_MAX;
 
-function bytesOf(live: LiveRun): number {
-  const pairs = hasTables(live) ? pairAt(0, live.pattern.origins.length) : 0;
-  return RUN_BYTES + CELL_BYTES * pairs * (live.state.classes.length + 1);
+const isUnsold = ({ classes }: RunAvailability): boolean =>
+  classes.every(({ seatsLeft }) => seatsLeft.length === 0);
+
+function bytesOf(state: RunAvailability): number {
+  const { classes, sale, delays } = state;
+  let bytes =
+    RUN_BYTES +
+    (sale ? CLASS_BYTES + CELL_BYTES * sale.opensMs.length : 0) +
+    6 * CELL_BYTES * (delays?.stops.length ?? 0);
+  if (!isUnsold(state))
+    for (const { seatsLeft } of classes) bytes += CLASS_BYTES + CELL_BYTES * seatsLeft.length;
+  return bytes;
 }
 
-/** A train that calls twice at the origin is boarded at the later call. */
+/** Shares the parts of a state that the dates of a train have in common, because most runs of a long sale window have no sales. */
+function compacted(state: RunAvailability, run: RunKey, pattern: Pattern): RunAvailability {
+  let { classes } = state;
+  if (isUnsold(state)) {
+    if (pattern.unsold && JSON.stringify(pattern.unsold) === JSON.stringify(classes))
+      classes = pattern.unsold;
+    pattern.unsold = classes;
+  }
+  return Object.assign(state, { run, classes, schedule: pattern.schedule.id ?? state.schedule });
+}
+
+/** Returns the stops of each ride between two stations. A train that calls twice at the origin is boarded at the later call. */
+export function stopPairs(
+  stops: readonly StopTime[],
+  origin: string,
+  destination: string,
+): [from: number, to: number][] {
+  const pairs: [number, number][] = [];
+  for (let at = 0, from = -1; at < stops.length; at += 1) {
+    const stop = stops[at]!;
+    if (stop.station === origin) {
+      if (stop.boarding !== 'none') from = at;
+    } else if (from >= 0 && stop.station === destination && stop.alighting !== 'none') {
+      pairs.push([from, at]);
+      from = -1;
+    }
+  }
+  return pairs;
+}
+
 export function findRidesOf(
   pattern: Pattern,
   origin: string,
@@ -142,16 +205,8 @@ export function findRidesOf(
   day: TravelDate,
   found: Ride[],
 ): void {
-  const { stops } = pattern.schedule;
-  for (let at = 0, from = -1; at < stops.length; at += 1) {
-    const stop = stops[at]!;
-    if (stop.station === origin) {
-      if (stop.boarding !== 'none') from = at;
-    } else if (from >= 0 && stop.station === destination && stop.alighting !== 'none') {
-      appendRides(pattern, from, at, day, found);
-      from = -1;
-    }
-  }
+  for (const [from, to] of stopPairs(pattern.schedule.stops, origin, destination))
+    appendRides(pattern, from, to, day, found);
 }
 
 function appendRides(

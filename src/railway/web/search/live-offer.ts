@@ -1,5 +1,5 @@
-/** Builds from the gateway's memory the offer that a node's QueryLine and `pricedOffer` would give. */
-import { type Room, roomOfRun, type TripFares } from '../../../client/index.js';
+/** Builds from the view the offer that a node's QueryLine and `pricedOffer` would give. */
+import { type Room, roomOfRun } from '../../../client/index.js';
 import { pairAt } from '../../../proto/stop-pairs.js';
 import { offerIdOf } from '../../sales/ids.js';
 import { type PricedOffer, pricedClass, saleStateOf } from '../../sales/search/search.js';
@@ -13,15 +13,12 @@ export interface Present {
 }
 
 /** The optional fields are assigned one by one, because object spreads would take most of a search's time. */
-export function liveOffer(
-  { live, from, to }: Ride,
-  fares: TripFares,
-  { wallMs, monotonicMs, rooms }: Present,
-): PricedOffer {
+export function liveOffer({ live, from, to }: Ride, { wallMs, monotonicMs, rooms }: Present): PricedOffer {
   const { run, pattern, source, state } = live;
   const { stops, timezone } = pattern.schedule;
   const { dayStartMs, sale, delays, suspension, planVersion } = state;
   const pair = pairAt(from, to);
+  const fares = live.fares?.table[pair];
   const offer: { -readonly [Key in keyof PricedOffer]: PricedOffer[Key] } = {
     id: '',
     run,
@@ -32,8 +29,7 @@ export function liveOffer(
     timezone,
     open: state.open,
     sale: 'closed',
-    currency: fares.currency,
-    fares,
+    currency: fares?.currency ?? '',
     classes: state.classes.map(({ class: name, seatsTotal, seatsLeft }) =>
       pricedClass(
         { class: name, seatsLeft: seatsLeft.length > 0 ? seatsLeft[pair]! : seatsTotal, seatsTotal },
@@ -48,6 +44,7 @@ export function liveOffer(
       nodeId: source.nodeId,
     },
   };
+  if (fares !== undefined) offer.fares = fares;
   const { lineName, headsign } = stops[from]!;
   if (lineName !== undefined) offer.lineName = lineName;
   if (headsign !== undefined) offer.headsign = headsign;

@@ -31,7 +31,7 @@ let keys = 0;
 beforeEach(async () => {
   sim = await simGateway();
   const gateway = { ...sim.gateway, brand: BRAND };
-  const sales = new Sales(gateway);
+  const sales = new Sales(gateway, sim.catalogue);
   alice = new Visitor(shopApp(gateway, sales, headerIdentity));
   api = apiApp(gateway, sales, headerIdentity);
 });

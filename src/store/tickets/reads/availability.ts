@@ -43,6 +43,7 @@ export function availabilityOf(
     open: !run.closed && run.suspension === undefined,
     cancelled,
     cancelReason: cancelled ? (amendments.at(-1)?.reason ?? '') : '',
+    amendReason: amendments.at(-1)?.reason ?? '',
     sale: run.sale ?? null,
     delays: run.delays ?? null,
     suspension: run.suspension ?? null,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ALTERNATIVE_NAMES_MAX } from '../proto/station-names.js';
-import { Catalogue } from './catalogue.js';
+import { Catalogue } from './station-catalogue.js';
+import { ALTERNATIVE_NAMES_MAX } from './station-names.js';
 
 function chinese(): Catalogue {
   const catalogue = new Catalogue();

@@ -1,12 +1,14 @@
 /**
- * The station catalogue: an index from station codes and names to the rail lines that call there.
+ * The station catalogue: an index from station codes and names to the rail lines that call there. Group 0 stores it, and each
+ * gateway keeps a copy.
  *
  * A line is registered here before any of its runs is published, so a search over the listed lines misses no train. Nothing is
  * ever removed, so the catalogue may list too many lines for a station but never too few.
  */
 
 import { compareText, partitionPoint } from '../env/sorted.js';
-import type { pb } from '../proto/index.js';
+import type { pb } from './index.js';
+import { nearNames } from './near-names.js';
 import {
   ALTERNATIVE_NAMES_MAX,
   beginsWith,
@@ -14,7 +16,7 @@ import {
   foldedSpellings,
   foldName,
   SUGGESTIONS_MAX,
-} from '../proto/station-names.js';
+} from './station-names.js';
 import {
   CITY_PREFIX,
   distanceKm,
@@ -23,8 +25,7 @@ import {
   searchFieldsOf,
   stationToWire,
   wholeStationToWire,
-} from '../proto/stations.js';
-import { nearNames } from './near-names.js';
+} from './stations.js';
 
 export interface CatalogueLine {
   readonly line: string;
@@ -241,6 +242,12 @@ export class Catalogue {
       if (this.#name(station)) named.push(station.code);
     }
     return { line: changed, stations: named };
+  }
+
+  /** Adds a station as a lookup has returned it, to a copy of the catalogue that serves only lookups. */
+  enterStation(station: CatalogueStation, lines: readonly string[]): void {
+    this.#name(station);
+    this.#linesAt.set(station.code, new Set(lines));
   }
 
   #name(station: CatalogueStation): boolean {

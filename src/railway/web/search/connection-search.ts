@@ -1,0 +1,102 @@
+/** Finds journeys with changes in the view. */
+import type { UnansweredLine } from '../../../client/index.js';
+import {
+  LegCheck,
+  type LegSource,
+  type PlannedLeg,
+  planEnds,
+  priceOf,
+} from '../../../client/itineraries/leg-check.js';
+import { fail } from '../../../env/invariant.js';
+import { CHANGES_MAX } from '../../../proto/itinerary-limits.js';
+import type { ItineraryList, ItineraryQuery, PricedOffer } from '../../sales/search/search.js';
+import { Planner } from '../../sales/timetable/planner.js';
+import type { FollowedDate } from './followed-dates.js';
+import { findRidesOf, hasTables, type Ride } from './line-runs.js';
+import { liveOffer, type Present } from './live-offer.js';
+import type { Found } from './train-search.js';
+import type { SearchView } from './view.js';
+
+/** Ends a search that the view cannot answer. */
+class NotInView extends Error {}
+
+export class ConnectionSearch {
+  readonly #planner: Planner;
+
+  constructor(private readonly view: SearchView) {
+    this.#planner = new Planner(
+      { current: async () => view.timetable ?? fail('a search has no timetable') },
+      () => view.fares.transferRules ?? fail('a search has no transfer rules'),
+    );
+  }
+
+  /** Returns undefined if the view lacks the date, a place, a leg or the rules for changing trains. */
+  async find(query: ItineraryQuery): Promise<Found<ItineraryList> | undefined> {
+    const { view } = this;
+    const { timetable, present } = view;
+    const day = view.day(query.date);
+    if (!timetable || !day || !view.useDay(day) || !view.fares.transferRules) return undefined;
+    const nowMs = present.wallMs;
+    const { date, changes = CHANGES_MAX, passengers = 1, direct = true, afterMs = Math.ceil(nowMs) } = query;
+    const ends = planEnds(timetable.index.place(query.from).known, timetable.index.place(query.to).known);
+    if (ends.fromStations.length === 0 || ends.toStations.length === 0) return undefined;
+    const unanswered = new Map(timetable.unread.map((each) => [each.line, each]));
+    try {
+      const check = new LegCheck(this.#legs(present, unanswered), { ends, passengers, direct, nowMs });
+      const { itineraries, ...page } = await check.search((obstacles) =>
+        this.#planner.plan({ ...ends, date, changes, afterMs, obstacles }),
+      );
+      const lacksFares = itineraries.some(({ legs }) => legs.some(({ fares }) => fares === undefined));
+      return {
+        result: {
+          itineraries: itineraries.map((each) => Object.assign(each, priceOf(each.legs, passengers))),
+          unanswered: [...unanswered.values()],
+          ...page,
+        },
+        isPartial: lacksFares && view.fares.status !== 'unreachable',
+      };
+    } catch (error) {
+      if (error instanceof NotInView) return undefined;
+      throw error;
+    }
+  }
+
+  /** @param unanswered Receives the silent lines that the plans need. */
+  #legs(present: Present, unanswered: Map<string, UnansweredLine>): LegSource<PricedOffer> {
+    const { view } = this;
+    const responds = ({ run: { line }, date }: PlannedLeg, dates: FollowedDate[] | undefined): boolean => {
+      const state = dates === undefined ? 'missing' : view.stateOf(line, dates, date);
+      if (state === 'missing') throw new NotInView();
+      if (state === 'silent')
+        unanswered.set(line, { line, reason: 'UNREACHABLE', message: 'the line does not respond' });
+      return state === 'loaded';
+    };
+    const offerOf = (ride: Ride): PricedOffer => {
+      if (!hasTables(ride.live)) throw new NotInView();
+      return liveOffer(ride, present);
+    };
+    return {
+      offers: async (legs) =>
+        legs.map((leg) => {
+          const ride = responds(leg, view.use([leg.run.date])) ? this.#rideOf(leg) : undefined;
+          return ride && offerOf(ride);
+        }),
+      neighbours: async (leg) => {
+        const day = view.day(leg.date);
+        const rides: Ride[] = [];
+        if (day !== undefined && responds(leg, view.useDay(day)))
+          for (const runs of view.runsOf(leg.run.line))
+            runs.findRides(leg.fromStation, leg.toStation, day, rides);
+        return rides.map(offerOf);
+      },
+    };
+  }
+
+  /** The plan's timetable may be older than the run, so the stops are checked again. */
+  #rideOf(leg: PlannedLeg): Ride | undefined {
+    const [live, day] = [this.view.find(leg.run), this.view.day(leg.date)];
+    const rides: Ride[] = [];
+    if (live && day) findRidesOf(live.pattern, leg.fromStation, leg.toStation, day, rides);
+    return rides.find((each) => each.live === live && each.from === leg.fromStop && each.to === leg.toStop);
+  }
+}

@@ -1,0 +1,288 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { CLIENTS } from '../../../../test/sim/network.js';
+import { SearchWorld } from '../../../../test/web/search-world.js';
+import { RailkvError } from '../../../client/index.js';
+import { addDays } from '../../../proto/dates.js';
+import { trainKey } from '../../../proto/keys.js';
+import { Catalogue } from '../sales/catalogue.js';
+import { LineRuns } from './line-runs.js';
+import { BURST_S, READS_PER_SECOND } from './read-budget.js';
+import { findTrains } from './train-search.js';
+
+const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
+const QUERY = { from: 'A', to: 'C', date: '2026-12-05' };
+
+let world: SearchWorld;
+afterEach(() => world.sim.cluster.shutDown());
+
+/** Makes every kind of change in a random order, and compares the gateway with the nodes after each. */
+async function explore(seed: number): Promise<void> {
+  world = await SearchWorld.start(seed);
+  for (const [name, change] of world.random.shuffled(world.changes())) {
+    const queries = await change();
+    await world.sleep(1_500);
+    for (const query of [...queries, world.query()]) {
+      await world.warm(query);
+      const { fromMemory, fromNodes } = await world.bothResults(query);
+      expect(fromMemory, `seed ${seed}, after ${name}: ${JSON.stringify(query)}`).toEqual(fromNodes);
+    }
+  }
+}
+
+it.each([0, 1, 2].map((at) => FIRST_SEED + at))(
+  'gives the results of direct reads through every kind of change: seed %i',
+  explore,
+);
+
+it('finds a planted bug that leaves a cancelled train on sale', async () => {
+  const { update } = LineRuns.prototype;
+  vi.spyOn(LineRuns.prototype, 'update').mockImplementation(function (this: LineRuns, state, scheduleOf) {
+    return state.cancelled === undefined ? update.call(this, state, scheduleOf) : 'stored';
+  });
+  await expect(explore(1)).rejects.toThrow('after a cancellation');
+});
+
+describe('a gateway', () => {
+  const seatsOf = ({ offers }: Awaited<ReturnType<SearchWorld['sim']['sales']['search']>>) =>
+    offers.flatMap(({ classes }) => classes).reduce((sum, { seatsLeft }) => sum + seatsLeft, 0);
+  const spies = (name: 'queryLine' | 'readAvailability') =>
+    world.sim.cluster.nodes.map((node) => vi.spyOn(node.services.tickets, name));
+
+  async function keepSearching(forMs: number): Promise<void> {
+    for (let ms = 0; ms < forMs; ms += 250) {
+      await world.sim.sales.search(QUERY);
+      await world.sleep(250);
+    }
+  }
+
+  const callsOf = (all: ReturnType<typeof spies>) =>
+    all.reduce((sum, { mock }) => sum + mock.calls.length, 0);
+  const isInView = async (date: string) =>
+    (await findTrains(world.view, { ...QUERY, date }))?.isPartial === false;
+  const trains = async () => (await world.sim.sales.search(QUERY)).offers.map(({ run }) => run.train);
+  const publishOn = (dates: string[]) =>
+    Promise.all(dates.map((date) => world.publish({ line: 'east', train: 'L', date }, ['A', 'C'], 36_000)));
+  const datesFrom = (first: string, length: number) => Array.from({ length }, (_, at) => addDays(first, at));
+
+  it('sends the same polls with and without searches, reads no line, and wakes no group', async () => {
+    world = await SearchWorld.start(1);
+    await world.sleep(30_000);
+    const [lines, polls] = [spies('queryLine'), spies('readAvailability')];
+    await world.sleep(2_000);
+    const idle = callsOf(polls);
+    await keepSearching(2_000);
+    await world.sim.sales.offer((await world.sim.sales.search(QUERY)).offers[0]!.id);
+    expect((await world.sim.sales.search({ ...QUERY, date: '2026-12-02' })).noTrains?.nextDate).toBe(
+      QUERY.date,
+    );
+    expect([callsOf(lines), callsOf(polls), idle > 0]).toEqual([0, 2 * idle, true]);
+    const [route] = await world.sim.railway.cluster.routes({ lines: ['east'] });
+    expect(world.sim.cluster.nodes.map((node) => node.replica(route!.group)?.asleep)).toEqual([
+      true,
+      true,
+      true,
+    ]);
+  });
+
+  it('has seats and fares when it is ready, and loads a new date without a search', async () => {
+    world = await SearchWorld.start(1);
+    await world.restartGateway();
+    expect(await isInView(QUERY.date)).toBe(true);
+    await publishOn(['2027-02-01']);
+    await world.sleep(32_000);
+    expect(await isInView('2027-02-01')).toBe(true);
+  });
+
+  it('is ready after a minute at the latest, although no node responds', async () => {
+    world = await SearchWorld.start(1);
+    const { cluster, gateway } = world.sim;
+    for (const { id } of cluster.nodes) cluster.network.cut(CLIENTS, id);
+    const sinceMs = gateway.clock.monotonicMs();
+    await world.restartGateway();
+    expect(Math.ceil((gateway.clock.monotonicMs() - sinceMs) / 1_000)).toBe(60);
+  });
+
+  it('keeps its reads within the budget however many searches its view cannot answer', async () => {
+    world = await SearchWorld.start(1);
+    const catalogue = new Catalogue(world.sim.gateway, world.sim.newView());
+    const lines = spies('queryLine');
+    const outcomes: Promise<string>[] = [];
+    for (let turn = 0; turn < 20; turn += 1) {
+      for (const date of datesFrom(addDays('2030-01-01', 250 * turn), 250))
+        outcomes.push(
+          catalogue.search({ ...QUERY, date }).then(
+            () => 'found',
+            ({ reason }: RailkvError) => reason,
+          ),
+        );
+      await world.sleep(100);
+    }
+    expect(new Set(await Promise.all(outcomes))).toEqual(new Set(['found', 'SERVER_BUSY']));
+    const asked = lines.flatMap(({ mock }) =>
+      mock.calls.map(([, request]) => (request as { date: string }).date),
+    );
+    expect(new Set(asked.filter((date) => date > '2030')).size).toBeLessThanOrEqual(
+      (BURST_S + 2) * READS_PER_SECOND.search,
+    );
+  });
+
+  it('answers from its view throughout a split', async () => {
+    world = await SearchWorld.start(1);
+    const { cluster } = world.sim.railway;
+    const [key, before] = [trainKey('east', 'T'), await trains()];
+    const [route] = await cluster.routes({ keys: [key] });
+    const split = cluster.changeGroup(route!.group, { kind: 'split', key });
+    for (let turn = 0; turn < 100; turn += 1) {
+      const found = await findTrains(world.view, QUERY);
+      expect([found?.isPartial, found?.result.offers.map(({ run }) => run.train)]).toEqual([false, before]);
+      await world.sleep(50);
+    }
+    await split;
+    expect(world.view.runsOf('east')).toHaveLength(2);
+  });
+
+  it('finds a line that was registered while the gateway was idle', async () => {
+    world = await SearchWorld.start(2);
+    const stations = [...'AC'].map((code) => ({ code, name: `"${code}" Halt` }));
+    await world.sim.railway.tickets.registerLines([{ line: 'zulu', name: 'zulu', stations }]);
+    await world.publish({ line: 'zulu', train: 'new', date: QUERY.date }, [...'AC'], 36_000);
+    await world.sleep(1_000);
+    expect(await trains()).toContain('new');
+  });
+
+  it('finds a train that spans more days than any other', async () => {
+    world = await SearchWorld.start(2);
+    await world.publish(
+      { line: 'east', train: 'long', date: '2026-12-02' },
+      [...'EF'.repeat(28), ...'AC'],
+      80_000,
+    );
+    await world.sleep(1_000);
+    expect(await trains()).toContain('long');
+  });
+
+  it('reports an age that covers a sale that it has not seen, whichever node is cut off from the others', async () => {
+    world = await SearchWorld.start(1);
+    const { cluster, sales, railway, gateway } = world.sim;
+    for (const { id } of cluster.nodes) {
+      await keepSearching(3_000);
+      const before = await sales.search(QUERY);
+      for (const other of cluster.nodes) if (other.id !== id) cluster.network.cut(id, other.id);
+      await railway.tickets.buy({
+        offer: before.offers[0]!,
+        class: 'second',
+        passengers: [id],
+        timeoutMs: 30_000,
+      });
+      const soldMs = gateway.clock.monotonicMs();
+      for (
+        let list = await sales.search(QUERY);
+        seatsOf(list) === seatsOf(before);
+        list = await sales.search(QUERY)
+      ) {
+        expect(list.ageMs).toBeGreaterThanOrEqual(gateway.clock.monotonicMs() - soldMs);
+        expect(list.ageMs).toBeLessThan(6_500);
+        await world.sleep(100);
+      }
+      cluster.network.heal();
+    }
+  });
+
+  it('shows the old seats of a line that it cannot reach with their age, and names the line after 30 s', async () => {
+    world = await SearchWorld.start(1, { replicas: 1, ackQuorum: 1 });
+    const { cluster, sales, railway } = world.sim;
+    await keepSearching(3_000);
+    const [east] = await railway.cluster.routes({ lines: ['east'] });
+    const [west] = await railway.cluster.routes({ lines: ['west'] });
+    const [line, route] =
+      east!.replicas[0]!.nodeId === cluster.leaderOf(0)?.id ? ['west', west] : ['east', east];
+    cluster.network.cut(CLIENTS, route!.replicas[0]!.nodeId);
+    const before = await trains();
+    await world.sleep(25_000);
+    expect(await trains()).toEqual(before);
+    expect((await sales.search(QUERY)).ageMs).toBeGreaterThanOrEqual(25_000);
+    await world.sleep(6_000);
+    const { unanswered, offers } = await sales.search(QUERY);
+    expect(unanswered).toContain(line);
+    expect(offers.map(({ run }) => run.line)).not.toContain(line);
+    expect(sales.cacheCounters().loads).toBe(0);
+  });
+
+  it('reads each line while the nodes are too old for its polls', async () => {
+    world = await SearchWorld.start(1);
+    for (const spy of spies('readAvailability'))
+      spy.mockRejectedValue(new RailkvError('NOT_IMPLEMENTED', 'old'));
+    await world.restartGateway();
+    const catalogue = new Catalogue(world.sim.gateway, world.view);
+    const { offers } = await world.sim.railway.tickets.search(QUERY);
+    expect((await catalogue.search(QUERY)).offers.map(({ run }) => run)).toEqual(
+      offers.map(({ run }) => run),
+    );
+  });
+
+  it('loads a date that has more runs than a page, and leaves a run with over 64 stops to the nodes', async () => {
+    world = await SearchWorld.start(1);
+    const publish = (train: string, stations: string) =>
+      world.publish({ line: 'east', train, date: QUERY.date }, [...stations], 36_000);
+    await Promise.all(Array.from({ length: 270 }, (_, at) => publish(`X${at}`, 'AC')));
+    await world.restartGateway();
+    const { fromMemory, fromNodes } = await world.bothResults(QUERY);
+    expect(fromMemory.direct).toEqual(fromNodes.direct);
+    await publish('ring', `AC${'BD'.repeat(32)}`);
+    await world.sleep(1_500);
+    expect(await findTrains(world.view, QUERY)).toMatchObject({
+      isPartial: true,
+      result: { unanswered: ['east'] },
+    });
+    const { offers } = await new Catalogue(world.sim.gateway, world.view).search(QUERY);
+    expect(offers.map(({ run }) => run.train)).toContain('ring');
+  });
+
+  it.each([512, 128])('follows a sale window of 180 days at nodes that accept %i dates', async (datesMax) => {
+    world = await SearchWorld.start(1, { nodes: 1, replicas: 1, ackQuorum: 1 });
+    const { tickets } = world.sim.cluster.nodes[0]!.services;
+    const read = tickets.readAvailability.bind(tickets);
+    vi.spyOn(tickets, 'readAvailability').mockImplementation((caller, request, deadlineMs) =>
+      request.dates!.length > datesMax
+        ? Promise.reject(new RailkvError('INVALID_REQUEST', 'too many dates'))
+        : read(caller, request, deadlineMs),
+    );
+    const dates = datesFrom('2026-12-02', 180);
+    await publishOn(dates);
+    await world.sleep(20_000);
+    expect(world.view.status.dates).toBeGreaterThanOrEqual(Math.min(180, datesMax - 4));
+    await world.warm({ ...QUERY, date: dates[170]! });
+    expect(world.view.status.ageMs).toBeLessThan(2_000);
+  });
+
+  it('stays within its memory, and replaces only dates that are not in use', async () => {
+    world = await SearchWorld.start(1, { nodes: 1, replicas: 1, ackQuorum: 1 });
+    const dates = datesFrom('2026-12-10', 90);
+    await publishOn(dates);
+    const bytesMax = 25_000;
+    await world.restartGateway(bytesMax);
+    for (const date of dates.filter((_, at) => at % 2 === 0)) {
+      await isInView(date);
+      await world.sleep(500);
+      expect(await isInView(QUERY.date)).toBe(true);
+      expect(world.view.status.bytes - world.view.fares.bytes).toBeLessThanOrEqual(bytesMax);
+    }
+    expect(await isInView(dates[80]!)).toBe(false);
+    await world.sleep(61_000);
+    await world.warm({ ...QUERY, date: dates[80]! });
+  });
+
+  it('loads the date that opens next before it is ready', async () => {
+    world = await SearchWorld.start(1, { nodes: 1, replicas: 1, ackQuorum: 1 });
+    const { gateway, railway } = world.sim;
+    const dates = datesFrom(new Date(gateway.clock.wallMs()).toISOString().slice(0, 10), 60);
+    await publishOn(dates);
+    for (const date of dates)
+      await railway.tickets.setSaleTimes(
+        { line: 'east', train: 'L', date },
+        { opensMs: Date.parse(`${addDays(date, -40)}T08:00:00+08:00`) },
+      );
+    await world.restartGateway();
+    expect([await isInView(dates[30]!), await isInView(dates[40]!)]).toEqual([false, true]);
+  });
+});

@@ -1,0 +1,214 @@
+/**
+ * The gateway's view of the cluster: stations, schedules, seats, fares and waiting rooms. Background tasks keep it current whether or
+ * not searches arrive, and searches only read it. A value is replaced and never expires first, so trouble causes no additional reads.
+ */
+import { LRUCache } from 'lru-cache';
+import type { Room, RunKey } from '../../../client/index.js';
+import { PeriodicTask } from '../../../env/periodic-task.js';
+import { AVAILABILITY_MAX } from '../../../proto/stop-pairs.js';
+import { isCalendarDate } from '../../../text/dates.js';
+import { type CachedTimetable, TimetableCache } from '../../sales/timetable/timetable-cache.js';
+import type { Gateway } from '../gateway.js';
+import { orUndefined } from './background-read.js';
+import { FareMirror } from './fare-mirror.js';
+import { type FollowedDate, FollowedDates } from './followed-dates.js';
+import { hasTables, type LineRuns, type LiveRun, TravelDate } from './line-runs.js';
+import type { Present } from './live-offer.js';
+import { SeatMirror } from './seat-mirror.js';
+import { TimetableIndex } from './timetable-index.js';
+
+const BYTES_DEFAULT = 256 * 1_024 * 1_024;
+const POLL_MS = 250;
+const ROOMS = { everyMs: 500, timeoutMs: 2_000 } as const;
+/** A gateway is ready after this long, even if its first dates have not loaded. */
+export const START_MS_MAX = 60_000;
+/** The start waits this long for lines whose timetable cannot be read. */
+const UNREAD_LINES_MS = 20_000;
+/** After a change, the pause between two reads of the timetable grows with the lines, because each line costs a request. */
+const TIMETABLE_MS_PER_LINE = 25;
+const TIMETABLE_MS_MAX = 30_000;
+/** How far a replica that serves the timetable may lag behind the one that reported a change. */
+const LAG_MS = 2_000;
+
+export interface ViewStatus {
+  /** The age of the oldest seat counts. */
+  readonly ageMs: number;
+  /** The number of loaded dates on which trains run. */
+  readonly dates: number;
+  /** The estimated size of the runs and their fares. */
+  readonly bytes: number;
+}
+
+/** `loaded`: the view answers for the line. `silent`: no node has responded for it for too long. `missing`: only a node can answer. */
+export type LineState = 'loaded' | 'silent' | 'missing';
+
+export class SearchView {
+  readonly fares: FareMirror;
+  /** Undefined until the timetable has been read. */
+  timetable: (CachedTimetable & { readonly index: TimetableIndex }) | undefined;
+  rooms: { readonly list: readonly Room[]; readonly readMs: number } = { list: [], readMs: -Infinity };
+  readonly #timetables: TimetableCache;
+  readonly #dates: FollowedDates;
+  readonly #seats: SeatMirror;
+  readonly #tasks: readonly PeriodicTask[];
+  readonly #days = new LRUCache<string, TravelDate>({
+    max: AVAILABILITY_MAX.dates,
+    memoMethod: (date) => new TravelDate(date),
+  });
+  #timetableReadMs = -Infinity;
+  #timetableChangedMs = -Infinity;
+  /** Defined until the first dates have loaded. */
+  #starting: { readonly sinceMs: number; readonly end: () => void } | undefined;
+
+  /** @param bytesMax The limit on the memory of the runs. */
+  constructor(
+    private readonly gateway: Pick<Gateway, 'railkv' | 'clock' | 'log'>,
+    bytesMax = BYTES_DEFAULT,
+  ) {
+    const { railkv, clock } = gateway;
+    this.fares = new FareMirror(gateway);
+    this.#timetables = new TimetableCache(railkv, gateway);
+    this.#dates = new FollowedDates(clock, bytesMax);
+    this.#seats = new SeatMirror(gateway, this.#dates, this.#timetables, {
+      runAdded: () => this.fares.invalidate(),
+      timetableChanged: () => {
+        this.#timetableChangedMs = clock.monotonicMs();
+      },
+    });
+    this.#tasks = [
+      new PeriodicTask(clock, POLL_MS, () => this.#refreshTimetable()),
+      new PeriodicTask(clock, POLL_MS, () => this.#refreshSeats()),
+      new PeriodicTask(clock, POLL_MS, () => this.fares.refresh(() => this.#runs())),
+      new PeriodicTask(clock, ROOMS.everyMs, () => this.#refreshRooms()),
+    ];
+  }
+
+  /** Resolves once the nearest dates have loaded with their fares, and after START_MS_MAX at the latest. */
+  start(): Promise<void> {
+    return new Promise((end) => {
+      this.#starting = { sinceMs: this.gateway.clock.monotonicMs(), end };
+      for (const task of this.#tasks) task.start({ immediately: true });
+    });
+  }
+
+  stop(): void {
+    for (const task of this.#tasks) task.stop();
+    this.#seats.stop();
+  }
+
+  get status(): ViewStatus {
+    const nowMs = this.gateway.clock.monotonicMs();
+    const polled = this.#seats.groups.all.filter(({ loaded }) => loaded.size > 0);
+    const followed = (this.timetable?.index.dates ?? []).flatMap((date) => this.#dates.get(date) ?? []);
+    return {
+      ageMs: polled.reduce((oldest, { freshMs }) => Math.max(oldest, nowMs - freshMs), 0),
+      dates: polled.length === 0 ? 0 : followed.filter((date) => !this.#seats.isLoading(date)).length,
+      bytes: this.#seats.bytes + this.fares.bytes,
+    };
+  }
+
+  get present(): Present {
+    const { clock } = this.gateway;
+    return { wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs(), rooms: this.rooms.list };
+  }
+
+  /** Returns undefined for text that is not a date of this millennium. */
+  day(date: string): TravelDate | undefined {
+    return this.#days.has(date) || (date.startsWith('2') && isCalendarDate(date))
+      ? this.#days.memo(date)
+      : undefined;
+  }
+
+  /** Marks dates of origin as used. Returns undefined unless all are followed, which the next round then considers. */
+  use(dates: readonly string[]): FollowedDate[] | undefined {
+    return this.#dates.use(dates);
+  }
+
+  /** Like `use`, for the dates on which the trains of a date of travel can start. */
+  useDay(day: TravelDate): FollowedDate[] | undefined {
+    return this.timetable && this.use(this.timetable.index.offsets.map((days) => day.plus(days)));
+  }
+
+  /** @param date The date that is asked for. The view does not answer for an archived one, because polls do not report archiving. */
+  stateOf(line: string, dates: readonly FollowedDate[], date: string): LineState {
+    const groups = this.#seats.groups.of(line);
+    if (groups.some(({ isSilent }) => isSilent)) return 'silent';
+    const isLoaded = groups.every(
+      (group) =>
+        !group.isTooOld && date > group.retiredUntil && dates.every((each) => group.loaded.has(each)),
+    );
+    return isLoaded && groups.length > 0 ? 'loaded' : 'missing';
+  }
+
+  /** Every change of the line that was acknowledged before this monotonic time is included. */
+  freshMsOf(line: string): number {
+    return this.#seats.groups.of(line).reduce((oldest, { freshMs }) => Math.min(oldest, freshMs), Infinity);
+  }
+
+  runsOf(line: string): LineRuns[] {
+    return this.#seats.groups
+      .of(line)
+      .map(({ lines }) => lines.get(line))
+      .filter((runs) => runs !== undefined);
+  }
+
+  find({ line, train, date }: RunKey): LiveRun | undefined {
+    for (const { lines } of this.#seats.groups.of(line)) {
+      const live = lines.get(line)?.run(train, date);
+      if (live !== undefined) return live;
+    }
+    return undefined;
+  }
+
+  async #refreshTimetable(): Promise<void> {
+    const { clock, log } = this.gateway;
+    const [known, nowMs] = [this.timetable, clock.monotonicMs()];
+    const isCurrent = known?.unread.length === 0 && this.#timetableReadMs > this.#timetableChangedMs + LAG_MS;
+    const pauseMs = isCurrent ? Infinity : TIMETABLE_MS_PER_LINE * (known?.lines.length ?? 0);
+    if (nowMs - this.#timetableReadMs < Math.min(pauseMs, TIMETABLE_MS_MAX)) return;
+    this.#timetableReadMs = nowMs;
+    const read = await orUndefined(this.#timetables.read(), log);
+    if (read === undefined) this.#timetableChangedMs = nowMs;
+    else
+      this.timetable = {
+        ...read,
+        index: known?.timetable === read.timetable ? known.index : new TimetableIndex(read),
+      };
+  }
+
+  #refreshSeats(): void {
+    const { timetable } = this;
+    if (timetable !== undefined)
+      this.#dates.update(timetable.index, this.#seats, this.#starting !== undefined);
+    this.#seats.poll(timetable?.lines ?? []);
+    if (this.#starting === undefined) return;
+    const elapsedMs = Math.round(this.gateway.clock.monotonicMs() - this.#starting.sinceMs);
+    const isLoaded = this.#isLoaded(elapsedMs);
+    if (!isLoaded && elapsedMs + POLL_MS < START_MS_MAX) return;
+    if (isLoaded) this.gateway.log.info({ ...this.status, elapsedMs }, 'view loaded');
+    else
+      this.gateway.log.warn({ ...this.status, elapsedMs }, 'view is still loading, reporting ready anyway');
+    this.#starting.end();
+    this.#starting = undefined;
+  }
+
+  #isLoaded(elapsedMs: number): boolean {
+    const [{ timetable, fares }, seats] = [this, this.#seats];
+    if (timetable === undefined || (timetable.unread.length > 0 && elapsedMs < UNREAD_LINES_MS)) return false;
+    if (timetable.lines.some((line) => seats.groups.of(line).length === 0)) return false;
+    if (fares.status === 'unknown' || fares.status === 'loading') return false;
+    return this.#dates.isFull(seats.bytes) || !this.#dates.all.some((date) => seats.isLoading(date));
+  }
+
+  *#runs(): Generator<LiveRun> {
+    for (const { date } of this.#dates.all)
+      for (const { lines } of this.#seats.groups.all)
+        for (const runs of lines.values()) yield* runs.on(date).filter(hasTables);
+  }
+
+  async #refreshRooms(): Promise<void> {
+    const { railkv, clock, log } = this.gateway;
+    const list = await orUndefined(railkv.rooms.list({ timeoutMs: ROOMS.timeoutMs }), log);
+    if (list !== undefined) this.rooms = { list, readMs: clock.monotonicMs() };
+  }
+}
