@@ -342,6 +342,7 @@ it('still shows the direct trains if connections cannot be searched', async () =
   vi.spyOn(sim.services.itineraries, 'plan').mockRejectedValue(
     new RailkvError('NOT_IMPLEMENTED', 'an older service'),
   );
+  vi.spyOn(sim.view.fares, 'transferRules', 'get').mockReturnValue(undefined);
   const visitor = new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity));
   await visitor.open(`/en/trains?from=VNP&to=AOH&date=${DATE}`);
   expect(visitor.text).toMatch(/G1.*¥553.*Connections cannot be searched/s);

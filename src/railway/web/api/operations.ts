@@ -50,7 +50,7 @@ export const OPERATIONS: readonly Operation[] = [
     tag: 'Search',
     summary: 'Search for trains',
     description:
-      'Returns the trains between two stations on a date, with their free seats and prices. Seat counts are cached for up to a second and prices for up to a minute, so an order can still be refused.',
+      'Returns the trains between two stations on a date, with their free seats and prices. Seat counts may be as old as `ageMs`, and prices a few seconds, so an order can still be refused.',
     query: schemas.offersQuery,
     response: schemas.offerList,
     refusals: ['STATION_NOT_FOUND'],

@@ -76,6 +76,7 @@ describe('the first page', () => {
 
   it('suggests no journey that has no fare', async () => {
     sim.services.fares = { ...sim.services.fares, pairs: [] };
+    await sim.sleep(2_000);
     await alice.open('/en/');
     expect([alice.status, alice.text]).toEqual([200, expect.not.stringMatching(/VNP|No trains are on sale/)]);
   });
@@ -136,6 +137,7 @@ describe('the list of trains', () => {
     const stops = Array.from({ length: 4 }, () => ({ arrivalS: 1_500, departureS: 1_500 }));
     await sim.railway.tickets.setDelays(runOf('G1'), { stops, reason: 'Signal failure' });
     await sim.railway.tickets.cancelRun({ run: runOf('G3'), reason: 'Typhoon' });
+    await sim.sleep(1_000);
     await alice.open(TRAINS);
     expect(alice.text).toMatch(/18:02 VNP Expected 18:27.* 25 min late Signal failure/);
     expect(alice.text).toContain('G3 Cancelled Typhoon');
@@ -146,6 +148,7 @@ describe('the list of trains', () => {
       opensMs: Date.parse('2026-12-02T08:00+08:00') + 3_600_000,
     });
     await sim.railway.tickets.setSale(runOf('G3'), false);
+    await sim.sleep(1_000);
     await alice.open(TRAINS);
     expect(alice.text).toMatch(/On sale from 2 Dec 09:00.*Not on sale yet.*Sale closed/);
     expect(alice.markup).not.toContain('/book/');

@@ -41,6 +41,7 @@ beforeEach(async () => {
     }
     await sim.cluster.execute(2, command);
   }
+  await sim.sleep(1_000);
 });
 afterEach(() => sim.cluster.shutDown());
 
