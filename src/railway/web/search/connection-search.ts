@@ -12,6 +12,7 @@ import { CHANGES_MAX } from '../../../proto/itinerary-limits.js';
 import type { ItineraryList, ItineraryQuery, PricedOffer } from '../../sales/search/search.js';
 import { Planner } from '../../sales/timetable/planner.js';
 import type { FollowedDate } from './followed-dates.js';
+import { FullHops } from './full-hops.js';
 import { findRidesOf, hasTables, type Ride } from './line-runs.js';
 import { liveOffer, type Present } from './live-offer.js';
 import type { Found } from './train-search.js';
@@ -22,8 +23,10 @@ class NotInView extends Error {}
 
 export class ConnectionSearch {
   readonly #planner: Planner;
+  readonly #seats: FullHops;
 
   constructor(private readonly view: SearchView) {
+    this.#seats = new FullHops(view);
     this.#planner = new Planner(
       { current: async () => view.timetable ?? fail('a search has no timetable') },
       () => view.fares.transferRules ?? fail('a search has no transfer rules'),
@@ -44,7 +47,10 @@ export class ConnectionSearch {
     try {
       const check = new LegCheck(this.#legs(present, unanswered), { ends, passengers, direct, nowMs });
       const { itineraries, ...page } = await check.search((obstacles) =>
-        this.#planner.plan({ ...ends, date, changes, afterMs, obstacles }),
+        this.#planner.plan(
+          { ...ends, date, changes, afterMs, obstacles },
+          { passengers, seats: this.#seats },
+        ),
       );
       const lacksFares = itineraries.some(({ legs }) => legs.some(({ fares }) => fares === undefined));
       return {

@@ -6,22 +6,22 @@ import {
   type RunAvailability,
   type RunDetail,
   type RunKey,
-} from '../../../client/index.js';
-import { fareTablesFrom } from '../../../client/itineraries/availability.js';
-import { VirtualClock } from '../../../client/testing/virtual-clock.js';
-import { silentLogger } from '../../../env/env.js';
-import { addDays } from '../../../proto/dates.js';
-import { pb } from '../../../proto/index.js';
-import { type FareTrip, NO_FARES } from '../../fares/fare-table.js';
-import { FakeTimetable } from '../../fares/testing/fare-fixtures.js';
-import { DEFAULT_RULES } from '../../sales/rules/rules.js';
-import { FareTables } from '../../services/orders/fare-tables.js';
-import { LineSchedules } from '../../services/orders/line-schedules.js';
-import { Pricing } from '../../services/orders/pricing.js';
-import { RunPlans } from '../../services/orders/run-plans.js';
-import type { Tariff } from '../../services/orders/tariff.js';
-import type { Gateway } from '../gateway.js';
-import { FareMirror, type PricedRun } from './fare-mirror.js';
+} from '../../src/client/index.js';
+import { fareTablesFrom } from '../../src/client/itineraries/availability.js';
+import { VirtualClock } from '../../src/client/testing/virtual-clock.js';
+import { silentLogger } from '../../src/env/env.js';
+import { addDays } from '../../src/proto/dates.js';
+import { pb } from '../../src/proto/index.js';
+import { type FareTrip, NO_FARES } from '../../src/railway/fares/fare-table.js';
+import { FakeTimetable } from '../../src/railway/fares/testing/fare-fixtures.js';
+import { DEFAULT_RULES } from '../../src/railway/sales/rules/rules.js';
+import { FareTables } from '../../src/railway/services/orders/fare-tables.js';
+import { LineSchedules } from '../../src/railway/services/orders/line-schedules.js';
+import { Pricing } from '../../src/railway/services/orders/pricing.js';
+import { RunPlans } from '../../src/railway/services/orders/run-plans.js';
+import type { Tariff } from '../../src/railway/services/orders/tariff.js';
+import type { Gateway } from '../../src/railway/web/gateway.js';
+import { FareMirror, type PricedRun } from '../../src/railway/web/search/fare-mirror.js';
 
 const DATES = Array.from({ length: 20 }, (_, at) => addDays('2030-01-01', at));
 const STOPS = ['ASH', 'ELM'].map((station, at) => ({

@@ -1,0 +1,129 @@
+/**
+ * Gives the connection scan the largest party that can book each ride, so that a search plans once however many trains are full.
+ * The values may lag behind the view. That cannot cause a wrong journey, because `LegCheck` checks every planned leg against the view.
+ */
+import type { RunAvailability, TrainSchedule } from '../../../client/index.js';
+import { PASSENGERS_MAX } from '../../../proto/passenger-choices.js';
+import { pairAt, TABLE_STOPS_MAX } from '../../../proto/stop-pairs.js';
+import type { DayIndex } from '../../sales/timetable/day-index.js';
+import type { DaySeats } from '../../sales/timetable/open-rides.js';
+import type { LiveRun } from './line-runs.js';
+import type { SearchView } from './view.js';
+
+/** How often the states of a searched date's runs are compared with the known ones. */
+const COMPARE_MS = 250;
+/** How often the runs are looked up again, which is dearer. An amendment, a split and a load of a date replace their objects. */
+const LOOK_UP_MS = 2_000;
+
+export class FullHops {
+  readonly #days = new WeakMap<DayIndex, Day>();
+  /** Versions are counted across all days, because a cached plan can outlive the index of its date. */
+  #version = 0;
+
+  constructor(private readonly view: Pick<SearchView, 'find' | 'present'>) {}
+
+  of(index: DayIndex): DaySeats {
+    const day = this.#days.get(index) ?? new Day(index.runs);
+    const { monotonicMs: nowMs, wallMs } = this.view.present;
+    if (nowMs - day.comparedMs < COMPARE_MS) return day;
+    this.#days.set(index, day);
+    day.comparedMs = nowMs;
+    if (nowMs - day.lookedUpMs >= LOOK_UP_MS) {
+      day.lookedUpMs = nowMs;
+      day.live = index.runs.map(({ schedule: { line, train }, date }) =>
+        this.view.find({ line, train, date }),
+      );
+    }
+    if (day.update(wallMs)) {
+      this.#version += 1;
+      day.version = this.#version;
+    }
+    return day;
+  }
+}
+
+/** The lists are by position in the index. In version 0, every ride is open. */
+class Day implements DaySeats {
+  version = 0;
+  comparedMs = -Infinity;
+  lookedUpMs = -Infinity;
+  live: readonly (LiveRun | undefined)[] = [];
+  readonly least: Uint8Array;
+  readonly most: Uint8Array;
+  readonly tables: (Uint8Array | undefined)[];
+  /** The state from which a run's values were computed, and the time at which its sale next opens or closes. */
+  readonly #states: (RunAvailability | undefined)[];
+  readonly #untilMs: Float64Array;
+
+  constructor(private readonly runs: DayIndex['runs']) {
+    this.least = new Uint8Array(runs.length).fill(PASSENGERS_MAX);
+    this.most = this.least.slice();
+    this.tables = runs.map(() => undefined);
+    this.#states = runs.map(() => undefined);
+    this.#untilMs = new Float64Array(runs.length).fill(Infinity);
+  }
+
+  /** @returns True if a value has changed. Most sales change none, because they leave more seats than the largest party needs. */
+  update(wallMs: number): boolean {
+    let hasChanged = false;
+    for (let at = 0; at < this.runs.length; at += 1) {
+      const state = this.live[at]?.state;
+      if (state === this.#states[at] && wallMs < this.#untilMs[at]!) continue;
+      const { parties, untilMs } = partiesOf(this.runs[at]!.schedule, state, wallMs);
+      this.#states[at] = state;
+      this.#untilMs[at] = untilMs;
+      if (this.#store(at, parties)) hasChanged = true;
+    }
+    return hasChanged;
+  }
+
+  #store(at: number, parties: Uint8Array): boolean {
+    let [least, most] = [PASSENGERS_MAX, 0];
+    for (const size of parties) {
+      least = Math.min(least, size);
+      most = Math.max(most, size);
+    }
+    const differs = this.tables[at]?.some((size, pair) => size !== parties[pair]) === true;
+    if (least === this.least[at] && most === this.most[at] && !differs) return false;
+    this.least[at] = least;
+    this.most[at] = most;
+    this.tables[at] = least < most ? parties : undefined;
+    return true;
+  }
+}
+
+const ALL_OPEN = Uint8Array.of(PASSENGERS_MAX);
+
+/**
+ * Returns the largest party of each ride, by the rules of `LegCheck`: a party travels in one class, and a sale that opens later counts
+ * as open. A run whose seats are unknown counts as open too, so that the search notices that it needs the run.
+ */
+function partiesOf(
+  { id, stops }: TrainSchedule,
+  state: RunAvailability | undefined,
+  wallMs: number,
+): { parties: Uint8Array; untilMs: number } {
+  let untilMs = Infinity;
+  if (state === undefined || state.schedule !== id || stops.length > TABLE_STOPS_MAX)
+    return { parties: ALL_OPEN, untilMs };
+  const { sale, classes, dayStartMs } = state;
+  const isOnSale = stops.slice(0, -1).map(({ departureS }, stop) => {
+    const opensMs = sale?.opensMs[stop] ?? sale?.opensMs[0] ?? 0;
+    const closesMs = sale === undefined ? Infinity : dayStartMs + 1_000 * (departureS - sale.closesBeforeS);
+    const nextMs = opensMs > wallMs ? opensMs : closesMs;
+    if (nextMs > wallMs) untilMs = Math.min(untilMs, nextMs);
+    return opensMs > wallMs ? state.suspension === undefined : state.open && wallMs < closesMs;
+  });
+  const isRoomy = classes.some(
+    ({ seatsTotal, seatsLeft }) =>
+      seatsTotal >= PASSENGERS_MAX && seatsLeft.every((left) => left >= PASSENGERS_MAX),
+  );
+  if (isRoomy && !isOnSale.includes(false)) return { parties: ALL_OPEN, untilMs };
+  const parties = new Uint8Array(pairAt(0, stops.length));
+  for (const { seatsTotal, seatsLeft } of classes)
+    for (let to = 1, pair = 0; to < stops.length; to += 1)
+      for (let from = 0; from < to; from += 1, pair += 1)
+        if (isOnSale[from])
+          parties[pair] = Math.max(parties[pair]!, Math.min(PASSENGERS_MAX, seatsLeft[pair] ?? seatsTotal));
+  return { parties, untilMs };
+}
