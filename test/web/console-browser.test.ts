@@ -31,7 +31,7 @@ describe.skipIf(lacksBrowser)('in Chromium, the console', () => {
 
   beforeEach(async () => {
     const limits = { connections: 100, requestsInProgress: 100, requestsPerAddress: 10_000 };
-    const events = { responded() {}, refused() {}, replayed() {} };
+    const events = { responded() {}, refused() {}, shed() {}, replayed() {} };
     listener = await WebListener.open(
       { address: '127.0.0.1:0', trustedProxies: [], limits },
       nodeEnv().clock,

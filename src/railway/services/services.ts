@@ -52,6 +52,8 @@ export interface ChecksPrices {
 /** Lets the order service pass its orders to the payment service of the same process, which then does not read them again. */
 export interface TakesOrders {
   readonly newOrders: NewOrders;
+  /** The number of payments that webhooks have reported, and that are being recorded in the store. */
+  readonly confirmations: number;
   /** Checks the open payment of an order without links that was just read linearizably, and returns the order as it is then. */
   checkPayment(order: Order, buyer: string): Promise<Order>;
 }

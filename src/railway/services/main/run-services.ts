@@ -16,6 +16,7 @@ import { ServicesServer, type ServicesServerParts } from '../grpc/services-serve
 import { ServicesMetrics } from '../http/metrics.js';
 import { WebhookListener, type WebhookListenerOptions } from '../http/webhook-listener.js';
 import { postedWebhook } from '../http/webhooks.js';
+import { refusalSamples } from '../refusal-samples.js';
 import { Rooms } from '../rooms/rooms.js';
 import type {
   ChecksPrices,
@@ -317,6 +318,7 @@ class ServicesRun {
   #figures(): MetricSample[] {
     const { orders, rooms, payments, notifications } = this.#made;
     const { connections, turnedAway } = this.#listener?.figures() ?? { connections: 0, turnedAway: 0 };
+    const { refused } = this.#admission.stats();
     const untilMs = this.options.certificateUntilMs?.();
     return [
       ...(untilMs === undefined
@@ -340,6 +342,7 @@ class ServicesRun {
         help: 'Webhooks of the provider that got 503 because too many were in progress',
         value: this.#http.postsRefused + (this.#webhooks?.postsRefused ?? 0),
       },
+      ...refusalSamples({ read: refused.query, order: refused.sale }),
       ...[orders, rooms, payments, notifications].flatMap((each) => each?.figures?.() ?? []),
     ];
   }

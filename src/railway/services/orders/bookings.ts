@@ -65,9 +65,7 @@ export class Bookings {
       waits,
     }));
     checkRunsDiffer(intents);
-    return await this.steps.turns.take(buyer, call, (left) =>
-      this.#place({ caller, buyer, request, intents, tariff, call: left }),
-    );
+    return await this.#place({ caller, buyer, request, intents, tariff, call });
   }
 
   async #place(attempt: Attempt): Promise<Order> {

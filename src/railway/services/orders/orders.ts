@@ -18,11 +18,14 @@ import { awaitsProvider } from '../../sales/order-view.js';
 import type { Contact, Contacts } from '../contacts.js';
 import { orderName } from '../new-orders.js';
 import { placedOrder } from '../order-message.js';
+import { refusalSamples } from '../refusal-samples.js';
 import type { Rooms } from '../rooms/rooms.js';
 import type {
   ChecksPrices,
   Fault,
   HasFaults,
+  HasMetrics,
+  MetricSample,
   OrdersService,
   PaymentsService,
   TakesOrders,
@@ -39,6 +42,7 @@ import { FareQuotes } from './fare-quotes.js';
 import { FareTables } from './fare-tables.js';
 import { FareWatch } from './fare-watch.js';
 import { LineSchedules } from './line-schedules.js';
+import { OrderAdmission } from './order-admission.js';
 import { invalid } from './order-intent.js';
 import type { PassengerIds } from './passenger-ids.js';
 import { Placing } from './placing.js';
@@ -73,11 +77,12 @@ export interface OrdersOptions {
   readonly log: Logger;
 }
 
-export class Orders implements OrdersService, HasFaults, Worker {
+export class Orders implements OrdersService, HasFaults, HasMetrics, Worker {
   readonly #listed: BuyerOrders;
   readonly #quotes: FareQuotes;
   readonly #tables: FareTables;
   readonly #fareWatch: FareWatch;
+  readonly #admission: OrderAdmission;
   readonly #steps: PlacingSteps;
   readonly #placing: Placing;
   readonly #checkout: Checkout;
@@ -96,6 +101,7 @@ export class Orders implements OrdersService, HasFaults, Worker {
     this.#tables = new FareTables(new LineSchedules(railkv.itineraries), plans, pricing, clock);
     this.#listed = new BuyerOrders(railkv.kv);
     const soldOut = new SoldOutJourneys(railkv.tickets);
+    this.#admission = new OrderAdmission(soldOut, () => options.payments.confirmations, clock);
     this.#steps = new PlacingSteps({
       railkv,
       payments: options.payments,
@@ -125,6 +131,10 @@ export class Orders implements OrdersService, HasFaults, Worker {
 
   stop(): Promise<void> {
     return this.#fareWatch.stop();
+  }
+
+  figures(): readonly MetricSample[] {
+    return refusalSamples(this.#admission.refused);
   }
 
   faults(): readonly Fault[] {
@@ -171,7 +181,9 @@ export class Orders implements OrdersService, HasFaults, Worker {
     const placing = change ? this.#changes : itinerary || waitlist ? this.#bookings : this.#placing;
     const call = this.#change(caller, request, deadlineMs);
     const place = async (): Promise<pb.PlacedOrder.$Properties> => {
-      const order = await placing.place(caller, buyer, request, this.options.tariff(), call);
+      const order = await this.#admission.run(buyer, request, call, (left) =>
+        placing.place(caller, buyer, request, this.options.tariff(), left),
+      );
       return await placedBooking(this.#reader(buyer, deadlineMs), order);
     };
     return await (request.pay ? this.#checkout.run(caller, request, deadlineMs, place) : place());

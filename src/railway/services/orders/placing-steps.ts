@@ -21,7 +21,6 @@ import type { Rooms } from '../rooms/rooms.js';
 import type { Turn } from '../rooms/turn.js';
 import type { ChecksPrices } from '../services.js';
 import { type BuyerOrders, entryOf, ordersOf, type Page } from './buyer-orders.js';
-import { BuyerTurns } from './buyer-turns.js';
 import { checkLimits } from './limits.js';
 import { faresOf, hasStopsOf, invalid, type OrderIntent } from './order-intent.js';
 import type { Pricing } from './pricing.js';
@@ -49,11 +48,7 @@ export interface PlacingParts {
 export type HoldTerms = Price & LinkOptions & { readonly holdMs: number };
 
 export class PlacingSteps {
-  readonly turns: BuyerTurns;
-
-  constructor(readonly parts: PlacingParts) {
-    this.turns = new BuyerTurns(parts.clock);
-  }
+  constructor(readonly parts: PlacingParts) {}
 
   /** Rereads the buyer's list, and checks that no concurrent order for another train has taken the idempotency key meanwhile. */
   async newest(intent: OrderIntent, buyer: string, call: CallOptions): Promise<Page> {
@@ -264,6 +259,7 @@ export class PlacingSteps {
     try {
       if (isFreeByRule(intent, terms)) return await tickets.buy({ ...request, noPrice: true });
       const order = await ledger.hold({ ...request, ...terms });
+      if (!intent.waits) this.parts.soldOut.forget(journeyOf(intent));
       // The node returns the result that it stores for retries of the key. That result omits the payment state, because the state
       // changes later. Add the initial payment state here.
       const { fares, currency } = terms;

@@ -55,17 +55,15 @@ export class Placing {
       tariff,
       call,
     );
-    return await this.steps.turns.take(buyer, call, async (left) => {
-      if (!rooms.covers(intent.plan.run)) return await this.#place(buyer, intent, tariff, left);
-      let turn: Turn | undefined;
-      try {
-        turn = await rooms.admit(caller, buyer, journeyOf(intent), request);
-      } catch (refusal) {
-        return await this.#repeated(refusal, intent, buyer, left);
-      }
-      const place = (): Promise<Order> => this.#place(buyer, intent, tariff, left, turn);
-      return await (turn ? turn.conclude(rooms.watchOrder(buyer, place)) : place());
-    });
+    if (!rooms.covers(intent.plan.run)) return await this.#place(buyer, intent, tariff, call);
+    let turn: Turn | undefined;
+    try {
+      turn = await rooms.admit(caller, buyer, journeyOf(intent), request);
+    } catch (refusal) {
+      return await this.#repeated(refusal, intent, buyer, call);
+    }
+    const place = (): Promise<Order> => this.#place(buyer, intent, tariff, call, turn);
+    return await (turn ? turn.conclude(rooms.watchOrder(buyer, place)) : place());
   }
 
   /** @param turn Absent unless a waiting room has admitted the buyer. */

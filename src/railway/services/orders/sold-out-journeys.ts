@@ -38,6 +38,16 @@ export class SoldOutJourneys {
     if (this.#journeys.size > JOURNEYS_MAX && oldest !== undefined) this.#journeys.delete(oldest);
   }
 
+  /** Records that a node held seats for this journey. */
+  forget(journey: Journey): void {
+    if (this.#journeys.size > 0) this.#journeys.delete(journeyKey(journey));
+  }
+
+  /** Whether the last order for this journey was sold out. It chooses the admission class, and proves nothing. */
+  looksSoldOut(journey: Journey): boolean {
+    return this.#journeys.has(journeyKey(journey));
+  }
+
   /** Returns true only if the journey was sold out at some moment during this call. False leaves the decision to the nodes. */
   async isSoldOut(journey: Journey): Promise<boolean> {
     const key = journeyKey(journey);

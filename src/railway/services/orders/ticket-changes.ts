@@ -76,24 +76,20 @@ export class TicketChanges {
     const { steps } = this;
     const change = request.change ?? {};
     const train = await steps.intentOf(request, change.purchase, tariff, call, true);
-    return await steps.turns.take(buyer, call, async (left) => {
-      const refusal = await this.#hold(caller, buyer, request, train, tariff, left).catch(
-        (error: unknown) => {
-          if (isRefusal(error)) return error;
-          throw error;
-        },
-      );
-      // The order of an earlier attempt with this key overrides the refusal.
-      const held = await steps.find(train.reference, buyer, left).catch((error: unknown) => {
-        throw unknown(train, error);
-      });
-      if (held === undefined) throw refusal ?? unknown(train, undefined);
-      if (refusal && !isSameChange(held, change, train)) throw reused(held.reference);
-      if (payerLink(held) !== undefined) return transferred(await this.settle(caller, buyer, held, left));
-      if (held.state === 'held')
-        await steps.list(buyer, held, undefined, () => this.#checkLimits(buyer, train, tariff, left), left);
-      return held;
+    const refusal = await this.#hold(caller, buyer, request, train, tariff, call).catch((error: unknown) => {
+      if (isRefusal(error)) return error;
+      throw error;
     });
+    // The order of an earlier attempt with this key overrides the refusal.
+    const held = await steps.find(train.reference, buyer, call).catch((error: unknown) => {
+      throw unknown(train, error);
+    });
+    if (held === undefined) throw refusal ?? unknown(train, undefined);
+    if (refusal && !isSameChange(held, change, train)) throw reused(held.reference);
+    if (payerLink(held) !== undefined) return transferred(await this.settle(caller, buyer, held, call));
+    if (held.state === 'held')
+      await steps.list(buyer, held, undefined, () => this.#checkLimits(buyer, train, tariff, call), call);
+    return held;
   }
 
   async #hold(

@@ -154,6 +154,10 @@ export class ProviderPayments
     });
   }
 
+  get confirmations(): number {
+    return this.#updates.size;
+  }
+
   priceProblem(currency: string, amount?: number, fares?: readonly number[]): string | undefined {
     return this.parts.provider.priceProblem(currency, amount, fares);
   }

@@ -180,7 +180,7 @@ export const REASON_TEXTS = {
   ),
   SERVER_BUSY: text(
     'Busy',
-    'The railway is overloaded, and the request had no effect. Repeat it after Retry-After.',
+    'The railway is overloaded. This attempt had no effect, but an earlier one may have. Repeat it unchanged after Retry-After.',
   ),
   UNREACHABLE: text(
     'Unavailable',

@@ -39,6 +39,8 @@ export interface Refusal {
   readonly cause: 'rate' | 'host' | 'origin' | 'body' | 'busy' | 'cluster' | 'headers';
   readonly status: number;
   readonly error: RailkvError;
+  /** The fields of a form that was refused because of overload, so that the page can offer to send them again. */
+  readonly form?: URLSearchParams;
 }
 
 function refusal(cause: Refusal['cause'], status: number, reason: Reason, message: string): Refusal {

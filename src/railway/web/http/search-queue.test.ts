@@ -1,19 +1,22 @@
 import { expect, it } from 'vitest';
 import {
-  isSearch,
   SearchQueue,
   SKIPPED_SLICES_MAX,
   SLICE_MS,
   SLICE_SEARCHES_MAX,
   WAIT_MS_MAX,
-  WAITING_MAX,
 } from './search-queue.js';
+
+const WAITING_MAX = 100;
 
 function queueOf(searches: number, costMs: number) {
   let nowMs = 0;
   const due: (() => void)[] = [];
   const [started, shed]: [number[], number[]] = [[], []];
-  const queue = new SearchQueue({ monotonicMs: () => nowMs, soon: (callback) => void due.push(callback) });
+  const queue = new SearchQueue(
+    { monotonicMs: () => nowMs, soon: (callback) => void due.push(callback) },
+    WAITING_MAX,
+  );
   for (let n = 0; n < searches; n += 1)
     queue.add((isAdmitted) => {
       (isAdmitted ? started : shed).push(n);
@@ -42,15 +45,12 @@ it.each([
   [0, SLICE_SEARCHES_MAX],
   [SLICE_MS / 2, 2],
   [2 * SLICE_MS, 1],
-])(
-  'starts searches of %d ms in order, at most %d in one iteration of the event loop',
-  async (costMs, most) => {
-    const { started, drain } = queueOf(50, costMs);
-    expect(started).toEqual([]);
-    expect(await drain()).toBe(most);
-    expect(started).toEqual([...Array(50).keys()]);
-  },
-);
+])('starts searches of %d ms, at most %d in one iteration of the event loop', async (costMs, most) => {
+  const { started, drain } = queueOf(50, costMs);
+  expect(started).toEqual([]);
+  expect(await drain()).toBe(most);
+  expect(started).toHaveLength(50);
+});
 
 it('accepts waiting connections before it starts a search, but only a limited number', () => {
   const { queue, due, started } = queueOf(1, 0);
@@ -62,18 +62,12 @@ it('accepts waiting connections before it starts a search, but only a limited nu
   expect(started).toEqual([0]);
 });
 
-it('sheds a search immediately if the queue is full', () => {
-  expect(queueOf(WAITING_MAX + 1, 0).shed).toEqual([WAITING_MAX]);
+it('sheds the oldest search if the queue is full', () => {
+  expect(queueOf(WAITING_MAX + 1, 0).shed).toEqual([0]);
 });
 
-it('sheds the searches that have waited too long', async () => {
+it('serves the newest search once the queue is congested, and sheds those that have waited too long', async () => {
   const { started, shed, drain } = queueOf(5, 0.6 * WAIT_MS_MAX);
   await drain();
-  expect({ started, shed }).toEqual({ started: [0, 1], shed: [2, 3, 4] });
-});
-
-it('does not take the steps of a purchase for searches', () => {
-  const searches = ['/v1/offers?from=A', '/v1/itineraries', '/zh/trains?from=A'];
-  const others = ['/v1/offers/7', '/v1/offers/7/seats', '/v1/orders?x=/trains', '/en/book/7'];
-  expect([...searches, ...others].filter(isSearch)).toEqual(searches);
+  expect({ started, shed }).toEqual({ started: [0, 4], shed: [1, 2, 3] });
 });

@@ -3,42 +3,42 @@
  * would not stop a flood of searches from occupying the event loop. Searches therefore wait in a queue, and get only a short slice of
  * each iteration of the loop. Orders, and the cluster's responses to them, are processed between two slices.
  */
+import { WaitQueue } from '../../../edge/admission/wait-queue.js';
 import type { Clock } from '../../../env/env.js';
 
 /** No search starts later than this after the beginning of its slice. */
-export const SLICE_MS = 4;
+export const SLICE_MS = 8;
 /** A search that must ask the cluster uses most of its CPU after its slice, so the number of searches in a slice is limited too. */
-export const SLICE_SEARCHES_MAX = 16;
+export const SLICE_SEARCHES_MAX = 32;
 /** At most this many slices in a row are skipped for new connections, so that searches never stop entirely. */
 export const SKIPPED_SLICES_MAX = 64;
-export const WAITING_MAX = 1_000;
+/** A search is refused only after this wait, because its client would otherwise return immediately, and refusals would use up the CPU. */
 export const WAIT_MS_MAX = 1_000;
-
-const SEARCH_URL = /^\/(?:v1\/(?:offers|itineraries)|[\w-]+\/trains)(?:\?|$)/;
-
-/** Whether the URL is one of the API's two searches, or the shop's list of trains in any language. */
-export const isSearch = (url: string): boolean => SEARCH_URL.test(url);
 
 /** Called once: with true when the search may start, or with false when it is shed. */
 type Decide = (isAdmitted: boolean) => void;
 
 export class SearchQueue {
-  readonly #waiting: { readonly sinceMs: number; readonly decide: Decide }[] = [];
+  readonly #waiting: WaitQueue<Decide>;
   /** The steps of the current slice that have not run yet. */
   #steps = 0;
   #sliceEndMs: number | undefined;
   #hasAccepted = false;
   #skippedSlices = 0;
 
-  constructor(private readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>) {}
+  constructor(
+    private readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>,
+    waitingMax: number,
+  ) {
+    this.#waiting = new WaitQueue({ waitingMax, waitMsMax: WAIT_MS_MAX }, (decide) => decide(false));
+  }
 
   get length(): number {
     return this.#waiting.length;
   }
 
   add(decide: Decide): void {
-    if (this.#waiting.length >= WAITING_MAX) decide(false);
-    else this.#waiting.push({ sinceMs: this.clock.monotonicMs(), decide });
+    this.#waiting.add(decide, this.clock.monotonicMs());
     if (this.#steps === 0) this.#scheduleSlice();
   }
 
@@ -70,8 +70,8 @@ export class SearchQueue {
   readonly #step = (): void => {
     const nowMs = this.clock.monotonicMs();
     this.#sliceEndMs ??= nowMs + this.#nextSliceMs();
-    while (nowMs - (this.#waiting[0]?.sinceMs ?? nowMs) > WAIT_MS_MAX) this.#waiting.shift()?.decide(false);
-    if (nowMs < this.#sliceEndMs) this.#waiting.shift()?.decide(true);
+    this.#waiting.expire(nowMs);
+    if (nowMs < this.#sliceEndMs) this.#waiting.take(nowMs)?.(true);
     this.#steps -= 1;
     if (this.#steps === 0) this.#scheduleSlice();
   };

@@ -196,7 +196,7 @@ class GatewayRun {
     this.#viewLoaded = this.#view.start();
     const catalogue = new Catalogue(gateway, this.#view);
     registerViewMetrics(catalogue, this.#metrics.registry);
-    const sales = new Sales(gateway, catalogue);
+    const sales = new Sales(gateway, catalogue, (name) => this.#metrics.shed(name));
     this.#metrics.watchCache(() => sales.cacheCounters());
     return [
       {

@@ -8,12 +8,14 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { until } from '../../../../test/until.js';
 import { readBody } from '../../../edge/http/incoming-message.js';
 import { type Clock, silentLogger } from '../../../env/env.js';
+import type { Gateway } from '../gateway.js';
 import { assetsApp } from '../http/assets.js';
 import { REPLAY_MS } from '../http/replay-cache.js';
 import { NO_CLUSTER } from '../http/request-guard.js';
 import { WAIT_MS_MAX } from '../http/search-queue.js';
+import { refusalPage } from '../shop/pages/errors.js';
 import { readAssets } from './asset-files.js';
-import { type ListenerLimits, WebListener } from './web-listener.js';
+import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
 import { WebMetrics } from './web-metrics.js';
 
 const assets = readAssets();
@@ -31,6 +33,7 @@ async function serve(
     limits?: Partial<ListenerLimits>;
     trustedProxies?: string[];
     soon?: Clock['soon'];
+    shop?: Partial<Mount>;
   } = {},
 ) {
   const state = { nowMs: 0, calls: 0, isBlocked: false, waiting: [] as (() => void)[] };
@@ -79,7 +82,7 @@ async function serve(
       blocker: () => (state.isBlocked ? NO_CLUSTER : undefined),
       refusal: ({ status, error }) => new Response(error.reason, { status }),
     },
-    { name: 'shop', prefix: '', app: pages },
+    { name: 'shop', prefix: '', app: pages, ...options.shop },
   ]);
   const port = Number(listener.address.split(':')[1]);
   const send = (path: string, headers: Record<string, string> = {}, body?: string): Promise<Reply> =>
@@ -199,6 +202,20 @@ describe('the listener', () => {
     state.waiting[0]?.();
     expect(await slow).toBe('200 done');
     await closed;
+  });
+
+  it('returns a refused form to its sender, and to no other visitor', async () => {
+    const shop: Partial<Mount> = { refusal: (refused) => refusalPage({ basePath: '' } as Gateway, refused) };
+    const { text, state, metrics } = await serve({ limits: { requestsInProgress: 1 }, shop });
+    const slow = text('/slow');
+    await until(() => state.waiting.length === 1);
+    expect(await text('/form', SAME_ORIGIN, 'document=E1%22%3E')).toMatch(
+      /^503 .*<form method="post">.*name="document" value="E1&quot;&gt;"/s,
+    );
+    expect(await text('/')).not.toContain('<form');
+    expect(await metrics()).toContain('railkv_web_refused_total{class="order"} 1');
+    state.waiting[0]?.();
+    await slow;
   });
 
   it('closes connections beyond the limit, and does not count a stalled upload as a request in progress', async () => {

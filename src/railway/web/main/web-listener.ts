@@ -13,12 +13,14 @@ import { createServer as createSecureServer, Server as SecureServer } from 'node
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
 import { formatAddress, isLoopback, parseAddress } from '../../../edge/address.js';
+import { ClassShares } from '../../../edge/admission/class-shares.js';
 import { listenError } from '../../../edge/grpc/listener.js';
 import type { ServerCertificate } from '../../../edge/http/http-server.js';
 import { readBody } from '../../../edge/http/incoming-message.js';
 import type { Clock, Logger } from '../../../env/env.js';
 import { withHeaderLimit } from '../http/header-limit.js';
 import { ReplayCache } from '../http/replay-cache.js';
+import { classOf, REQUEST_CLASSES, type RequestClass } from '../http/request-class.js';
 import {
   BODY_BYTES_MAX,
   BODY_TOO_LARGE,
@@ -29,7 +31,7 @@ import {
   RequestGuard,
   SEARCH_SHED,
 } from '../http/request-guard.js';
-import { isSearch, SearchQueue } from '../http/search-queue.js';
+import { SearchQueue } from '../http/search-queue.js';
 import { securityHeaders } from '../http/security-headers.js';
 import { RecordedResponse } from './recorded-response.js';
 
@@ -66,7 +68,7 @@ export interface Mount {
   readonly forPrograms?: true;
   /** Returns the refusal that every request gets while the application cannot work. */
   readonly blocker?: () => Refusal | undefined;
-  /** Renders a refusal in the application's own format. It is called once for each kind of refusal. The default is plain text. */
+  /** Renders a refusal in the application's own format. It is called once for each kind of refusal, and for each refused form. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
 }
 
@@ -76,6 +78,8 @@ export interface ListenerEvents {
   /** A response was sent from the replay cache. */
   replayed(app: string, route: string): void;
   refused(cause: Refusal['cause'] | 'connections'): void;
+  /** A request was refused because of overload. It is also reported to `refused`. */
+  shed(name: RequestClass): void;
 }
 
 /** The default backlog of Node.js. */
@@ -91,8 +95,8 @@ const ADAPTER = { autoCleanupIncoming: false } as const;
 /** The listener logs at most one warning in this time, because any visitor can cause one. */
 const WARNING_INTERVAL_MS = 60_000;
 const TEXT = 'text/plain; charset=utf-8';
-/** No search starts once this share of `requestsInProgress` is in use, so that searches that wait for the cluster leave room for orders. */
-const SEARCH_SHARE = 0.75;
+/** Waiting searches hold at most this share of the connections, so that a buyer can still connect to pay. */
+const WAITING_SEARCH_SHARE = 0.25;
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
@@ -117,7 +121,7 @@ export class WebListener {
   readonly #searches: SearchQueue;
   readonly #headers: ReturnType<typeof securityHeaders>;
   #mounts: readonly Mounted[] = [];
-  #inProgress = 0;
+  readonly #inProgress: ClassShares<RequestClass>;
   #isClosing = false;
   #nextWarningMs = Number.NEGATIVE_INFINITY;
 
@@ -171,7 +175,8 @@ export class WebListener {
     this.basePath = new URL(publicUrl).pathname.replace(/\/$/, '');
     this.#guard = new RequestGuard({ publicUrl, loopback, trustedProxies, ...limits }, clock);
     this.#replays = new ReplayCache(clock);
-    this.#searches = new SearchQueue(clock);
+    this.#searches = new SearchQueue(clock, Math.ceil(limits.connections * WAITING_SEARCH_SHARE));
+    this.#inProgress = new ClassShares(REQUEST_CLASSES, limits.requestsInProgress);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
     server.on('connection', () => this.#searches.connectionAccepted());
@@ -208,7 +213,7 @@ export class WebListener {
     const untilMs = this.clock.monotonicMs() + graceMs;
     // The loop waits at least once, so that responses that have just ended are written to their sockets.
     do await new Promise<void>((resolve) => this.clock.after(20, resolve));
-    while (this.#inProgress + this.#searches.length > 0 && this.clock.monotonicMs() < untilMs);
+    while (this.#inProgress.total + this.#searches.length > 0 && this.clock.monotonicMs() < untilMs);
     this.server.closeAllConnections();
   }
 
@@ -247,6 +252,7 @@ export class WebListener {
     isReplayable: boolean,
   ): Promise<void> {
     const { method = 'GET', url = '' } = request;
+    let form: Uint8Array | undefined;
     if (!isSafeMethod(method)) {
       // The body is read before the request counts as in progress, so that a slow sender cannot use up that limit. Hono's adapter
       // takes the body from the property `rawBody`.
@@ -254,21 +260,21 @@ export class WebListener {
       if (rawBody === null) return void response.destroy();
       if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, mount);
       Object.assign(request, { rawBody });
+      if (!mount.forPrograms) form = rawBody;
     }
     const startedMs = this.clock.monotonicMs();
-    const givesWay = isSafeMethod(method) && isSearch(url);
-    if (givesWay) {
-      const isAdmitted = await new Promise<boolean>((decide) => this.#searches.add(decide));
-      if (request.socket.destroyed) return;
-      if (!isAdmitted) return this.#refuse(request, response, SEARCH_SHED, mount);
+    const name = classOf(method, url);
+    const isSearch = name === 'search';
+    const hasTurn = !isSearch || (await new Promise<boolean>((decide) => this.#searches.add(decide)));
+    if (isSearch && request.socket.destroyed) return;
+    if (!hasTurn || !this.#inProgress.tryBegin(name)) {
+      this.events.shed(name);
+      return this.#refuse(request, response, hasTurn ? BUSY : SEARCH_SHED, mount, form);
     }
-    if (this.#inProgress >= this.settings.limits.requestsInProgress * (givesWay ? SEARCH_SHARE : 1))
-      return this.#refuse(request, response, BUSY, mount);
-    this.#inProgress += 1;
     try {
-      await (givesWay ? mount.handleSearch : mount.handle)(request, response);
+      await (isSearch ? mount.handleSearch : mount.handle)(request, response);
     } finally {
-      this.#inProgress -= 1;
+      this.#inProgress.end(name);
     }
     const route = routeOf(mount, method, url);
     const { statusCode: status, headers, body } = response;
@@ -288,6 +294,7 @@ export class WebListener {
     response: ServerResponse,
     refusal: Refusal,
     mount: Mounted | undefined,
+    form?: Uint8Array,
   ): void {
     const { cause } = refusal;
     this.events.refused(cause);
@@ -299,8 +306,10 @@ export class WebListener {
     // Closing the connection saves reading a body that is too large or of unknown length.
     const { 'content-length': length, 'transfer-encoding': encoding } = request.headers;
     if (Number(length) > BODY_BYTES_MAX || encoding !== undefined) response.setHeader('connection', 'close');
-    const rendered = mount?.refusals.get(refusal) ?? render(refusal, mount);
-    mount?.refusals.set(refusal, rendered);
+    const rendered = form
+      ? render({ ...refusal, form: new URLSearchParams(Buffer.from(form).toString()) }, mount)
+      : (mount?.refusals.get(refusal) ?? render(refusal, mount));
+    if (!form) mount?.refusals.set(refusal, rendered);
     rendered
       .then(({ status, headers, body }) => response.writeHead(status, headers).end(body))
       .catch(() => response.destroy());

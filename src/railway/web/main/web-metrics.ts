@@ -1,5 +1,7 @@
 /** The Prometheus metrics of a gateway. docs/metrics.md lists the names. */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
+import { REQUEST_CLASSES, type RequestClass } from '../http/request-class.js';
+import type { OrderClass } from '../sales/order-gates.js';
 import type { ListenerEvents } from './web-listener.js';
 
 const SECONDS = [0.001, 0.005, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
@@ -19,10 +21,17 @@ export class WebMetrics implements ListenerEvents {
     labelNames: ['cause'],
     registers: [this.registry],
   });
+  readonly #shed = new Counter({
+    name: 'railkv_web_refused_total',
+    help: 'Requests that were refused because of overload, by admission class',
+    labelNames: ['class'],
+    registers: [this.registry],
+  });
 
   #replays = 0;
 
   constructor() {
+    for (const name of [...REQUEST_CLASSES, 'sold-out']) this.#shed.inc({ class: name }, 0);
     collectDefaultMetrics({ register: this.registry });
     // promtool rejects gauges whose names end in `_total`. The gauges without that suffix have the same counts, by type.
     for (const kind of ['handles', 'requests', 'resources'])
@@ -79,6 +88,10 @@ export class WebMetrics implements ListenerEvents {
   replayed(app: string, route: string): void {
     this.#replays += 1;
     this.responded(app, route, 200, 0);
+  }
+
+  shed(name: RequestClass | OrderClass): void {
+    this.#shed.inc({ class: name });
   }
 
   refused(cause: string): void {

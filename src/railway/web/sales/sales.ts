@@ -26,6 +26,7 @@ import {
   type Trip,
 } from '../../../client/index.js';
 import { isLoopback } from '../../../edge/address.js';
+import type { Gate } from '../../../edge/admission/gate.js';
 import { DOCUMENT_SHAPE } from '../../../proto/passenger-document.js';
 import { parsePass } from '../../../proto/room-pass.js';
 import { readJourney } from '../../sales/booking/journey.js';
@@ -41,6 +42,7 @@ import { type TicketStyle, ticketStyle } from '../../sales/ticket/ticket-documen
 import type { Buyer, Gateway } from '../gateway.js';
 import { type CacheCounters, LoadCache } from '../search/load-cache.js';
 import type { Catalogue } from './catalogue.js';
+import { type OrderClass, orderGates } from './order-gates.js';
 import type {
   BookingRequest,
   BuyerOrder,
@@ -78,11 +80,14 @@ export class Sales {
   readonly #nextPollMs = new LRUCache<string, number>({ max: POLLED_ORDERS_MAX });
   readonly #catalogue: Catalogue;
   readonly #terms: LoadCache<SaleTerms>;
+  readonly #gates: Record<OrderClass, Gate>;
 
   constructor(
     private readonly gateway: Gateway,
     catalogue: Catalogue,
+    onRefused: (name: OrderClass) => void = () => {},
   ) {
+    this.#gates = orderGates(gateway.clock, onRefused);
     this.#catalogue = catalogue;
     this.#terms = new LoadCache(gateway.clock, { ttlMs: TERMS_MS, bytesMax: 65_536, bytesOf: () => 0 });
   }
@@ -177,8 +182,10 @@ export class Sales {
    */
   async place(buyer: Buyer, request: OrderRequest): Promise<BuyerOrder> {
     const { price, replaces } = request;
+    // A correction may need only the seats that it already holds.
+    const name = replaces ? 'order' : this.#classOf([request], request.passengers.length);
     try {
-      return await this.#book(buyer, request, [request], async (options) => {
+      return await this.#book(name, buyer, request, [request], async (options) => {
         const order = {
           ...options,
           ...trainOf(request),
@@ -204,7 +211,9 @@ export class Sales {
    */
   placeItinerary(buyer: Buyer, request: ItineraryOrder): Promise<BuyerOrder> {
     const { legs, returnLegs = [], price } = request;
-    return this.#book(buyer, request, [...legs, ...returnLegs], async (options) =>
+    const rides = [...legs, ...returnLegs];
+    const name = this.#classOf(rides, request.passengers.length);
+    return this.#book(name, buyer, request, rides, async (options) =>
       this.gateway.railkv.orders.placeItinerary({
         ...options,
         legs: legs.map(trainOf),
@@ -221,7 +230,7 @@ export class Sales {
    */
   placeWaiting(buyer: Buyer, request: WaitlistOrder): Promise<BuyerOrder> {
     const { choices, price, waitUntilMs } = request;
-    return this.#book(buyer, request, choices, async (options) =>
+    return this.#book('order', buyer, request, choices, async (options) =>
       this.gateway.railkv.orders.placeWaiting({
         ...options,
         choices: choices.map(trainOf),
@@ -248,7 +257,7 @@ export class Sales {
     quote: Pick<ChangeQuote, 'toPay' | 'back'>,
     change: TicketChange & BookingRequest,
   ): Promise<BuyerOrder> {
-    return this.#book(buyer, change, [change], (options) => {
+    return this.#book('order', buyer, change, [change], (options) => {
       const wanted = { ...options, ...trainOf(change), ...selection(buyer, change.passengers) };
       return this.gateway.railkv.orders.change(referenceOfOrderId(id), quote, wanted);
     });
@@ -409,26 +418,37 @@ export class Sales {
     return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
   }
 
-  /** Runs a call that creates orders on `rides`, and drops the cached prices or seats that its refusal proves wrong. */
+  /** The view only chooses the class, because a refund may have freed a seat, and a repeated request may own the last one. */
+  #classOf(rides: readonly Ride[], passengers: number): OrderClass {
+    const looksSoldOut = rides.some((ride) =>
+      this.#catalogue.looksSoldOut(ride.offer, ride.class, passengers),
+    );
+    return looksSoldOut ? 'sold-out' : 'order';
+  }
+
+  /** Admits and runs a call that creates orders on `rides`, and drops the cached prices or seats that its refusal proves wrong. */
   async #book(
+    name: OrderClass,
     buyer: Buyer,
     { key, passes }: BookingRequest,
     rides: readonly Ride[],
     place: (options: BookingOptions) => Promise<PlacedOrder>,
   ): Promise<BuyerOrder> {
     if (!KEY_SHAPE.test(key)) throw invalidField('key', 'the key must be 8 to 64 letters, digits, _ or -');
+    const line = rides[0] ? tripOfOfferId(rides[0].offer).run.line : '';
     try {
-      const allowed =
-        passes && (await Promise.all(passes.map(async (pass) => (await this.#passOf(buyer, pass)) ?? '')));
-      // Every attempt counts as a retry, because another gateway may be working on the same key.
-      return this.#view(
-        await place({
+      const placed = await this.#gates[name].run(line, async () => {
+        const allowed =
+          passes && (await Promise.all(passes.map(async (pass) => (await this.#passOf(buyer, pass)) ?? '')));
+        // Every attempt counts as a retry, because another gateway may be working on the same key.
+        return await place({
           key,
           retry: true,
           buyer: buyer.name,
           ...(allowed && { passes: passesByRoom(allowed) }),
-        }),
-      );
+        });
+      });
+      return this.#view(placed);
     } catch (error) {
       for (const { offer } of rides) {
         if (hasReason(error, 'PRICE_CHANGED')) await this.#catalogue.reloadPrices(offer);

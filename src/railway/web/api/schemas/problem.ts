@@ -20,7 +20,7 @@ export const problem = named(
     reason: text('The stable name of the error, on which a program can branch.', 'SOLD_OUT'),
     retry: about(
       z.enum(['never', 'later', 'same-id']),
-      '`never`: change the request. `later`: it had no effect, so repeat it after `Retry-After`. `same-id`: it may have had an effect, so repeat it unchanged, with the same `Idempotency-Key`.',
+      '`never`: change the request. `later`: this attempt had no effect, so repeat it unchanged after `Retry-After`. `same-id`: it may have had an effect, so repeat it unchanged, with the same `Idempotency-Key`.',
       'never',
     ),
     errors: list(

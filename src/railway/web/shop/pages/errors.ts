@@ -9,7 +9,7 @@ import { statusOf } from '../../api/reasons.js';
 import type { Gateway } from '../../gateway.js';
 import { logoUrlOf } from '../../http/brand-assets.js';
 import type { Refusal } from '../../http/request-guard.js';
-import { message, render } from '../parts/layout.js';
+import { hidden, message, render } from '../parts/layout.js';
 import { errorText, isRefusal } from '../texts/error-texts.js';
 import { TEXTS_IN } from '../texts/texts.js';
 import { type Html, SignInRequired, type View } from '../view.js';
@@ -62,7 +62,10 @@ export function logFault({ shop }: View, error: RailkvError): void {
 }
 
 /** The page for a request that the listener refused before the shop saw it. Its language is unknown, so the page has both. */
-export async function refusalPage(gateway: Gateway, { cause, status, error }: Refusal): Promise<Response> {
+export async function refusalPage(
+  gateway: Gateway,
+  { cause, status, error, form }: Refusal,
+): Promise<Response> {
   const { basePath, brand = DEFAULT_BRAND } = gateway;
   const parts = LANGUAGES.map((language) => {
     const texts = TEXTS_IN[language];
@@ -72,11 +75,18 @@ export async function refusalPage(gateway: Gateway, { cause, status, error }: Re
         : texts.requestRefused;
     return html`<p lang="${LOCALES[language].tag}">${detail} <a href="${basePath}/${language}/">${texts.buyTickets}</a></p>`;
   });
+  const again =
+    form &&
+    html`<form method="post">${[...form].map(([name, value]) => hidden(name, value))}
+<button class="button primary">${LANGUAGES.map((language) => TEXTS_IN[language].tryAgain).join(' · ')}</button></form>`;
   const page = await html`<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${brand.name.en}</title><link rel="icon" href="${logoUrlOf(gateway)}"><link rel="stylesheet" href="${basePath}/assets/shop.css">
 ${brand.colors && html`<link rel="stylesheet" href="${basePath}/assets/brand.css">`}
 <script src="${basePath}/assets/shop.js"></script>
-<main class="wrap narrow page" ${error.retryAfterMs > 0 && 'data-refused'}><div class="card stack message"><h1>${brand.name.en}</h1>${parts}</div></main></html>`;
-  return new Response(page.toString(), { status, headers: { 'content-type': 'text/html; charset=utf-8' } });
+<main class="wrap narrow page" ${error.retryAfterMs > 0 && !form && 'data-refused'}><div class="card stack message"><h1>${brand.name.en}</h1>${parts}${again}</div></main></html>`;
+  return new Response(page.toString(), {
+    status,
+    headers: { 'content-type': 'text/html; charset=utf-8' },
+  });
 }

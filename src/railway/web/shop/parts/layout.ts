@@ -30,6 +30,7 @@ export function render(
   const { texts, language } = view;
   const { gateway } = view.shop;
   const { brand = DEFAULT_BRAND } = gateway;
+  if (status === 503) view.context.header('retry-after', '1');
   const links = linksOf(brand, language).map(({ url, text }) => html`<a href="${url}">${text}</a>`);
   const files = [
     'shop.js',

@@ -201,7 +201,10 @@ const TOO_FAST = both(
   'That was too many requests at once. Please wait a few seconds.',
   '操作过于频繁，请几秒后重试。',
 );
-const BUSY = both('We are very busy at the moment. Please try again shortly.', '系统繁忙，请稍后重试。');
+const BUSY = both(
+  'We are very busy at the moment. Please try again in a few seconds.',
+  '系统繁忙，请几秒后重试。',
+);
 const UNCERTAIN = both(
   'We could not confirm the result. Please check your order before you try again.',
   '暂时无法确认操作结果，请先查看订单再重试。',

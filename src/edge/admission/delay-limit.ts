@@ -1,0 +1,59 @@
+/**
+ * A concurrency limit that follows the measured delay. It is the number of requests that were completed within the allowed time.
+ * By Little's law, a request that begins now then takes about that time, however fast the machine is.
+ *
+ * The allowed time is a fixed target plus twice the base latency, which is that of a request that waits in no queue. A long round trip
+ * therefore raises the limit, and the limit can double with each round trip. The base latency rises only under a light load, because
+ * it would otherwise follow the delay that it is meant to bound. The limit is never lowered to measure it.
+ */
+
+/** Under a light load, the base latency is the shortest latency in the current and the previous period of this length. */
+const BASE_PERIOD_MS = 2_000;
+/** A longer latency is taken for an outage, and not for a round trip. */
+const BASE_MS_MAX = 2_000;
+/** A request is overdue once it has run this much longer than twice the mean latency. */
+const OVERDUE_MS = 1_000;
+/** The weight of one request in the mean latency. */
+const MEAN_WEIGHT = 0.25;
+
+export interface DelayPolicy {
+  /** The lowest limit. A load of at most this many concurrent requests is light. */
+  readonly floor: number;
+  /** The time that a request may spend in the queues of other processes, once it has begun. */
+  readonly targetMs: number;
+}
+
+export class DelayLimit {
+  /** The times of the recent completions, oldest first. */
+  readonly #completedMs: number[] = [];
+  #baseMs = BASE_MS_MAX;
+  #meanMs = 0;
+  #shortestMs = BASE_MS_MAX;
+  #periodEndMs = Number.NEGATIVE_INFINITY;
+
+  constructor(private readonly policy: DelayPolicy) {}
+
+  /** A request that runs longer than this has stalled by itself, because the other requests are much faster. */
+  get overdueMs(): number {
+    return 2 * this.#meanMs + OVERDUE_MS;
+  }
+
+  current(nowMs: number): number {
+    const sinceMs = nowMs - this.policy.targetMs - 2 * this.#baseMs;
+    while ((this.#completedMs[0] ?? nowMs) < sinceMs) this.#completedMs.shift();
+    return Math.max(this.policy.floor, this.#completedMs.length);
+  }
+
+  /** @param wasLight Whether the load or the limit was at most the floor when the request began. */
+  completed(beganMs: number, nowMs: number, wasLight: boolean): void {
+    this.#completedMs.push(nowMs);
+    this.#meanMs += MEAN_WEIGHT * (nowMs - beganMs - this.#meanMs);
+    if (wasLight && nowMs >= this.#periodEndMs) {
+      this.#baseMs = this.#shortestMs;
+      this.#shortestMs = BASE_MS_MAX;
+      this.#periodEndMs = nowMs + BASE_PERIOD_MS;
+    }
+    this.#shortestMs = Math.min(this.#shortestMs, nowMs - beganMs);
+    this.#baseMs = Math.min(this.#baseMs, this.#shortestMs);
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Decides when a new order may begin, before anything is read or held for it. Nothing that calls the payment provider runs inside,
+ * except the settling of linked orders, so a slow provider does not lower the limit.
+ */
+import type { CallOptions } from '../../../client/index.js';
+import { Gate } from '../../../edge/admission/gate.js';
+import type { Clock } from '../../../env/env.js';
+import { RailkvError } from '../../../proto/errors.js';
+import { pb } from '../../../proto/index.js';
+import { hasReason } from '../../sales/public-error.js';
+import { BuyerTurns } from './buyer-turns.js';
+import type { SoldOutJourneys } from './sold-out-journeys.js';
+
+/** An order waits for less time than the SDK does before it also tries another process. */
+const QUEUE = { waitingMax: 1_024, waitMsMax: 2_000 } as const;
+const ORDERS = { ...QUEUE, floor: 128, targetMs: 800 } as const;
+const SOLD_OUT = { ...QUEUE, floor: 64, targetMs: 100 } as const;
+
+export class OrderAdmission {
+  /** The number of refused orders in each class. */
+  readonly refused = { order: 0, 'sold-out': 0 };
+  readonly #turns: BuyerTurns;
+  readonly #orders: Gate;
+  readonly #soldOut: Gate;
+
+  /** @param confirmations Returns the number of payments that are being recorded in the store. */
+  constructor(
+    private readonly journeys: Pick<SoldOutJourneys, 'looksSoldOut'>,
+    confirmations: () => number,
+    private readonly clock: Clock,
+  ) {
+    this.#turns = new BuyerTurns(clock);
+    this.#orders = new Gate(
+      { ...ORDERS, backlog: confirmations, onRefused: () => this.refused.order++ },
+      clock,
+    );
+    this.#soldOut = new Gate(
+      {
+        ...SOLD_OUT,
+        yieldsTo: this.#orders,
+        isResult: (error) => hasReason(error, 'SOLD_OUT'),
+        onRefused: () => this.refused['sold-out']++,
+      },
+      clock,
+    );
+  }
+
+  /**
+   * Runs `place` with the time that the call has left. The buyer's turn comes first, so that one buyer cannot fill the limit.
+   * @throws RailkvError SERVER_BUSY without having called `place`, or the error of `place`.
+   */
+  run<T>(
+    buyer: string,
+    request: pb.PlaceRequest.$Properties,
+    call: CallOptions,
+    place: (call: CallOptions) => Promise<T>,
+  ): Promise<T> {
+    const { purchaseWithChoices, purchase, itinerary, waitlist, change, replaces } = request;
+    const single = purchaseWithChoices ?? purchase;
+    const first = single ?? itinerary?.legs?.[0] ?? waitlist?.choices?.[0] ?? change?.purchase;
+    const gate = single && !replaces && this.#looksSoldOut(single) ? this.#soldOut : this.#orders;
+    return this.#turns.take(buyer, call, (left) => {
+      const queuedMs = this.clock.monotonicMs();
+      return gate.run(first?.run?.line ?? '', () => place(this.#afterWait(left, queuedMs)));
+    });
+  }
+
+  #afterWait(call: CallOptions, queuedMs: number): CallOptions {
+    if (call.timeoutMs === undefined) return call;
+    const timeoutMs = call.timeoutMs - (this.clock.monotonicMs() - queuedMs);
+    if (timeoutMs > 0) return { ...call, timeoutMs };
+    throw new RailkvError('SERVER_BUSY', 'the order timed out while it waited to begin: repeat it');
+  }
+
+  #looksSoldOut(purchase: pb.Purchase.$Properties): boolean {
+    return this.journeys.looksSoldOut({
+      run: new pb.RunKey(purchase.run ?? {}),
+      class: purchase.class ?? '',
+      fromStop: purchase.fromStop ?? 0,
+      toStop: purchase.toStop ?? 0,
+      seats: purchase.passengers?.length ?? 0,
+    });
+  }
+}

@@ -1,0 +1,122 @@
+/** Floods the gateway and the order service of a simulated cluster with orders. */
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import {
+  FARE,
+  headerIdentity,
+  JOURNEY,
+  type SimGateway,
+  simGateway,
+} from '../../../../test/web/sim-gateway.js';
+import { RailkvError } from '../../../client/index.js';
+import { apiApp } from '../api/app.js';
+import { shopApp } from '../shop/app.js';
+import { Visitor } from '../shop/testing/visitor.js';
+import { Catalogue } from './catalogue.js';
+import type { BuyerOrder } from './sales.js';
+
+let sim: SimGateway;
+let offer: string;
+beforeEach(async () => {
+  sim = await simGateway();
+  offer = (await sim.sales.search(JOURNEY)).offers[0]!.id;
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  return sim.cluster.shutDown();
+});
+
+const orderOf = (name: string) => ({ offer, class: 'second', passengers: [{ id: name }], price: FARE });
+const place = (name: string): Promise<BuyerOrder> =>
+  sim.sales.place({ name }, { ...orderOf(name), key: `key-of-${name}` });
+
+/** Sends the orders of many buyers together, and counts their outcomes. */
+async function crowd(
+  length: number,
+  order: (name: string) => Promise<unknown>,
+): Promise<Record<string, number>> {
+  const outcomes = Array.from({ length }, (_, n) =>
+    order(`crowd-${n}`).then(
+      () => 'OK',
+      ({ reason }: RailkvError) => reason,
+    ),
+  );
+  const counts: Record<string, number> = {};
+  for (const outcome of await Promise.all(outcomes)) counts[outcome] = (counts[outcome] ?? 0) + 1;
+  return counts;
+}
+
+/** The store takes five seconds to refuse each order of the crowd. */
+function stallCrowd(): void {
+  const { ledger } = sim.services.railkv;
+  const hold = ledger.hold.bind(ledger);
+  vi.spyOn(ledger, 'hold').mockImplementation(async (request) => {
+    if (!request.buyer?.startsWith('crowd')) return await hold(request);
+    await sim.sleep(5_000);
+    throw new RailkvError('SOLD_OUT', 'sold out');
+  });
+}
+
+it('takes a payment while new orders are refused, and accepts a refused order afterwards', async () => {
+  const { id } = await place('bob');
+  stallCrowd();
+  const flood = crowd(100, place);
+  await sim.payAtBank((await sim.sales.pay({ name: 'bob' }, id)).url);
+  expect((await sim.sales.order({ name: 'bob' }, id)).order.state).toBe('sold');
+  const post = () =>
+    apiApp(sim.gateway, sim.sales, headerIdentity).request('/v1/orders', {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', 'idempotency-key': 'key-of-alice' },
+      body: JSON.stringify(orderOf('alice')),
+    });
+  const refused = await post();
+  expect([refused.status, refused.headers.get('retry-after')]).toEqual([503, '1']);
+  expect(await flood).toEqual({ SOLD_OUT: 64, SERVER_BUSY: 36 });
+  expect((await sim.sales.search(JOURNEY)).offers[0]?.classes[0]?.seatsLeft).toBe(24);
+  expect((await post()).status).toBe(201);
+});
+
+it('keeps the typed passengers and the key of an order that the shop refused', async () => {
+  const alice = new Visitor(shopApp(sim.gateway, sim.sales, headerIdentity));
+  await (await alice.open(`/en/trains?${new URLSearchParams(JOURNEY)}`)).follow('G1 Second class');
+  const [url, form] = alice.form('Reserve and continue', { document: 'E12345678' });
+  stallCrowd();
+  const flood = crowd(64, place);
+  await alice.open(url, form);
+  expect([alice.status, alice.text]).toEqual([503, expect.stringContaining('in a few seconds')]);
+  expect(alice.form('Try again')[1]?.get('key')).toBe(form?.get('key'));
+  await flood;
+  expect((await alice.press('Try again')).text).toContain('5678');
+  expect(alice.url).toContain('/orders/');
+});
+
+it('keeps orders that look sold out apart from the others, and lets the leader decide them', async () => {
+  const looksSoldOut = vi.spyOn(Catalogue.prototype, 'looksSoldOut').mockReturnValue(true);
+  expect((await place('alice')).order.state).toBe('held');
+  stallCrowd();
+  const flood = crowd(100, place);
+  looksSoldOut.mockReturnValue(false);
+  expect((await place('bob')).order.state).toBe('held');
+  expect(await flood).toEqual({ SOLD_OUT: 32, SERVER_BUSY: 68 });
+});
+
+it('limits the orders that bypass the gateway, and still takes their payments', async () => {
+  const { services } = sim;
+  const { order } = await services.finish(services.place('first'));
+  stallCrowd();
+  const flood = crowd(150, (id) => services.place(id, { caller: { id, role: 'buyer' } }));
+  await sim.sleep(500);
+  expect((await services.pay(order?.reference ?? '')).order?.money?.state).toBe('paid');
+  expect(await flood).toEqual({ SOLD_OUT: 128, SERVER_BUSY: 22 });
+  expect(services.orders.figures()).toMatchObject([{ labels: { class: 'order' }, value: 22 }, { value: 0 }]);
+});
+
+it('refuses nothing because the bank is slow', async () => {
+  const { id, order } = await place('alice');
+  const link = await sim.services.finish(
+    sim.services.payments.begin({ id: 'alice', role: 'buyer' }, { reference: order.reference }),
+  );
+  vi.spyOn(sim.services.payments, 'begin').mockImplementation(() => sim.sleep(2_000).then(() => link));
+  const payments = crowd(300, () => sim.sales.pay({ name: 'alice' }, id));
+  expect(await crowd(20, place)).toEqual({ OK: 20 });
+  expect(await payments).toEqual({ OK: 300 });
+});
