@@ -56,6 +56,8 @@ export class FakeConsole {
   faults: ServiceFault[] = [];
   moves: PlacementOperator[] = [];
   rooms: Room[] = [];
+  /** Returns the metrics of the one gateway. */
+  metrics = (): string => '';
   /** Makes every call take this long. */
   delayMs = 0;
 
@@ -67,7 +69,9 @@ export class FakeConsole {
       basePath,
     };
     this.poller = new ClusterPoller(gateway);
-    this.app = consoleApp(gateway, this.poller);
+    this.app = consoleApp(gateway, this.poller, undefined, [
+      { name: 'w1:7502', read: async () => this.metrics() },
+    ]);
   }
 
   /** Gives every screen something to show: a node that is down, a lagging replica, a move, a fault, a room and a late outbox. */

@@ -59,6 +59,7 @@ export const webSchema = z
     console: address.optional(),
     staff: address.optional(),
     http: address.optional(),
+    gateways: z.array(address, 'must be a list of metrics addresses').optional(),
     publicUrl: publicUrl.optional(),
     consoleUrl: publicUrl.optional(),
     staffUrl: publicUrl.optional(),

@@ -28,6 +28,35 @@ const mapOn = (page: string): string[] =>
     ([row]) => textOf(row),
   );
 
+it("the traffic screen shows a gateway's view and refusals, through its failure and restart", async () => {
+  const fake = await started();
+  const refusing = (searches: number) => (): string =>
+    [
+      'view_age_seconds 21.5',
+      'view_dates 14',
+      'view_bytes 0',
+      'refused_total{class="order"} 0',
+      `refused_total{class="search"} ${searches}`,
+    ]
+      .map((line) => `railkv_web_${line}\n`)
+      .join('');
+  const shown = async (metrics: () => string, afterMs = 4_000): Promise<string> => {
+    fake.metrics = metrics;
+    await fake.clock.advance(afterMs);
+    return textOf(await fake.page('/traffic'));
+  };
+  expect(await shown(refusing(100))).toMatch(/w1:7502 21.5 s 14 0 B search 100 [^(]/);
+  expect(await shown(refusing(180))).toContain('search 180 (now 20.0/s)');
+  expect(await shown(refusing(900), 60_000)).toMatch(/search 900 [^(]/);
+  expect(
+    await shown(() => {
+      throw new Error('timed out');
+    }),
+  ).toContain('w1:7502 no response timed out - - -');
+  expect(await shown(refusing(3))).toMatch(/search 3 [^(]/);
+  expect(await shown(() => '')).toContain('w1:7502 not reported');
+});
+
 describe('the overview', () => {
   it('shows a healthy cluster with its traffic', async () => {
     const text = textOf(await (await started()).page('/'));

@@ -1,6 +1,7 @@
 /** The operator console: read-only pages about one cluster. The process that mounts it adds authentication and the security headers. */
 import { type Context, Hono } from 'hono';
 import type { Gateway } from '../gateway.js';
+import type { MetricsSource } from './gateway-load.js';
 import { type Frame, renderPage } from './layout.js';
 import { Lookups } from './lookups.js';
 import { linkTo, type Page, type Screen } from './page.js';
@@ -56,14 +57,16 @@ const FAILED: Screen = {
 /**
  * @param poller The caller starts and stops it.
  * @param signOutUrl The action of the form that signs a viewer out, if viewers must sign in.
+ * @param shops The metrics of the gateways that serve the shop.
  */
 export function consoleApp(
   gateway: Pick<Gateway, 'railkv' | 'clock' | 'log' | 'basePath'>,
   poller: ClusterPoller,
   signOutUrl?: string,
+  shops: readonly MetricsSource[] = [],
 ): Hono {
   const app = new Hono();
-  const lookups = new Lookups(gateway);
+  const lookups = new Lookups(gateway, shops);
   const link: Page['link'] = (path, query) => linkTo(gateway.basePath, path, query);
   const frameOf = ({ req }: Context): Frame => ({
     link,

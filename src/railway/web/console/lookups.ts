@@ -15,6 +15,7 @@ import { type DoctorReport, runChecks } from '../../../health/doctor/diagnosis.j
 import { examine } from '../../../health/doctor/examination.js';
 import { withoutBuyers } from '../../../health/outbox.js';
 import type { Gateway } from '../gateway.js';
+import { type GatewayLoad, GatewayLoadReader, type MetricsSource } from './gateway-load.js';
 import { CALL } from './poller.js';
 import { type FoundRuns, findRuns, RUNS_MAX, type RunQuery, readDetails } from './run-search.js';
 import { type Reading, SharedRead } from './shared-read.js';
@@ -57,10 +58,14 @@ export class Lookups {
   readonly comingDate: (line: string) => Promise<Reading<string | undefined>>;
   readonly runs: (query: RunQuery) => Promise<Reading<FoundRuns>>;
   readonly runDetails: (runs: readonly RunKey[]) => Promise<Reading<readonly (RunDetail | undefined)[]>>;
+  readonly gateways: () => Promise<Reading<readonly GatewayLoad[]>>;
   readonly rooms: () => Promise<Reading<readonly RoomView[]>>;
   readonly seats: (run: RunKey) => Promise<Reading<RunSeats>>;
 
-  constructor(private readonly gateway: Pick<Gateway, 'railkv' | 'clock'>) {
+  constructor(
+    private readonly gateway: Pick<Gateway, 'railkv' | 'clock'>,
+    shops: readonly MetricsSource[],
+  ) {
     const { railkv, clock } = gateway;
     this.doctor = new SharedRead(clock, () => this.#runDoctor());
     this.finishedMoves = this.#shared(
@@ -70,6 +75,8 @@ export class Lookups {
     this.comingDate = this.#shared((line) => this.#findComingDate(line));
     this.runs = this.#shared((query) => findRuns(railkv.tickets, query, STALE), RUN_LISTS_MS);
     this.runDetails = this.#shared((runs) => readDetails(railkv.tickets, runs, STALE));
+    const readers = shops.map((source) => new GatewayLoadReader(source, clock));
+    this.gateways = this.#shared(() => Promise.all(readers.map((reader) => reader.read())));
     this.rooms = this.#shared(() => this.#readRooms());
     this.seats = this.#shared((run) => this.#readSeats(run));
   }

@@ -5,17 +5,20 @@ import { formatLatency, formatRate } from '../../../../text/format.js';
 import type { Content, Html, Page, Screen } from '../page.js';
 import { CHARTS, chart } from '../parts/charts.js';
 import { card, count, table, whenRead } from '../parts/elements.js';
+import { gatewayTable } from '../parts/gateway-table.js';
 import { hotLists } from '../parts/hot-lists.js';
 
 const HOT_SHOWN = 10;
 
-export function trafficScreen(page: Page): Screen {
+export async function trafficScreen(page: Page): Promise<Screen> {
+  const gateways = await page.lookups.gateways();
   const { traffic } = page.poller;
   return {
     title: 'Traffic',
     lead: 'Up to 15 minutes, measured on the nodes. A red band marks a time in which a node did not respond.',
     body: [
       html`<div class="columns two">${Object.values(CHARTS).map((each) => chart(page, each))}</div>`,
+      card('By gateway', whenRead(gateways, gatewayTable), { reading: gateways }),
       hotLists(page, HOT_SHOWN),
       card(
         'By node',
