@@ -14,6 +14,7 @@ tests:
       - { series: 'railkv_commands_total{instance="n1", outcome="SOLD_OUT"}', values: 0+9000x20 }
       - { series: 'railkv_commands_total{instance="n1", outcome="SERVER_BUSY"}', values: 0+9x20 }
       - { series: 'railkv_web_refusals_total{instance="w1", cause="rate"}', values: 0+900x20 }
+      - { series: 'railkv_web_view_age_seconds{instance="w1"}', values: 3x20 }
       - { series: 'railkv_command_seconds_bucket{instance="n1", le="0.0438"}', values: 0+1000x20 }
       - { series: 'railkv_command_seconds_bucket{instance="n1", le="+Inf"}', values: 0+1001x20 }
       - { series: 'railkv_web_request_seconds_count{instance="w1", app="api", route="/v1/orders", status="409"}', values: 0+900x20 }
@@ -167,16 +168,27 @@ tests:
         exp_samples:
           - { labels: 'ALERTS{alertstate="firing", alertname="RailkvServicesBusy", instance="s1", severity="warning"}', value: 1 }
 
-  - name: a gateway has too many requests in progress
+  - name: the polls of a gateway fail
     interval: 30s
     input_series:
       - *polled
-      - { series: 'railkv_web_refusals_total{instance="w1", cause="busy"}', values: 0+30x20 }
+      - { series: 'railkv_web_view_age_seconds{instance="w1"}', values: 0+30x20 }
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 10m
         exp_samples:
-          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvGatewayBusy", cause="busy", instance="w1", severity="warning"}', value: 1 }
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvViewOld", instance="w1", severity="warning"}', value: 1 }
+
+  - name: a gateway refuses searches
+    interval: 30s
+    input_series:
+      - *polled
+      - { series: 'railkv_web_refused_total{instance="w1", class="search"}', values: 0+30x20 }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+        exp_samples:
+          - { labels: 'ALERTS{alertstate="firing", alertname="RailkvGatewayBusy", class="search", instance="w1", severity="warning"}', value: 1 }
 
   - name: 5% of the commands take over 0.75 s
     interval: 30s

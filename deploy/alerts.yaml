@@ -93,12 +93,20 @@ groups:
           remedy: 'If the nodes are not busy too, start another service process: railkv services'
 
       - alert: RailkvGatewayBusy
-        expr: rate(railkv_web_refusals_total{cause="busy"}[2m]) > 0.1
+        expr: rate(railkv_web_refused_total[2m]) > 0.1
         for: 3m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} refuses requests, because too many are in progress.'
+          summary: '{{ $labels.instance }} is overloaded, and refuses requests of the class {{ $labels.class }}.'
           remedy: 'If the nodes and the services are not slow, start another gateway: railkv web --only shop'
+
+      - alert: RailkvViewOld
+        expr: railkv_web_view_age_seconds > 15
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} answers searches from a view whose oldest seat counts were read {{ $value | humanizeDuration }} ago.'
+          remedy: 'Check the CPU of that gateway and its connections to the nodes, and then the cluster: railkv status'
 
       - alert: RailkvSlowCommands
         expr: histogram_quantile(0.99, rate(railkv_command_seconds_bucket[5m])) > 0.5
