@@ -103,6 +103,7 @@ describe('the console of a secure cluster with a node that was killed', () => {
       expect(await page(path)).not.toMatch(new RegExp(`${BUYER}|${PASSENGER}|may not`));
     }
     expect(textOf(await page(seats))).toContain('1 sold, 1 held');
+    expect(textOf(await page('/traffic'))).toMatch(/this process [\d.]+ s \d+ /);
     expect(textOf(await page('/rooms'))).toContain('Room spring not open yet');
     expect(await page('/')).toContain('/auth/sign-out"');
   });

@@ -42,7 +42,10 @@ export interface SiteSettings {
 }
 
 export interface WebSettings
-  extends Pick<GatewayOptions, 'http' | 'trustedProxies' | 'limits' | 'oidc' | 'sessionKeys' | 'brand'> {
+  extends Pick<
+    GatewayOptions,
+    'http' | 'gateways' | 'trustedProxies' | 'limits' | 'oidc' | 'sessionKeys' | 'brand'
+  > {
   readonly shop: SiteSettings | undefined;
   readonly console: SiteSettings | undefined;
   readonly staff: SiteSettings | undefined;
@@ -89,6 +92,7 @@ export function webSettingsOf(
     barcodeKeys: values.barcodeKeys ?? (section.barcodeKeys && place(section.barcodeKeys)),
     http: checked('--http', values.http, addressProblem) ?? section.http ?? WEB_ADDRESSES.http,
     tls: cert === undefined || key === undefined ? undefined : { cert: place(cert), key: place(key) },
+    gateways: section.gateways,
     brand: brandOf(file),
     trustedProxies,
     limits,

@@ -29,6 +29,7 @@ import { shopApp } from '../shop/app.js';
 import { refusalPage } from '../shop/pages/errors.js';
 import { staffApp } from '../staff/app.js';
 import { readAssets } from './asset-files.js';
+import { metricsAt } from './metrics-source.js';
 import { registerViewMetrics } from './view-metrics.js';
 import { type ListenerLimits, type Mount, WebListener } from './web-listener.js';
 import { WebMetrics } from './web-metrics.js';
@@ -60,6 +61,8 @@ export interface GatewayOptions extends IdentitySettings {
   readonly connectForKeys?: ((token: string) => Promise<RailkvClient>) | undefined;
   /** The listen address for metrics and health checks. */
   readonly http: string;
+  /** The metrics addresses of the gateways that the console shows. By default it shows this process, if that serves the shop. */
+  readonly gateways?: readonly string[] | undefined;
   /** Reads the HTTPS certificate. It is called again every minute, because public certificates are renewed every few weeks. */
   readonly certificate: (() => ServerCertificate) | undefined;
   readonly brand?: Brand | undefined;
@@ -227,11 +230,17 @@ class GatewayRun {
   }
 
   #console(gateway: Gateway): Mount[] {
-    const { verifyToken, sessionKeys } = this.options;
+    const { verifyToken, sessionKeys, shop, gateways } = this.options;
+    const own = shop && [{ name: 'this process', read: () => this.#metrics.registry.metrics() }];
     this.#poller = new ClusterPoller(gateway);
     this.#poller.start();
     registerProblemMetrics(this.#poller, this.#metrics.registry);
-    const app = consoleApp(gateway, this.#poller, verifyToken && `${gateway.basePath}/auth/sign-out`);
+    const app = consoleApp(
+      gateway,
+      this.#poller,
+      verifyToken && `${gateway.basePath}/auth/sign-out`,
+      gateways?.map(metricsAt) ?? own,
+    );
     if (verifyToken === undefined) return [{ name: 'console', prefix: '', app }];
     const { auth, pages } = guardConsole(app, gateway, verifyToken, sessionKeys);
     return [
