@@ -1,11 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  SearchQueue,
-  SKIPPED_SLICES_MAX,
-  SLICE_MS,
-  SLICE_SEARCHES_MAX,
-  WAIT_MS_MAX,
-} from './search-queue.js';
+import { SEARCHES_PER_MS, SearchQueue, SKIP_MS_MAX, SLICE_MS, WAIT_MS_MAX } from './search-queue.js';
 
 const WAITING_MAX = 100;
 
@@ -26,9 +20,10 @@ function queueOf(searches: number, costMs: number) {
         });
     });
   /** Runs the event loop until it is idle, and returns the most searches that one iteration started. */
-  const drain = async (): Promise<number> => {
+  const drain = async (otherWorkMs = 0): Promise<number> => {
     let most = 0;
     while (due.length > 0) {
+      nowMs += otherWorkMs;
       const before = started.length;
       for (const callback of due.splice(0)) {
         callback();
@@ -38,11 +33,14 @@ function queueOf(searches: number, costMs: number) {
     }
     return most;
   };
-  return { queue, due, started, shed, drain };
+  const pass = (ms: number): void => {
+    nowMs += ms;
+  };
+  return { pass, queue, due, started, shed, drain };
 }
 
 it.each([
-  [0, SLICE_SEARCHES_MAX],
+  [0, SLICE_MS * SEARCHES_PER_MS],
   [SLICE_MS / 2, 2],
   [2 * SLICE_MS, 1],
 ])('starts searches of %d ms, at most %d in one iteration of the event loop', async (costMs, most) => {
@@ -52,14 +50,21 @@ it.each([
   expect(started).toHaveLength(50);
 });
 
-it('accepts waiting connections before it starts a search, but only a limited number', () => {
-  const { queue, due, started } = queueOf(1, 0);
-  for (let accepted = 0; accepted <= SKIPPED_SLICES_MAX; accepted += 1) {
+it('accepts waiting connections before it starts a search, but only for a limited time', () => {
+  const { queue, due, started, pass } = queueOf(1, 0);
+  for (let accepted = 0; accepted <= SKIP_MS_MAX; accepted += 1) {
     expect(started).toEqual([]);
     queue.connectionAccepted();
     due.pop()?.();
+    pass(1);
   }
   expect(started).toEqual([0]);
+});
+
+it('gives searches a third of the time when other work is slow', async () => {
+  const { shed, drain } = queueOf(WAITING_MAX, 2);
+  expect(await drain(100)).toBeOneOf([25, 26]); // The last search of a slice may count as part of the pause.
+  expect(shed).toEqual([]);
 });
 
 it('sheds the oldest search if the queue is full', () => {

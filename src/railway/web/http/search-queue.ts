@@ -6,25 +6,30 @@
 import { WaitQueue } from '../../../edge/admission/wait-queue.js';
 import type { Clock } from '../../../env/env.js';
 
-/** No search starts later than this after the beginning of its slice. */
+/** No search starts after the end of its slice. A slice lasts half as long as the pause before it, within these bounds. */
 export const SLICE_MS = 8;
-/** A search that must ask the cluster uses most of its CPU after its slice, so the number of searches in a slice is limited too. */
-export const SLICE_SEARCHES_MAX = 32;
-/** At most this many slices in a row are skipped for new connections, so that searches never stop entirely. */
-export const SKIPPED_SLICES_MAX = 64;
+const SLICE_MS_MAX = 100;
+/** A slice starts at most this many searches for each of its milliseconds. */
+export const SEARCHES_PER_MS = 4;
+/** Slices are skipped for new connections for at most this long, so that searches keep their share. */
+export const SKIP_MS_MAX = 100;
 /** A search is refused only after this wait, because its client would otherwise return immediately, and refusals would use up the CPU. */
 export const WAIT_MS_MAX = 1_000;
 
 /** Called once: with true when the search may start, or with false when it is shed. */
 type Decide = (isAdmitted: boolean) => void;
 
+const sliceAfter = (pauseMs: number): number => Math.min(SLICE_MS_MAX, Math.max(SLICE_MS, pauseMs / 2));
+
 export class SearchQueue {
   readonly #waiting: WaitQueue<Decide>;
   /** The steps of the current slice that have not run yet. */
   #steps = 0;
+  #sliceMs = 0;
   #sliceEndMs: number | undefined;
+  /** Since when searches have waited without a slice. */
+  #pausedMs = 0;
   #hasAccepted = false;
-  #skippedSlices = 0;
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>,
@@ -38,8 +43,11 @@ export class SearchQueue {
   }
 
   add(decide: Decide): void {
-    this.#waiting.add(decide, this.clock.monotonicMs());
-    if (this.#steps === 0) this.#scheduleSlice();
+    const nowMs = this.clock.monotonicMs();
+    this.#waiting.add(decide, nowMs);
+    if (this.#steps > 0) return;
+    this.#pausedMs = nowMs;
+    this.#scheduleSlice(nowMs);
   }
 
   /**
@@ -50,29 +58,33 @@ export class SearchQueue {
     this.#hasAccepted = true;
   }
 
-  #nextSliceMs(): number {
-    const skips = this.#hasAccepted && this.#skippedSlices < SKIPPED_SLICES_MAX;
+  /** Returns when the slice ends. It grows with the pause, because a fixed slice would starve searches when other work is slow. */
+  #beginSlice(nowMs: number): number {
+    const pauseMs = nowMs - this.#pausedMs;
+    this.#sliceMs = this.#hasAccepted && pauseMs < SKIP_MS_MAX ? 0 : sliceAfter(pauseMs);
     this.#hasAccepted = false;
-    this.#skippedSlices = skips ? this.#skippedSlices + 1 : 0;
-    return skips ? 0 : SLICE_MS;
+    return nowMs + this.#sliceMs;
   }
 
   /**
    * Each search gets a callback of its own, because promises settle between two callbacks. A step thus sees all the time that the
    * previous search has used, although its handler is asynchronous.
    */
-  #scheduleSlice(): void {
+  #scheduleSlice(nowMs: number): void {
+    const expectedMs = Math.max(this.#sliceMs, sliceAfter(nowMs - this.#pausedMs));
     this.#sliceEndMs = undefined;
-    this.#steps = Math.min(this.#waiting.length, SLICE_SEARCHES_MAX);
+    this.#steps = Math.min(this.#waiting.length, Math.ceil(expectedMs * SEARCHES_PER_MS));
     for (let step = 0; step < this.#steps; step += 1) this.clock.soon(this.#step);
   }
 
   readonly #step = (): void => {
     const nowMs = this.clock.monotonicMs();
-    this.#sliceEndMs ??= nowMs + this.#nextSliceMs();
+    this.#sliceEndMs ??= this.#beginSlice(nowMs);
     this.#waiting.expire(nowMs);
     if (nowMs < this.#sliceEndMs) this.#waiting.take(nowMs)?.(true);
     this.#steps -= 1;
-    if (this.#steps === 0) this.#scheduleSlice();
+    if (this.#steps > 0) return;
+    if (this.#sliceMs > 0) this.#pausedMs = nowMs;
+    this.#scheduleSlice(nowMs);
   };
 }
