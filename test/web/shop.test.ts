@@ -378,6 +378,11 @@ describe.skipIf(lacksBrowser)('the shop in Chromium', () => {
       stops: stations.map(() => ({ arrivalS: 600, departureS: 600 })),
       reason,
     });
+    const textOf = async (path: string) => await (await fetch(`${cluster.shop}/v1${path}`)).text();
+    await until(async () => (await textOf('/stations?q=XXA')).includes('XXA'));
+    await until(async () =>
+      (await textOf(`/offers?from=XXA&to=XXB&date=${date}`)).includes(JSON.stringify(reason)),
+    );
     const { page, name, faults } = await newBuyer({ width: 320 });
     const expectText = async (...texts: string[]): Promise<void> => {
       for (const text of texts)

@@ -7,7 +7,7 @@ import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { join } from 'node:path';
 import { connectOver } from '../../src/client/connect.js';
 import { BarcodeVerifier, type RailkvClient } from '../../src/client/index.js';
-import { silentLogger } from '../../src/env/env.js';
+import { type Clock, silentLogger } from '../../src/env/env.js';
 import { BarcodeSigner } from '../../src/proto/barcode.js';
 import type { Caller } from '../../src/proto/principal.js';
 import { readRules } from '../../src/railway/sales/rules/rules.js';
@@ -100,8 +100,10 @@ export async function simGateway(
     basePath: new URL(publicUrl).pathname.replace(/\/$/, ''),
     newKey: () => `test-key-${++keysMade}`,
   };
+  const viewClock = skippingLongRuns(cluster, clock);
   // The view's background reads must not run virtual time, which would then never stop. Only a buyer waits for `recheck`.
-  const newView = (bytesMax?: number): SearchView => new SearchView({ ...gateway, railkv }, bytesMax);
+  const newView = (bytesMax?: number): SearchView =>
+    new SearchView({ ...gateway, railkv, clock: viewClock }, bytesMax);
   const view = newView();
   const recheck = view.fares.recheck.bind(view.fares);
   view.fares.recheck = (run) => driver.drive(recheck(run));
@@ -125,6 +127,22 @@ export async function simGateway(
     payAtBank: async (payment, card) => {
       await driver.drive(services.bank.pay(payment.split('/').at(-1) ?? '', card));
     },
+  };
+}
+
+/** Returns a clock whose timers fire only in the last seconds of a long `cluster.run`, because hours of polls would slow the tests. */
+function skippingLongRuns(cluster: Cluster, clock: Clock): Clock {
+  const run = cluster.run.bind(cluster);
+  let resumeMs = 0;
+  cluster.run = (forMs) => {
+    resumeMs = clock.monotonicMs() + forMs - 5_000;
+    return run(forMs);
+  };
+  return {
+    wallMs: () => clock.wallMs(),
+    monotonicMs: () => clock.monotonicMs(),
+    soon: (callback) => clock.soon(callback),
+    after: (delayMs, callback) => clock.after(Math.max(delayMs, resumeMs - clock.monotonicMs()), callback),
   };
 }
 

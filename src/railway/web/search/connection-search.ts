@@ -59,7 +59,7 @@ export class ConnectionSearch {
           unanswered: [...unanswered.values()],
           ...page,
         },
-        isPartial: lacksFares && view.fares.status !== 'unreachable',
+        isPartial: lacksFares,
       };
     } catch (error) {
       if (error instanceof NotInView) return undefined;

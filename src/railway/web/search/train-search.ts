@@ -71,7 +71,7 @@ export async function findTrains(view: SearchView, query: OfferQuery): Promise<F
   };
   return {
     result: await explained(otherDates(view, index, lines, from, to), query.date, list, present.wallMs),
-    isPartial: lacksLines || (list.pricesMissing && view.fares.status !== 'unreachable'),
+    isPartial: lacksLines || list.pricesMissing,
   };
 }
 
@@ -100,7 +100,7 @@ export function findOffer(view: SearchView, trip: Trip): Found<OfferDetail> | un
       stops: journeyStops({ stops, timezone, dayStartMs, delays }),
       ...(amended && { amended }),
     },
-    isPartial: lacksReason || (offer.fares === undefined && view.fares.status !== 'unreachable'),
+    isPartial: lacksReason || offer.fares === undefined,
   };
 }
 
