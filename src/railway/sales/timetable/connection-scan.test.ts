@@ -237,9 +237,9 @@ it('follows transfers between particular trains, and avoids full stretches, as a
   );
 });
 
-/** Searches from A to H, on trains that are written as stations with their hours. */
-function routeOn(...trains: string[]): string[] {
-  const schedules = trains.map((text) =>
+/** Trains are written as stations with their hours. */
+const schedulesOf = (trains: readonly string[]): TrainSchedule[] =>
+  trains.map((text) =>
     scheduleOf(
       text,
       text.split(' ').map((call) => ({
@@ -250,7 +250,10 @@ function routeOn(...trains: string[]): string[] {
       })),
     ),
   );
-  return search(schedules, DEFAULT_RULES, { from: ['A'], to: ['H'], changes: 2, obstacles: [] })
+
+/** Searches from A to H. */
+function routeOn(...trains: string[]): string[] {
+  return search(schedulesOf(trains), DEFAULT_RULES, { from: ['A'], to: ['H'], changes: 2, obstacles: [] })
     .flat()
     .map((leg) => leg.fromStation + leg.toStation);
 }
@@ -261,6 +264,20 @@ it('changes at the first common station instead of riding out and back', () => {
 
 it('prefers a change within a station to an equally fast one across a city', () => {
   expect(routeOn('A6 C7 G8', 'D10 G11 H12')).toEqual(['AG', 'GH']);
+});
+
+it('finds the journey that boarding one run twice would beat', () => {
+  const full = [{ run: { line: 'main', train: 'A6 F7 G12 H13', date: DATE }, fromStop: 1, toStop: 2 }];
+  const found = search(schedulesOf(['A6 F7 G12 H13', 'F8 G9', 'G13 H14']), DEFAULT_RULES, {
+    from: ['A'],
+    to: ['H'],
+    changes: 2,
+    obstacles: [],
+    full,
+  });
+  expect(found.map((legs) => legs.map(({ run }) => run.train))).toEqual([
+    ['A6 F7 G12 H13', 'F8 G9', 'G13 H14'],
+  ]);
 });
 
 it('finds nothing in an empty timetable', () => {

@@ -9,10 +9,11 @@
 import type { PlannedLeg } from '../../../client/itineraries/leg-check.js';
 import { addDays, daysAround } from '../../../proto/dates.js';
 import { dateIn } from '../../../text/time-zones.js';
-import { msToReach, type TransferTimes, timesAfter } from '../rules/transfer-rules.js';
+import { msToReach, timesAfter } from '../rules/transfer-rules.js';
 import { CLOSED, type DayIndex } from './day-index.js';
 import { passedOver } from './end-stops.js';
 import { afterOneRide, hopsBetween } from './hop-selection.js';
+import type { Transfer } from './network.js';
 import { type Obstacles, OpenRides, type Party, type Restriction, SOME } from './open-rides.js';
 
 export interface ScanQuery extends Obstacles {
@@ -58,7 +59,7 @@ type Profile = Boarding[];
 /** Later than any time of an index. It is an integer, because Infinity would slow the arithmetic of the scan. */
 const NEVER_S = 2 ** 29;
 /** The most scans that one search spends on itineraries that board a run twice. See `optimalItineraries`. */
-const SCANS_MAX = 7;
+const SCANS_MAX = 15;
 
 /** Returns the legs of each itinerary that departs on the index's date, sorted by departure and then by changes. */
 export function findItineraries(index: DayIndex, query: ScanQuery, party?: Party): Leg[][] {
@@ -91,7 +92,7 @@ function exactOf(codes: readonly string[], ranks: readonly number[] = []): strin
 }
 
 /**
- * A scan may avoid a full ride by leaving a run and boarding it again, but the legs of a booking need different runs. Such an itinerary
+ * A scan may avoid a full ride by leaving a run and boarding it at a later stop, but the legs of a booking need different runs. Such an itinerary
  * can hide valid ones. Those board the run either before the stop of the second boarding or not, so both cases are scanned.
  */
 function optimalItineraries(index: DayIndex, query: ScanQuery, party: Party | undefined): Leg[][] {
@@ -287,10 +288,11 @@ class Scan {
       let next = firstFrom(onward[transfer.to]!, alightsS + transferS);
       if (
         next !== undefined &&
-        transfer.byTrain !== undefined &&
+        network.dependsOnTrain[transfer.to] === 1 &&
+        (transfer.byTrain !== undefined || run[next.hop] === run[hop]) &&
         next.exit.arrivalS <= (best?.arrivalS ?? NEVER_S)
       )
-        [next, transferS] = this.#changeByTrain(run[hop]!, alightsS, transfer.to, transfer.byTrain);
+        [next, transferS] = this.#changeByTrain(run[hop]!, alightsS, transfer);
       if (next === undefined) continue;
       const { arrivalS } = next.exit;
       const moves = next.exit.moves + (transfer.to === to[hop] ? 0 : 1);
@@ -308,12 +310,11 @@ class Scan {
   #changeByTrain(
     train: number,
     alightsS: number,
-    station: number,
-    byTrain: TransferTimes,
+    { to: station, byTrain, neededS: usualS }: Transfer,
   ): [Boarding | undefined, number] {
     const { runs, run } = this.index;
     const { schedule, date } = runs[train]!;
-    const times = timesAfter(byTrain, { line: schedule.line, train: schedule.train, date });
+    const times = byTrain && timesAfter(byTrain, { line: schedule.line, train: schedule.train, date });
     const boardings = this.#boardings[station] ?? [];
     let found: [Boarding | undefined, number] = [undefined, 0];
     for (let at = positionFrom(boardings, alightsS); at >= 0; at -= 1) {
@@ -321,7 +322,10 @@ class Scan {
       const bestS = found[0]?.exit.arrivalS ?? NEVER_S;
       if (next.departureS >= bestS) break;
       if (next.exit.arrivalS >= bestS || run[next.hop] === train) continue;
-      const neededS = Math.ceil((msToReach(times, runs[run[next.hop]!]!.schedule) ?? Infinity) / 1_000);
+      const neededS =
+        times === undefined
+          ? usualS
+          : Math.ceil((msToReach(times, runs[run[next.hop]!]!.schedule) ?? Infinity) / 1_000);
       if (alightsS + neededS <= next.departureS) found = [next, neededS];
     }
     return found;

@@ -33,7 +33,7 @@ export class Network {
   readonly transfers: readonly (readonly Transfer[])[];
   /** The stations that the rule `transfers` names and no train serves. */
   readonly unmatched: readonly string[];
-  /** Flags the stations at which the time to reach a departure depends on the trains. */
+  /** Flags the stations at which the departures that a passenger can reach depend on the arriving train. */
   readonly dependsOnTrain: Uint8Array;
 
   constructor(
@@ -76,6 +76,15 @@ export class Network {
     });
     this.dependsOnTrain = new Uint8Array(stations.length);
     for (const { to, byTrain } of this.transfers.flat()) if (byTrain) this.dependsOnTrain[to] = 1;
+    // A train may stop for long enough for a change, but its own passengers cannot change to it.
+    const withinS = this.transfers.map(
+      (all, number) => all.find(({ to }) => to === number)?.neededS ?? Infinity,
+    );
+    for (const { stops } of timetable.schedules)
+      for (const { station, arrivalS, departureS } of stops.slice(1, -1)) {
+        const number = this.numbers.get(station)!;
+        if (departureS - arrivalS >= withinS[number]!) this.dependsOnTrain[number] = 1;
+      }
   }
 }
 

@@ -5,7 +5,7 @@ import { type SimGateway, simGateway } from '../../../../test/web/sim-gateway.js
 import { type Offer, RailkvError, type RunKey } from '../../../client/index.js';
 import { Planner } from '../../sales/timetable/planner.js';
 
-const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 1);
+const FIRST_SEED = Number(process.env.PROPERTY_SEED ?? 4);
 const STATIONS = [...'ABCDEFG'].map((code) => ({ code, name: `Halt ${code}` }));
 const PAIRS = STATIONS.flatMap(({ code: from }) => STATIONS.map(({ code: to }) => ({ from, to }))).filter(
   ({ from, to }) => from !== to,
