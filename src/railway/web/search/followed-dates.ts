@@ -39,7 +39,7 @@ const LOADING_MAX = 4;
 export class FollowedDates {
   /** In the order of loading. The last date is the first to be dropped. */
   #followed = new Map<string, FollowedDate>();
-  /** The dates that searches have missed since the last update. */
+  /** The dates that searches have missed since the last update. Dates outside the timetable cannot crowd out the published ones. */
   readonly #missed = new Set<string>();
   #plan: { key: string; index: TimetableIndex; urgent: Set<string>; all: Set<string> } | undefined;
 
@@ -65,7 +65,8 @@ export class FollowedDates {
       if (followed !== undefined) {
         followed.usedMs = nowMs;
         found.push(followed);
-      } else if (this.#missed.size < UNPUBLISHED_DATES_MAX) this.#missed.add(date);
+      } else if (this.#plan?.all.has(date) || this.#missed.size < UNPUBLISHED_DATES_MAX)
+        this.#missed.add(date);
     }
     return found.length === dates.length ? found : undefined;
   }

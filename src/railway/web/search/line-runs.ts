@@ -175,6 +175,13 @@ function compacted(state: RunAvailability, run: RunKey, pattern: Pattern): RunAv
     if (pattern.unsold && JSON.stringify(pattern.unsold) === JSON.stringify(classes))
       classes = pattern.unsold;
     pattern.unsold = classes;
+  } else {
+    // The tables are copied, because a decoded array has up to half its length in spare capacity.
+    classes = classes.map(({ class: name, seatsTotal, seatsLeft }) => ({
+      class: name,
+      seatsTotal,
+      seatsLeft: seatsLeft.slice(),
+    }));
   }
   return Object.assign(state, { run, classes, schedule: pattern.schedule.id ?? state.schedule });
 }

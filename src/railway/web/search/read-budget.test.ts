@@ -1,18 +1,19 @@
 import { expect, it } from 'vitest';
 import { NodeClock, VirtualTime } from '../../../../test/sim/virtual-clock.js';
 import type { RailkvError } from '../../../client/index.js';
-import { LANE_RUNNING_MAX, ReadBudget } from './read-budget.js';
+import { BURST_S, LANE_RUNNING_MAX, READS_PER_SECOND, ReadBudget } from './read-budget.js';
 
 it('refuses the reads that wait for a line that does not respond, and still serves the other lines', async () => {
   const time = new VirtualTime();
   const budget = new ReadBudget(new NodeClock(time));
   const reasons: string[] = [];
-  for (let each = 0; each < 100; each += 1)
+  const flood = BURST_S * READS_PER_SECOND.run;
+  for (let each = 0; each < flood; each += 1)
     void budget
       .run('run', 'east', () => new Promise(() => {}))
       .catch(({ reason }: RailkvError) => reasons.push(reason));
   const others = Array.from({ length: 20 }, (_, at) => at);
   expect(await Promise.all(others.map((at) => budget.run('run', 'west', async () => at)))).toEqual(others);
   await time.runUntil(time.nowMs + 2_001);
-  expect(reasons).toEqual(Array(100 - LANE_RUNNING_MAX).fill('SERVER_BUSY'));
+  expect(reasons).toEqual(Array(flood - LANE_RUNNING_MAX).fill('SERVER_BUSY'));
 });

@@ -43,7 +43,9 @@ export class ReadBudget {
   /** @throws RailkvError SERVER_BUSY, or the error of `read`. */
   async run<Result>(kind: ReadKind, line: string, read: () => Promise<Result>): Promise<Result> {
     const lane = `${kind}/${line}`;
-    if (this.#rates.get(kind)?.take('') !== 0 || !(this.#enter(lane) || (await this.#wait(lane)))) {
+    // A full lane takes no token, because a flood for one line would otherwise use up the rate of all lines.
+    const isAllowed = !this.#isFull(lane) && this.#rates.get(kind)?.take('') === 0;
+    if (!isAllowed || !(this.#enter(lane) || (await this.#wait(lane)))) {
       this.refused += 1;
       throw BUSY;
     }
@@ -52,6 +54,10 @@ export class ReadBudget {
     } finally {
       this.#leave(lane);
     }
+  }
+
+  #isFull(lane: string): boolean {
+    return [...this.#waiting].filter((each) => each.lane === lane).length >= LANE_WAITING_MAX;
   }
 
   #enter(lane: string): boolean {
@@ -63,8 +69,7 @@ export class ReadBudget {
 
   /** Resolves to true once the read has a place. */
   async #wait(lane: string): Promise<boolean> {
-    const inLane = [...this.#waiting].filter((each) => each.lane === lane).length;
-    if (this.#waiting.size >= WAITING_MAX || inLane >= LANE_WAITING_MAX) return false;
+    if (this.#waiting.size >= WAITING_MAX) return false;
     return await new Promise((resolve) => {
       const timer = this.clock.after(WAIT_MS_MAX, () => {
         this.#waiting.delete(waiter);

@@ -272,6 +272,19 @@ describe('a gateway', () => {
     await world.warm({ ...QUERY, date: dates[80]! });
   });
 
+  it('loads a searched date although a crawler asks for dates without trains', async () => {
+    world = await SearchWorld.start(1, { nodes: 1, replicas: 1, ackQuorum: 1 });
+    const dates = datesFrom('2026-12-10', 90);
+    await publishOn(dates);
+    await world.restartGateway(25_000);
+    for (let turn = 0; turn < 20; turn += 1) {
+      for (const date of datesFrom('2030-01-01', 100)) await isInView(date);
+      await isInView(dates[80]!);
+      await world.sleep(250);
+    }
+    expect(await isInView(dates[80]!)).toBe(true);
+  });
+
   it('loads the date that opens next before it is ready', async () => {
     world = await SearchWorld.start(1, { nodes: 1, replicas: 1, ackQuorum: 1 });
     const { gateway, railway } = world.sim;
