@@ -51,7 +51,7 @@ export class SearchQueue {
   }
 
   /**
-   * Skips the next slice, because Node.js accepts only one connection in each iteration of the loop. A flood of new connections would
+   * Skips the next slice, because the listener accepts only a few connections in each iteration of the loop. A flood of new connections would
    * otherwise wait in the kernel's backlog, where no search is shed and an order cannot overtake.
    */
   connectionAccepted(): void {

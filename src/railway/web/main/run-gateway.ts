@@ -145,6 +145,7 @@ class GatewayRun {
       (await this.#serve(options.shop, (gateway, watch) =>
         this.#shop({ ...gateway, brand: options.brand }, watch),
       ));
+    await shop?.expectCrowds();
     const console =
       options.console && (await this.#serve(options.console, (gateway) => this.#console(gateway)));
     const staff = options.staff && (await this.#serveStaff(options.staff));

@@ -84,6 +84,7 @@ async function serve(
     },
     { name: 'shop', prefix: '', app: pages, ...options.shop },
   ]);
+  if (options.limits) await listener.expectCrowds();
   const port = Number(listener.address.split(':')[1]);
   const send = (path: string, headers: Record<string, string> = {}, body?: string): Promise<Reply> =>
     new Promise((resolve, reject) => {

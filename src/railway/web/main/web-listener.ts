@@ -33,6 +33,7 @@ import {
 } from '../http/request-guard.js';
 import { SearchQueue } from '../http/search-queue.js';
 import { securityHeaders } from '../http/security-headers.js';
+import { ACCEPTORS, addAcceptors } from './acceptors.js';
 import { RecordedResponse } from './recorded-response.js';
 
 export interface ListenerLimits {
@@ -84,6 +85,8 @@ export interface ListenerEvents {
 
 /** The default backlog of Node.js. */
 const BACKLOG_MIN = 511;
+/** A connection that overflows the backlog is retried only after a second. The kernel may lower this number. */
+const backlogOf = ({ connections }: ListenerLimits): number => Math.max(BACKLOG_MIN, connections);
 const HEADER_BYTES_MAX = 16 * 1024;
 /** The time limit for a TLS handshake. The same limit applies to receiving the headers and body of a request. */
 const RECEIVE_MS_MAX = 10_000;
@@ -122,6 +125,8 @@ export class WebListener {
   readonly #headers: ReturnType<typeof securityHeaders>;
   #mounts: readonly Mounted[] = [];
   readonly #inProgress: ClassShares<RequestClass>;
+  #acceptors: readonly { close(): void }[] = [];
+  #connections = 0;
   #isClosing = false;
   #nextWarningMs = Number.NEGATIVE_INFINITY;
 
@@ -144,10 +149,8 @@ export class WebListener {
       certificate === undefined
         ? createServer(options)
         : createSecureServer({ ...options, ...certificate, handshakeTimeout: RECEIVE_MS_MAX });
-    server.maxConnections = settings.limits.connections;
     server.setTimeout(idleMs);
-    // A connection that overflows the backlog is retried only after a second. The kernel may lower this number.
-    const backlog = Math.max(BACKLOG_MIN, settings.limits.connections);
+    const backlog = backlogOf(settings.limits);
     const { host, port } = parseAddress(address) ?? { host: address, port: -1 };
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error) => reject(listenError(address, 'http', error)));
@@ -179,8 +182,16 @@ export class WebListener {
     this.#inProgress = new ClassShares(REQUEST_CLASSES, limits.requestsInProgress);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
-    server.on('connection', () => this.#searches.connectionAccepted());
-    server.on('drop', () => events.refused('connections'));
+    // `maxConnections` would not count the connections of the further acceptors.
+    server.on('connection', (socket) => {
+      if (this.#connections >= limits.connections) {
+        events.refused('connections');
+        return void socket.destroy();
+      }
+      this.#connections += 1;
+      socket.once('close', () => this.#connections--);
+      this.#searches.connectionAccepted();
+    });
     // A failed accept, as when the process has no file descriptor left, loses one connection and must not end the process.
     server.on('error', () => events.refused('connections'));
   }
@@ -201,6 +212,16 @@ export class WebListener {
     });
   }
 
+  /** Prepares the listener for many new connections while the process is busy. */
+  async expectCrowds(): Promise<void> {
+    this.#acceptors = await addAcceptors(this.server, backlogOf(this.settings.limits));
+    if (this.#acceptors.length < ACCEPTORS)
+      this.#warn(
+        { acceptors: this.#acceptors.length },
+        'child process failed: connections will be accepted slowly under load',
+      );
+  }
+
   /** Presents a renewed certificate to new connections. */
   setCertificate(certificate: ServerCertificate): void {
     if (this.server instanceof SecureServer) this.server.setSecureContext(certificate);
@@ -209,7 +230,7 @@ export class WebListener {
   /** Stops accepting connections, and gives the requests in progress `graceMs` to finish. */
   async close(graceMs: number): Promise<void> {
     this.#isClosing = true;
-    this.server.close();
+    for (const each of [this.server, ...this.#acceptors]) each.close();
     const untilMs = this.clock.monotonicMs() + graceMs;
     // The loop waits at least once, so that responses that have just ended are written to their sockets.
     do await new Promise<void>((resolve) => this.clock.after(20, resolve));

@@ -1,0 +1,35 @@
+/**
+ * Lets a server accept many connections in one turn of the event loop. Node.js accepts only one for each listening descriptor, which is
+ * 20 a second when a turn takes 50 ms. A crowd then waits in the kernel's backlog, where nothing is refused and a payment cannot overtake.
+ *
+ * The server therefore also listens on duplicates of its descriptor. Node.js has no `dup`, but passing a descriptor between processes
+ * duplicates it, so a short-lived child process sends it back several times.
+ */
+import { spawn } from 'node:child_process';
+import { createServer, type Server } from 'node:net';
+import { Server as TlsServer } from 'node:tls';
+
+export const ACCEPTORS = 32;
+const TIMEOUT_MS = 10_000;
+const ECHO = `process.on('message', (count, handle) => { while (count-- > 0) process.send(0, handle); })`;
+
+/** Returns the further listeners, which must be closed with the server. There are fewer than ACCEPTORS if the child process fails. */
+export function addAcceptors(server: Server, backlog: number): Promise<Server[]> {
+  const acceptors: Server[] = [];
+  const child = spawn(process.execPath, ['-e', ECHO], {
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+    env: {},
+    timeout: TIMEOUT_MS,
+  });
+  // The bare handle is sent, because a child that receives a `Server` would accept connections itself.
+  child.on('spawn', () => child.send(ACCEPTORS, Reflect.get(server, '_handle') as Server));
+  child.on('message', (_, handle) => {
+    const acceptor = createServer({ allowHalfOpen: !(server instanceof TlsServer), noDelay: true })
+      .on('connection', (socket) => server.emit('connection', socket))
+      .on('error', (error) => server.emit('error', error));
+    if (acceptors.push(acceptor.listen(handle, backlog)) === ACCEPTORS) child.kill();
+  });
+  return new Promise((resolve) => {
+    for (const event of ['exit', 'error']) child.on(event, () => resolve(acceptors));
+  });
+}
