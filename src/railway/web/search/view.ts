@@ -163,7 +163,9 @@ export class SearchView {
   async #refreshTimetable(): Promise<void> {
     const { clock, log } = this.gateway;
     const [known, nowMs] = [this.timetable, clock.monotonicMs()];
-    const isCurrent = known?.unread.length === 0 && this.#timetableReadMs > this.#timetableChangedMs + LAG_MS;
+    // An empty timetable is never current, because no poll would report the first import.
+    const isWhole = known?.unread.length === 0 && known.registered.length > 0;
+    const isCurrent = isWhole && this.#timetableReadMs > this.#timetableChangedMs + LAG_MS;
     const pauseMs = isCurrent ? Infinity : TIMETABLE_MS_PER_LINE * (known?.lines.length ?? 0);
     if (nowMs - this.#timetableReadMs < Math.min(pauseMs, TIMETABLE_MS_MAX)) return;
     this.#timetableReadMs = nowMs;
