@@ -88,6 +88,13 @@ it('does not take a very slow store for stalled lines', async () => {
   expect(store.idleAtMs - clock.monotonicMs()).toBeLessThan(TIMEOUT_MS);
 });
 
+it('does not take the delay of a flood for a round trip', async () => {
+  const { offer, store, clock } = scene(10);
+  await offer(3, { perSecond: 2 });
+  await offer(30, { perSecond: 100 });
+  expect(store.idleAtMs - clock.monotonicMs()).toBeLessThan(1.25 * POLICY.floor * 100);
+});
+
 it('learns a round trip that becomes longer under load', async () => {
   const { offer, store } = scene(1_000);
   await offer(3, { perSecond: 100 });

@@ -11,6 +11,8 @@
 const BASE_PERIOD_MS = 2_000;
 /** A longer latency is taken for an outage, and not for a round trip. */
 const BASE_MS_MAX = 2_000;
+/** In a flood the base latency rises at most to this, because even the floor may then saturate a slow machine. */
+const FLOODED_BASE_MS_MAX = 300;
 /** A request is overdue once it has run this much longer than twice the mean latency. */
 const OVERDUE_MS = 1_000;
 /** The weight of one request in the mean latency. */
@@ -44,12 +46,18 @@ export class DelayLimit {
     return Math.max(this.policy.floor, this.#completedMs.length);
   }
 
-  /** @param wasLight Whether the load or the limit was at most the floor when the request began. */
-  completed(beganMs: number, nowMs: number, wasLight: boolean): void {
+  /**
+   * @param wasLight Whether the load or the limit was at most the floor when the request began.
+   * @param isFlooded Whether the queue in front of the limit is congested.
+   */
+  completed(beganMs: number, nowMs: number, wasLight: boolean, isFlooded: boolean): void {
     this.#completedMs.push(nowMs);
     this.#meanMs += MEAN_WEIGHT * (nowMs - beganMs - this.#meanMs);
     if (wasLight && nowMs >= this.#periodEndMs) {
-      this.#baseMs = this.#shortestMs;
+      this.#baseMs = Math.min(
+        this.#shortestMs,
+        isFlooded ? Math.max(this.#baseMs, FLOODED_BASE_MS_MAX) : BASE_MS_MAX,
+      );
       this.#shortestMs = BASE_MS_MAX;
       this.#periodEndMs = nowMs + BASE_PERIOD_MS;
     }

@@ -151,7 +151,8 @@ export class Gate {
   #end(permit: Permit, isMeasured: boolean): void {
     this.#release(permit);
     permit.partition.running -= 1;
-    if (isMeasured) this.#limit.completed(permit.beganMs, this.clock.monotonicMs(), permit.wasLight);
+    if (isMeasured)
+      this.#limit.completed(permit.beganMs, this.clock.monotonicMs(), permit.wasLight, this.isCongested);
     this.#dispatch();
   }
 }

@@ -12,9 +12,9 @@ it('accepts many waiting connections in one turn of the event loop', async () =>
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   for (const each of [server, ...(await addAcceptors(server, 511))]) onTestFinished(() => void each.close());
-  for (let n = 0; n < 100; n += 1) connect((server.address() as AddressInfo).port, '127.0.0.1').resume();
+  for (let n = 0; n < 300; n += 1) connect((server.address() as AddressInfo).port, '127.0.0.1').resume();
   let most = 0;
-  for (let before = 0; before < 100; before = accepted) {
+  for (let before = 0; before < 300; before = accepted) {
     await nextTurn();
     most = Math.max(most, accepted - before);
   }

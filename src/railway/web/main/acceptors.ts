@@ -9,7 +9,7 @@ import { spawn } from 'node:child_process';
 import { createServer, type Server } from 'node:net';
 import { Server as TlsServer } from 'node:tls';
 
-export const ACCEPTORS = 32;
+export const ACCEPTORS = 128;
 const TIMEOUT_MS = 10_000;
 const ECHO = `process.on('message', (count, handle) => { while (count-- > 0) process.send(0, handle); })`;
 
