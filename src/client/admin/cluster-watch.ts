@@ -47,10 +47,11 @@ export class ClusterWatch {
     if (this.#stopped) return;
     const failing = probes.flatMap(({ error, ...node }) => (error ? [{ ...node, error }] : []));
     const sinceMs = ({ nodeId }: LostNode): number => this.#failingSinceMs.get(nodeId) ?? beganMs;
+    const wasForeign = this.lost.some(isForeign);
     this.lost = failing.filter((node) => isForeign(node) || clock.monotonicMs() - sinceMs(node) >= LOST_MS);
     this.#failingSinceMs = new Map(failing.map((node) => [node.nodeId, sinceMs(node)]));
     const notReady = this.lost.length === probes.length ? whyNotReady(this.lost) : undefined;
-    if (notReady !== undefined && this.notReady === undefined)
+    if (notReady !== undefined && (this.notReady === undefined || this.lost.some(isForeign) !== wasForeign))
       log.warn({ why: notReady }, 'lost the cluster');
     if (notReady === undefined && this.notReady !== undefined) log.info({}, 'reached the cluster again');
     this.notReady = notReady;
