@@ -13,6 +13,8 @@ import { type QueueLimits, WaitQueue } from './wait-queue.js';
 
 /** How often waiting requests are checked, in case no request arrives or ends. */
 const CHECK_MS = 50;
+/** A gate counts as flooded for this long after a refusal. */
+const FLOODED_MS = 1_000;
 
 /** All refusals share one error, because capturing a stack trace costs more than the refusal. */
 const BUSY = new RailkvError(
@@ -57,6 +59,7 @@ export class Gate {
   /** The running requests that are not overdue, oldest first. */
   readonly #timely = new Set<Permit>();
   #isCheckDue = false;
+  #refusedMs = -Infinity;
 
   constructor(
     private readonly policy: GatePolicy,
@@ -64,13 +67,29 @@ export class Gate {
   ) {
     this.#limit = new DelayLimit(policy);
     this.#queue = new WaitQueue(policy, ({ decide }) => {
-      policy.onRefused();
+      this.#refused();
       decide(undefined);
     });
   }
 
   get isCongested(): boolean {
     return this.#queue.isCongested(this.clock.monotonicMs());
+  }
+
+  get isFlooded(): boolean {
+    return this.clock.monotonicMs() - this.#refusedMs < FLOODED_MS;
+  }
+
+  /**
+   * Refuses a request of a flood if it could only displace one that is waiting. A caller asks before it does the work that precedes
+   * `run`, such as authentication, because that work alone can use up the CPU.
+   */
+  refusesEarly(key: string): boolean {
+    if (!this.isFlooded || !(this.isCongested || this.#queue.length >= this.policy.waitingMax)) return false;
+    const limit = this.#currentLimit(this.clock.monotonicMs());
+    if ((this.#partitions.get(key)?.running ?? 0) < limit && this.#hasCapacity(limit)) return false;
+    this.#refused();
+    return true;
   }
 
   /**
@@ -98,6 +117,11 @@ export class Gate {
       if (partition.requests === 0) this.#partitions.delete(key);
       if (permit !== undefined) this.#end(permit, isMeasured);
     }
+  }
+
+  #refused(): void {
+    this.#refusedMs = this.clock.monotonicMs();
+    this.policy.onRefused();
   }
 
   /** Begins as many waiting requests as the limit allows. */
@@ -152,7 +176,12 @@ export class Gate {
     this.#release(permit);
     permit.partition.running -= 1;
     if (isMeasured)
-      this.#limit.completed(permit.beganMs, this.clock.monotonicMs(), permit.wasLight, this.isCongested);
+      this.#limit.completed(
+        permit.beganMs,
+        this.clock.monotonicMs(),
+        permit.wasLight,
+        this.isCongested || this.isFlooded,
+      );
     this.#dispatch();
   }
 }

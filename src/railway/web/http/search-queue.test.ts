@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SEARCHES_PER_MS, SearchQueue, SKIP_MS_MAX, SLICE_MS, WAIT_MS_MAX } from './search-queue.js';
+import { SEARCHES_PER_MS, SearchQueue, SLICE_MS, WAIT_MS_MAX } from './search-queue.js';
 
 const WAITING_MAX = 100;
 
@@ -33,10 +33,7 @@ function queueOf(searches: number, costMs: number) {
     }
     return most;
   };
-  const pass = (ms: number): void => {
-    nowMs += ms;
-  };
-  return { pass, queue, due, started, shed, drain };
+  return { started, shed, drain };
 }
 
 it.each([
@@ -48,17 +45,6 @@ it.each([
   expect(started).toEqual([]);
   expect(await drain()).toBe(most);
   expect(started).toHaveLength(50);
-});
-
-it('accepts waiting connections before it starts a search, but only for a limited time', () => {
-  const { queue, due, started, pass } = queueOf(1, 0);
-  for (let accepted = 0; accepted <= SKIP_MS_MAX; accepted += 1) {
-    expect(started).toEqual([]);
-    queue.connectionAccepted();
-    due.pop()?.();
-    pass(1);
-  }
-  expect(started).toEqual([0]);
 });
 
 it('gives searches a third of the time when other work is slow', async () => {

@@ -11,10 +11,8 @@ export const SLICE_MS = 8;
 const SLICE_MS_MAX = 100;
 /** A slice starts at most this many searches for each of its milliseconds. */
 export const SEARCHES_PER_MS = 4;
-/** Slices are skipped for new connections for at most this long, so that searches keep their share. */
-export const SKIP_MS_MAX = 100;
 /** A search is refused only after this wait, because its client would otherwise return immediately, and refusals would use up the CPU. */
-export const WAIT_MS_MAX = 1_000;
+export const WAIT_MS_MAX = 2_000;
 
 /** Called once: with true when the search may start, or with false when it is shed. */
 type Decide = (isAdmitted: boolean) => void;
@@ -25,11 +23,10 @@ export class SearchQueue {
   readonly #waiting: WaitQueue<Decide>;
   /** The steps of the current slice that have not run yet. */
   #steps = 0;
-  #sliceMs = 0;
+  #sliceMs = SLICE_MS;
   #sliceEndMs: number | undefined;
   /** Since when searches have waited without a slice. */
   #pausedMs = 0;
-  #hasAccepted = false;
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs' | 'soon'>,
@@ -47,22 +44,12 @@ export class SearchQueue {
     this.#waiting.add(decide, nowMs);
     if (this.#steps > 0) return;
     this.#pausedMs = nowMs;
-    this.#scheduleSlice(nowMs);
-  }
-
-  /**
-   * Skips the next slice, because the listener accepts only a few connections in each iteration of the loop. A flood of new connections would
-   * otherwise wait in the kernel's backlog, where no search is shed and an order cannot overtake.
-   */
-  connectionAccepted(): void {
-    this.#hasAccepted = true;
+    this.#scheduleSlice();
   }
 
   /** Returns when the slice ends. It grows with the pause, because a fixed slice would starve searches when other work is slow. */
   #beginSlice(nowMs: number): number {
-    const pauseMs = nowMs - this.#pausedMs;
-    this.#sliceMs = this.#hasAccepted && pauseMs < SKIP_MS_MAX ? 0 : sliceAfter(pauseMs);
-    this.#hasAccepted = false;
+    this.#sliceMs = sliceAfter(nowMs - this.#pausedMs);
     return nowMs + this.#sliceMs;
   }
 
@@ -70,10 +57,9 @@ export class SearchQueue {
    * Each search gets a callback of its own, because promises settle between two callbacks. A step thus sees all the time that the
    * previous search has used, although its handler is asynchronous.
    */
-  #scheduleSlice(nowMs: number): void {
-    const expectedMs = Math.max(this.#sliceMs, sliceAfter(nowMs - this.#pausedMs));
+  #scheduleSlice(): void {
     this.#sliceEndMs = undefined;
-    this.#steps = Math.min(this.#waiting.length, Math.ceil(expectedMs * SEARCHES_PER_MS));
+    this.#steps = Math.min(this.#waiting.length, Math.ceil(this.#sliceMs * SEARCHES_PER_MS));
     for (let step = 0; step < this.#steps; step += 1) this.clock.soon(this.#step);
   }
 
@@ -84,7 +70,7 @@ export class SearchQueue {
     if (nowMs < this.#sliceEndMs) this.#waiting.take(nowMs)?.(true);
     this.#steps -= 1;
     if (this.#steps > 0) return;
-    if (this.#sliceMs > 0) this.#pausedMs = nowMs;
-    this.#scheduleSlice(nowMs);
+    this.#pausedMs = nowMs;
+    this.#scheduleSlice();
   };
 }

@@ -11,6 +11,7 @@ import type { Env } from '../../../env/env.js';
 import { PeriodicTask } from '../../../env/periodic-task.js';
 import type { Brand } from '../../sales/brand.js';
 import { apiApp, refusalProblem } from '../api/app.js';
+import { refusesOrderEarly } from '../api/early-refusal.js';
 import { KeyAccess } from '../api/key-access.js';
 import { consoleApp } from '../console/app.js';
 import { registerProblemMetrics } from '../console/metrics.js';
@@ -208,6 +209,7 @@ class GatewayRun {
         prefix: '/v1',
         app: apiApp(gateway, sales, identity, this.#keyAccess()),
         forPrograms: true,
+        refusesEarly: (url, body) => refusesOrderEarly(sales, url, body),
         blocker,
         refusal: (refused) => refusalProblem(gateway, refused),
       },

@@ -69,6 +69,8 @@ export interface Mount {
   readonly forPrograms?: true;
   /** Returns the refusal that every request gets while the application cannot work. */
   readonly blocker?: () => Refusal | undefined;
+  /** Returns true if the application is too busy for a change, which is then refused without calling it. */
+  readonly refusesEarly?: (url: string, body: Buffer) => boolean;
   /** Renders a refusal in the application's own format. It is called once for each kind of refusal, and for each refused form. The default is plain text. */
   readonly refusal?: (refusal: Refusal) => Response | Promise<Response>;
 }
@@ -111,7 +113,6 @@ interface RenderedRefusal {
 
 interface Mounted extends Mount {
   readonly handle: Handler;
-  readonly handleSearch: Handler;
   /** Refusals are rendered once, because they must cost much less than the requests that they replace. */
   readonly refusals: WeakMap<Refusal, Promise<RenderedRefusal>>;
 }
@@ -190,7 +191,6 @@ export class WebListener {
       }
       this.#connections += 1;
       socket.once('close', () => this.#connections--);
-      this.#searches.connectionAccepted();
     });
     // A failed accept, as when the process has no file descriptor left, loses one connection and must not end the process.
     server.on('error', () => events.refused('connections'));
@@ -205,10 +205,9 @@ export class WebListener {
         this.#warn({ app: mount.name, bytes }, 'response replaced: its headers are too large');
         return mount.refusal?.(HEADERS_TOO_LARGE) ?? new Response(`${error.message}\n`, { status });
       });
-      const handle = getRequestListener(fetch, ADAPTER);
-      // The API's searches skip the header limit, because they set no cookie or location, and the check needs a costly `Headers` object.
-      const handleSearch = mount.forPrograms ? getRequestListener(mount.app.fetch, ADAPTER) : handle;
-      return { ...mount, handle, handleSearch, refusals: new WeakMap() };
+      // The API skips the header limit, because it sets no cookie, and the check needs a costly `Headers` object.
+      const handle = getRequestListener(mount.forPrograms ? mount.app.fetch : fetch, ADAPTER);
+      return { ...mount, handle, refusals: new WeakMap() };
     });
   }
 
@@ -280,6 +279,7 @@ export class WebListener {
       const rawBody = await readBody(request, BODY_BYTES_MAX).catch(() => null);
       if (rawBody === null) return void response.destroy();
       if (rawBody === undefined) return this.#refuse(request, response, BODY_TOO_LARGE, mount);
+      if (mount.refusesEarly?.(url, rawBody)) return this.#refuse(request, response, BUSY, mount);
       Object.assign(request, { rawBody });
       if (!mount.forPrograms) form = rawBody;
     }
@@ -293,7 +293,7 @@ export class WebListener {
       return this.#refuse(request, response, hasTurn ? BUSY : SEARCH_SHED, mount, form);
     }
     try {
-      await (isSearch ? mount.handleSearch : mount.handle)(request, response);
+      await mount.handle(request, response);
     } finally {
       this.#inProgress.end(name);
     }

@@ -8,7 +8,9 @@ import {
   simGateway,
 } from '../../../../test/web/sim-gateway.js';
 import { RailkvError } from '../../../client/index.js';
+import { offerIdOf, tripOfOfferId } from '../../sales/ids.js';
 import { apiApp } from '../api/app.js';
+import { refusesOrderEarly } from '../api/early-refusal.js';
 import { shopApp } from '../shop/app.js';
 import { Visitor } from '../shop/testing/visitor.js';
 import { Catalogue } from './catalogue.js';
@@ -70,7 +72,7 @@ it('takes a payment while new orders are refused, and accepts a refused order af
     });
   const refused = await post();
   expect([refused.status, refused.headers.get('retry-after')]).toEqual([503, '1']);
-  expect(await flood).toEqual({ SOLD_OUT: 64, SERVER_BUSY: 36 });
+  expect(await flood).toEqual({ SOLD_OUT: 16, SERVER_BUSY: 84 });
   expect((await sim.sales.search(JOURNEY)).offers[0]?.classes[0]?.seatsLeft).toBe(24);
   expect((await post()).status).toBe(201);
 });
@@ -97,6 +99,19 @@ it('keeps orders that look sold out apart from the others, and lets the leader d
   looksSoldOut.mockReturnValue(false);
   expect((await place('bob')).order.state).toBe('held');
   expect(await flood).toEqual({ SOLD_OUT: 32, SERVER_BUSY: 68 });
+});
+
+it('refuses the excess of a flood from its body alone, but no order for another line and no invalid one', async () => {
+  const isRefused = (order: object) =>
+    refusesOrderEarly(sim.sales, '/v1/orders', Buffer.from(JSON.stringify(order)));
+  const trip = tripOfOfferId(offer);
+  const elsewhere = { ...orderOf('bob'), offer: offerIdOf({ ...trip, run: { ...trip.run, line: 'other' } }) };
+  stallCrowd();
+  const flood = crowd(600, place);
+  await sim.sleep(200);
+  expect([orderOf('bob'), elsewhere, { offer: 1 }].map(isRefused)).toEqual([true, false, false]);
+  await flood;
+  expect(isRefused(orderOf('bob'))).toBe(false);
 });
 
 it('limits the orders that bypass the gateway, and still takes their payments', async () => {

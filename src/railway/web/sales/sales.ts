@@ -418,6 +418,16 @@ export class Sales {
     return this.gateway.railkv.orders.updateContact(changes, { buyer: buyer.name });
   }
 
+  /** True if new orders are being refused, so that `refusesEarly` is worth asking. */
+  get isFlooded(): boolean {
+    return this.#gates.order.isFlooded || this.#gates['sold-out'].isFlooded;
+  }
+
+  /** Counts and reports the refusal of an order that has no chance of admission. @throws RailkvError RUN_NOT_FOUND */
+  refusesEarly(ride: Ride, passengers: number): boolean {
+    return this.#gates[this.#classOf([ride], passengers)].refusesEarly(tripOfOfferId(ride.offer).run.line);
+  }
+
   /** The view only chooses the class, because a refund may have freed a seat, and a repeated request may own the last one. */
   #classOf(rides: readonly Ride[], passengers: number): OrderClass {
     const looksSoldOut = rides.some((ride) =>

@@ -1,0 +1,16 @@
+/** Refuses the excess of a flood of orders from a glance at the body, at a fraction of the cost of routing, authentication and validation. */
+import { z } from 'zod';
+import type { Sales } from '../sales/sales.js';
+
+const ORDER = z.object({ offer: z.string(), class: z.string(), passengers: z.array(z.unknown()) });
+
+export function refusesOrderEarly(sales: Sales, url: string, body: Buffer): boolean {
+  if (url !== '/v1/orders' || !sales.isFlooded) return false;
+  try {
+    const order = ORDER.parse(JSON.parse(body.toString()));
+    return sales.refusesEarly(order, order.passengers.length);
+  } catch {
+    // The operation explains an invalid request.
+    return false;
+  }
+}
