@@ -7,15 +7,17 @@ import { exchange, IDLE_MS_MAX } from './exchange.js';
 
 const TIMEOUT_MS = 10_000;
 /**
- * The maximum number of connections to each server. Further requests wait for a free connection. More connections would not help,
- * because a Node.js server accepts only one connection in each turn of its event loop. On a busy server, a burst of new
- * connections therefore delays both the requests on those connections and any health checks that connect after them.
+ * The initial limit on the connections to each server. Further requests wait for a free connection. It is low, because a Node.js server
+ * accepts only one connection in each turn of its event loop, so a burst of new connections delays the requests and health checks behind it.
  */
-export const CONNECTIONS_MAX = 64;
+export const CONNECTIONS_MIN = 64;
+/** Each slow response raises the limit by one while requests wait, because 64 connections allow only 32 calls a second if a call takes 2 s. */
+const CONNECTIONS_MAX = 500;
+const SLOW_MS = 1_000;
 const RESPONSE_BYTES_MAX = 16 * 2 ** 20;
 
-export function httpClient(timeoutMs = TIMEOUT_MS): HttpSend {
-  const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxSockets: CONNECTIONS_MAX };
+export function httpClient(timeoutMs = TIMEOUT_MS, slowMs = SLOW_MS): HttpSend {
+  const options = { keepAlive: true, timeout: IDLE_MS_MAX, maxSockets: CONNECTIONS_MIN };
   const pool = {
     plain: new HttpAgent(options),
     secure: new HttpsAgent(options),
@@ -23,7 +25,12 @@ export function httpClient(timeoutMs = TIMEOUT_MS): HttpSend {
     responseBytesMax: RESPONSE_BYTES_MAX,
   };
   return async (request) => {
+    const beganMs = performance.now();
     const { status, headers, body } = await exchange(pool, new URL(request.url), request);
+    if (performance.now() - beganMs >= slowMs)
+      for (const agent of [pool.plain, pool.secure])
+        if (Object.keys(agent.requests).length > 0)
+          agent.maxSockets = Math.min(CONNECTIONS_MAX, agent.maxSockets + 1);
     if (body === undefined) throw new Error(`the response has more than ${RESPONSE_BYTES_MAX} bytes`);
     return { status, headers, body: body.toString() };
   };
