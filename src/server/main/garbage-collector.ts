@@ -18,11 +18,7 @@ export function tuneGarbageCollector(): void {
   setFlagsFromString('--initial-old-space-size=72');
   // Do not shrink an idle heap, because that also discards compiled code. This too affects only the listener thread.
   setFlagsFromString('--no-memory-reducer');
-  keepCompiledCode();
-}
-
-/** Keeps V8 from discarding the code of a sale while no sale runs. Call it once in each server process. */
-export function keepCompiledCode(): void {
-  // V8 drops the bytecode and the type feedback of a function that has not run during several collections.
+  // Keep the code of a sale while no sale runs. V8 drops the bytecode and the type feedback of a function that has not run during
+  // several collections.
   setFlagsFromString('--no-flush-bytecode');
 }

@@ -7,7 +7,7 @@ import { readCertificate } from '../../../railway/services/http/webhook-listener
 import { waitForCluster } from '../../../railway/services/main/connect-cluster.js';
 import { runGateway, type SiteOptions } from '../../../railway/web/main/run-gateway.js';
 import type { CredentialFiles } from '../../../server/main/credential-files.js';
-import { keepCompiledCode } from '../../../server/main/garbage-collector.js';
+import { tuneGarbageCollector } from '../../../server/main/garbage-collector.js';
 import { warnOfReadableSecrets } from '../../../server/main/readable-secrets.js';
 import { realEnv } from '../../../server/main/real-env.js';
 import { exitOnSignalDuring, type Serving, serveUntilStopped } from '../../../server/main/serve-node.js';
@@ -79,7 +79,7 @@ export async function serveWeb(values: WebValues, { terminal }: Launcher, caller
       'no token is accepted, by the API, the console or the staff site: set security.tokens in the cluster file',
     );
 
-  keepCompiledCode();
+  tuneGarbageCollector();
   const signals = listenForStop();
   let serving: Serving | undefined;
   // Exit when the parent `railkv start` is gone. Its nodes exit too, so a gateway that is still starting would wait for them

@@ -14,6 +14,7 @@ import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
 import { formatAddress, isLoopback, parseAddress } from '../../../edge/address.js';
 import { ClassShares } from '../../../edge/admission/class-shares.js';
+import { SliceQueue } from '../../../edge/admission/slice-queue.js';
 import { listenError } from '../../../edge/grpc/listener.js';
 import type { ServerCertificate } from '../../../edge/http/http-server.js';
 import { readBody } from '../../../edge/http/incoming-message.js';
@@ -31,9 +32,9 @@ import {
   RequestGuard,
   SEARCH_SHED,
 } from '../http/request-guard.js';
-import { SearchQueue } from '../http/search-queue.js';
 import { securityHeaders } from '../http/security-headers.js';
 import { ACCEPTORS, addAcceptors } from './acceptors.js';
+import { queueHandshakes } from './handshakes.js';
 import { RecordedResponse } from './recorded-response.js';
 
 export interface ListenerLimits {
@@ -100,8 +101,8 @@ const ADAPTER = { autoCleanupIncoming: false } as const;
 /** The listener logs at most one warning in this time, because any visitor can cause one. */
 const WARNING_INTERVAL_MS = 60_000;
 const TEXT = 'text/plain; charset=utf-8';
-/** Waiting searches hold at most this share of the connections, so that a buyer can still connect to pay. */
-const WAITING_SEARCH_SHARE = 0.25;
+/** Waiting searches and waiting handshakes each hold at most this share of the connections, so that a buyer can still connect to pay. */
+const WAITING_SHARE = 0.25;
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
@@ -122,7 +123,7 @@ export class WebListener {
   readonly basePath: string;
   readonly #guard: RequestGuard;
   readonly #replays: ReplayCache;
-  readonly #searches: SearchQueue;
+  readonly #searches: SliceQueue;
   readonly #headers: ReturnType<typeof securityHeaders>;
   #mounts: readonly Mounted[] = [];
   readonly #inProgress: ClassShares<RequestClass>;
@@ -179,10 +180,13 @@ export class WebListener {
     this.basePath = new URL(publicUrl).pathname.replace(/\/$/, '');
     this.#guard = new RequestGuard({ publicUrl, loopback, trustedProxies, ...limits }, clock);
     this.#replays = new ReplayCache(clock);
-    this.#searches = new SearchQueue(clock, Math.ceil(limits.connections * WAITING_SEARCH_SHARE));
+    const newQueue = (): SliceQueue => new SliceQueue(clock, Math.ceil(limits.connections * WAITING_SHARE));
+    this.#searches = newQueue();
     this.#inProgress = new ClassShares(REQUEST_CLASSES, limits.requestsInProgress);
     this.#headers = securityHeaders(publicUrl);
     server.on('request', (request, response) => this.#receive(request, response));
+    if (server instanceof SecureServer)
+      queueHandshakes(server, newQueue(), RECEIVE_MS_MAX, () => events.refused('connections'));
     // `maxConnections` would not count the connections of the further acceptors.
     server.on('connection', (socket) => {
       if (this.#connections >= limits.connections) {

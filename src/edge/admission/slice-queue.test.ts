@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SEARCHES_PER_MS, SearchQueue, SLICE_MS, WAIT_MS_MAX } from './search-queue.js';
+import { SLICE_MS, SliceQueue, TASKS_PER_MS, WAIT_MS_MAX } from './slice-queue.js';
 
 const WAITING_MAX = 100;
 
@@ -7,7 +7,7 @@ function queueOf(searches: number, costMs: number) {
   let nowMs = 0;
   const due: (() => void)[] = [];
   const [started, shed]: [number[], number[]] = [[], []];
-  const queue = new SearchQueue(
+  const queue = new SliceQueue(
     { monotonicMs: () => nowMs, soon: (callback) => void due.push(callback) },
     WAITING_MAX,
   );
@@ -37,7 +37,7 @@ function queueOf(searches: number, costMs: number) {
 }
 
 it.each([
-  [0, SLICE_MS * SEARCHES_PER_MS],
+  [0, SLICE_MS * TASKS_PER_MS],
   [SLICE_MS / 2, 2],
   [2 * SLICE_MS, 1],
 ])('starts searches of %d ms, at most %d in one iteration of the event loop', async (costMs, most) => {
