@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkpointDueMs } from './checkpoints.js';
+import { Checkpoints, checkpointDueMs } from './checkpoints.js';
 
 const PERIOD_MS = 60_000;
 
@@ -18,5 +18,42 @@ describe('checkpoints by age', () => {
   it('are one period apart in a group that keeps changing', () => {
     const firstMs = checkpointDueMs(7, 0, PERIOD_MS);
     expect(checkpointDueMs(7, firstMs + 900, PERIOD_MS)).toBeCloseTo(firstMs + PERIOD_MS);
+  });
+});
+
+const MIB = 2 ** 20;
+
+/** Returns the groups whose checkpoint starts, when group n has `dirtyMib[n]` of changed rows and `newBuckets[n]`. */
+function checkpointed(cacheMib: number, dirtyMib: number[], newBuckets: number[] = []): number[] {
+  const started: number[] = [];
+  const replicas = dirtyMib.map((mib, group) => ({
+    group,
+    state: { dirtyBytes: mib * MIB, newBuckets: newBuckets[group] ?? 0 },
+    machine: {},
+    checkpoint: () => new Promise(() => started.push(group)),
+  }));
+  const limits = { cacheBytesMax: cacheMib * MIB, checkpointLogBytes: 4 * MIB, checkpointsAtOnce: 8 };
+  const node = { config: { limits }, host: { replicas: () => replicas } };
+  new Checkpoints(node as unknown as ConstructorParameters<typeof Checkpoints>[0]).limitDirtyRows();
+  return started;
+}
+
+describe('the changed rows of a node', () => {
+  it('are limited to half of the cache, and the largest groups are written first', () => {
+    expect(checkpointed(32, [3, 3, 3, 3, 3, 1])).toEqual([]);
+    expect(checkpointed(32, [3, 3, 3.25, 3, 3.5, 3, 2])).toEqual([4, 2]);
+  });
+
+  it('are not written early during a sale over many lines', () => {
+    expect(checkpointed(1_024, Array<number>(40).fill(3))).toEqual([]);
+  });
+
+  it('are written early during an import, however large the cache is', () => {
+    expect(checkpointed(1_024, [3, 2, 2, 2], [0, 600, 800, 648])).toEqual([]);
+    expect(checkpointed(1_024, [3, 2, 2, 2], [0, 600, 800, 649])).toEqual([2]);
+  });
+
+  it('may reach the size of one checkpoint even without a cache', () => {
+    expect(checkpointed(0, [1, 3])).toEqual([]);
   });
 });
