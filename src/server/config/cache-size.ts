@@ -1,5 +1,6 @@
 /**
- * Chooses the size of a node's cache from `limits.cache` and from the memory that the node may use. It has no side effects.
+ * Chooses the size limit of a node's cache from `limits.cache` and from the memory that the node may use. It has no side effects.
+ * With `auto`, the cache grows to that limit only if it has to (`host/node/cache-pressure.ts`).
  *
  * A cache of size C needs up to 1.5 C of live heap, because changed rows also stay in memory until the next checkpoint. The
  * process needs twice as much, up to 3 C, because V8 lets the heap grow to twice its live size between collections

@@ -1,5 +1,5 @@
 /** Maps the `limits` section of cluster.yaml to the names that the host uses. */
-import type { Limits } from '../config/limits.js';
+import { AUTO, type Limits } from '../config/limits.js';
 import { HOST_LIMITS, type HostLimits } from '../host/node-config.js';
 
 /** @param cacheBytesMax The value of `limits.cache` in bytes, resolved for this machine. */
@@ -27,6 +27,7 @@ export function hostLimits(limits: Limits, cacheBytesMax: number): HostLimits {
     backupLogBytes: limits.backupLog,
     logKeepEntries: limits.logKeep,
     cacheBytesMax,
+    cacheBytesMin: limits.cache === AUTO ? HOST_LIMITS.cacheBytesMin : cacheBytesMax,
     answerBytesMax: limits.answers,
     sessionWaitMsMax: limits.sessionWait,
     changesPageItems: HOST_LIMITS.changesPageItems, // not configurable, because a request can set its own limit

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { rethrow } from '../tickets/testing/replica.js';
 import { type CacheOwner, type CachePool, RowCache } from './row-cache.js';
 
-function setUp(bytesMax: number) {
-  const cache = new RowCache(bytesMax, { monotonicMs: () => 0 });
+function setUp(bytesMax: number, bytesMin?: number) {
+  const cache = new RowCache(bytesMax, { monotonicMs: () => 0 }, bytesMin);
   const evicted: string[] = [];
   const add = (owner: CacheOwner, name: string, bytes: number, pool: CachePool = 'rows') => {
     const item = {
@@ -46,6 +46,17 @@ describe('the cache of a node', () => {
     add(owner, 'published', 40).entry.demote();
     cache.trim();
     expect(evicted).toEqual(['published']);
+  });
+
+  it('limits rows to its present size, and outbox queues to a part of its largest size', () => {
+    const { cache, evicted, add, owner } = setUp(1_000, 100);
+    for (const name of ['queue 1', 'queue 2']) add(owner, name, 100, 'outbox');
+    for (const name of ['a', 'b']) add(owner, name, 100);
+    cache.trim();
+    cache.resize(200);
+    add(owner, 'c', 100);
+    cache.trim();
+    expect(evicted).toEqual(['a']);
   });
 
   it('weighs an item again after it was used', () => {

@@ -26,8 +26,8 @@ export type CachePool = 'rows' | 'outbox';
 const OUTBOX_FRACTION = 0.25;
 
 /**
- * The limit for items that are unlikely to be used soon, such as runs that were just published. Without it, the import of a large
- * timetable would fill the cache and evict the runs that are selling.
+ * The limit for items that are unlikely to be used soon, such as runs that were just published or scanned. Without it, an import or the
+ * start of a gateway would fill the cache and evict the runs that are selling.
  */
 const UNUSED_BYTES_MAX = 4 * 2 ** 20;
 
@@ -197,13 +197,29 @@ export class RowCache {
   hits = 0;
   misses = 0;
   evictions = 0;
+  /** The evictions of demoted items. They are counted apart, because they are no sign that the cache is too small. */
+  discards = 0;
   /** The time spent reading and decoding rows on misses. */
   loadMs = 0;
+  #targetBytes = 0;
 
+  /** @param bytesMin The size at which the cache starts, and below which `resize` does not take it. */
   constructor(
     readonly bytesMax: number,
     readonly clock: Pick<Clock, 'monotonicMs'>,
-  ) {}
+    private readonly bytesMin: number = bytesMax,
+  ) {
+    this.resize(bytesMin);
+  }
+
+  /** How much the rows may take at present. Outbox queues always have their part of `bytesMax`. */
+  get targetBytes(): number {
+    return this.#targetBytes;
+  }
+
+  resize(targetBytes: number): void {
+    this.#targetBytes = Math.min(this.bytesMax, Math.max(this.bytesMin, targetBytes));
+  }
 
   /** The estimated size in memory of all items as of the last `trim`. */
   get bytes(): number {
@@ -223,8 +239,10 @@ export class RowCache {
   trim(bytesMax = this.bytesMax): void {
     const { rows, outbox, unused } = this.pools;
     this.evictions += outbox.trim(bytesMax * OUTBOX_FRACTION);
-    this.evictions += rows.trim(Math.max(bytesMax - outbox.bytes, bytesMax * (1 - OUTBOX_FRACTION)));
-    // These evictions are not counted, because they are no sign that the cache is too small.
-    unused.trim(Math.max(0, Math.min(UNUSED_BYTES_MAX, bytesMax - rows.bytes - outbox.bytes)));
+    const rowBytesMax = Math.max(bytesMax - outbox.bytes, bytesMax * (1 - OUTBOX_FRACTION));
+    this.evictions += rows.trim(Math.min(rowBytesMax, this.#targetBytes));
+    this.discards += unused.trim(
+      Math.max(0, Math.min(UNUSED_BYTES_MAX, bytesMax - rows.bytes - outbox.bytes)),
+    );
   }
 }

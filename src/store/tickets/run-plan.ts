@@ -130,6 +130,19 @@ function layoutsOf(
   );
 }
 
+/** Computes a value once for each list, because runs share their lists of stops and coaches (`runs/run-row.ts`). */
+function perList<Item, Value>(derive: (list: readonly Item[]) => Value): (list: readonly Item[]) => Value {
+  const values = new WeakMap<readonly Item[], Value>();
+  return (list) => {
+    if (!Object.isFrozen(list)) return derive(list); // only shared lists are frozen
+    if (!values.has(list)) values.set(list, derive(list));
+    return values.get(list)!;
+  };
+}
+
+const sharedStopsOf = perList<pb.StopTime.$Properties, readonly Stop[]>(stopsOf);
+const sharedLayoutsOf = perList((coaches: readonly pb.Coach.$Properties[]) => layoutsOf(coaches, undefined));
+
 /** The part of an order that names its class and stops. */
 export interface BoughtJourney {
   readonly className: string;
@@ -172,11 +185,12 @@ export class RunPlan {
     this.dayStartMs = publish.dayStartMs ?? 0;
     this.timezone = publish.timezone ?? '';
     const { stops, coaches } = earlier === undefined ? publish : amendment;
-    const all = earlier === undefined || stops?.length ? stopsOf(stops) : earlier.stops;
+    const all = earlier === undefined || stops?.length ? sharedStopsOf(stops ?? []) : earlier.stops;
     this.stops = amendment.cancel ? all.map(dropped) : all;
     const keepsCoaches = earlier !== undefined && !coaches?.length;
     this.coaches = keepsCoaches ? earlier.coaches : (coaches ?? []);
-    this.layouts = keepsCoaches ? earlier.layouts : layoutsOf(this.coaches, earlier);
+    if (earlier === undefined) this.layouts = sharedLayoutsOf(this.coaches);
+    else this.layouts = keepsCoaches ? earlier.layouts : layoutsOf(this.coaches, earlier);
   }
 
   amended(amendment: pb.AmendmentRow.$Properties): RunPlan {

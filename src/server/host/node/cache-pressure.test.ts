@@ -1,15 +1,21 @@
 import { expect, it } from 'vitest';
+import { RowCache } from '../../../store/state/row-cache.js';
 import { CachePressure } from './cache-pressure.js';
 
+const cacheOf = (bytesMin: number, bytesMax: number): RowCache =>
+  new RowCache(bytesMax, { monotonicMs: () => 0 }, bytesMin);
+
 /** @returns a function that lets seconds pass, each with that load time and those evictions, and returns the share afterwards */
-function node(): (seconds: number, loadMs: number, evictions: number) => number {
-  const cache = { evictions: 0, loadMs: 0 };
+function node(
+  cache = cacheOf(100, 100),
+): (seconds: number, loadMs: number, evictions: number, discards?: number) => number {
   const pressure = new CachePressure(cache);
   let nowMs = 0;
-  return (seconds, loadMs, evictions) => {
+  return (seconds, loadMs, evictions, discards = 0) => {
     for (let second = 0; second < seconds; second += 1) {
       cache.loadMs += loadMs;
       cache.evictions += evictions;
+      cache.discards += discards;
       nowMs += 1_000;
       pressure.sample(nowMs);
     }
@@ -33,4 +39,24 @@ it('rises while the node reloads, and falls to zero a minute after it stops', ()
   expect(pass(120, 500, 10)).toBe(0.5);
   expect(pass(30, 0, 0)).toBe(0.25);
   expect(pass(30, 0, 0)).toBe(0);
+});
+
+it('grows the cache up to its limit while reloading is costly, and shrinks it slowly afterwards', () => {
+  const cache = cacheOf(100, 300);
+  const pass = node(cache);
+  expect([pass(3, 500, 10), cache.targetBytes]).toEqual([0, 150]);
+  expect([pass(700, 500, 10), cache.targetBytes]).toEqual([0.5, 300]);
+  expect([pass(590, 0, 0), cache.targetBytes]).toEqual([0, 300]);
+  expect([pass(20, 0, 0), cache.targetBytes]).toEqual([0, 200]);
+  expect([pass(3_600, 0, 0), cache.targetBytes]).toEqual([0, 100]);
+});
+
+it('does not grow the cache for first loads, cheap reloads, one pause or a scan', () => {
+  const cache = cacheOf(100, 300);
+  const pass = node(cache);
+  pass(30, 900, 0);
+  pass(30, 20, 100);
+  pass(1, 900, 100);
+  pass(30, 600, 100, 3_000);
+  expect(cache.targetBytes).toBe(100);
 });

@@ -119,7 +119,7 @@ export class NodeCore implements NodeComponents {
     this.config = config;
     this.env = env;
     this.store = store;
-    this.cache = new RowCache(config.limits.cacheBytesMax, env.clock);
+    this.cache = new RowCache(config.limits.cacheBytesMax, env.clock, config.limits.cacheBytesMin);
     this.cachePressure = new CachePressure(this.cache);
     this.#startedMs = env.clock.monotonicMs();
 

@@ -32,7 +32,7 @@ const DEPARTED_MS = 3 * DAY_MS;
 
 interface PreloadingNode extends Pick<NodeView, 'env' | 'host' | 'view'> {
   readonly registry: Pick<ReplicaRegistry, 'tickets'>;
-  readonly cache: Pick<RowCache, 'bytesMax'>;
+  readonly cache: Pick<RowCache, 'bytesMax' | 'targetBytes' | 'resize'>;
 }
 
 /** The coming openings of one state machine's runs. All times are milliseconds since the epoch. */
@@ -148,6 +148,8 @@ export class Preloader {
           env.log.warn({ group, error: describe(error) }, 'preloading a run failed');
       }
     }
+    const loadedBytes = cache.bytesMax * CACHE_FRACTION - this.#bytesLeft;
+    cache.resize(Math.max(cache.targetBytes, loadedBytes / CACHE_FRACTION));
     this.nextOpeningMs = nextMs === Infinity ? undefined : nextMs;
     const isWorking = this.#readsLeft === 0 || this.#loadsLeft === 0 || this.#isLoadingIndexes;
     this.#timer = env.clock.after(isWorking ? PAUSE_MS.working : PAUSE_MS.idle, () => this.#step());

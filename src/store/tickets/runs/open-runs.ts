@@ -3,13 +3,13 @@
  * immediately.
  */
 import { fail } from '../../../env/invariant.js';
-import { pb } from '../../../proto/index.js';
 import type { BucketId, Rows } from '../../state/bucket.js';
 import { sameBucketDigest } from '../../state/bucket-digest.js';
 import { ROW_RUN } from '../buckets.js';
 import { damage } from '../damage.js';
 import type { Run } from './run.js';
 import { openRun, openTable, type RunDepth, type RunParts, rebuildRun } from './run-loading.js';
+import { decodeRunRow } from './run-row.js';
 import { type SaleTimes, saleTimesOf } from './sale-times.js';
 
 export interface OpenRunsParts extends RunParts {
@@ -62,7 +62,7 @@ export class OpenRuns {
     const known = this.#runs.get(bucket);
     if (known !== undefined) return known.sale;
     const row = this.parts.store.read(bucket, ROW_RUN);
-    return row && saleTimesOf(pb.RunRow.decode(row).sale);
+    return row && saleTimesOf(decodeRunRow(row).sale);
   }
 
   /** A run that `open` has returned since the cache was last trimmed. */

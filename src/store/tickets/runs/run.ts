@@ -46,6 +46,7 @@ import { RunPlan } from '../run-plan.js';
 import { Blocks } from '../seats/blocks.js';
 import { Inventory } from '../seats/inventory.js';
 import { encodeTaken } from '../seats/inventory-row.js';
+import { decodeRunRow } from './run-row.js';
 import { type SaleTimes, saleTimesFor, saleTimesOf } from './sale-times.js';
 import { Waitlist } from './waitlist.js';
 
@@ -160,7 +161,7 @@ export class Run {
       deleting,
       suspension,
       suspensionLifted,
-    } = pb.RunRow.decode(value);
+    } = decodeRunRow(value);
     this.isDeleting = deleting;
     if (deleting) return undefined;
     this.isSealed = sealed;

@@ -35,6 +35,8 @@ export class Inventory {
   readonly blocked: Int32Array;
   /** Computed at the first use, because a run that is loaded for one sale needs only one of its classes. */
   #derived: Derived | undefined;
+  /** The value of `isEmpty` until `#derived` exists. It spares a search the derived parts of a class without sales. */
+  #wasEmpty: boolean | undefined;
 
   /**
    * @param taken by default all seats are free
@@ -137,12 +139,23 @@ export class Inventory {
     return this.layout.published;
   }
 
+  /** Whether no seat is taken. */
+  get isEmpty(): boolean {
+    const { words } = this.taken;
+    for (let at = 0; at < words.length; at += 1) if (words[at] !== 0) return false;
+    return true;
+  }
+
   get hasDisplaced(): boolean {
     return this.displaced.some((count) => count > 0);
   }
 
   /** Seats free on every segment from..to-1. */
   remaining(from: number, to: number): number {
+    if (this.#derived === undefined && from < to && to <= this.segments) {
+      this.#wasEmpty ??= this.isEmpty;
+      if (this.#wasEmpty) return this.published;
+    }
     return this.#derive().free[from * (this.segments + 1) + to]!;
   }
 
