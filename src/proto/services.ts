@@ -69,14 +69,17 @@ export type ServedEncoded<Method extends Codecs> = (...call: Parameters<Served<M
 
 /**
  * The priority class of a request, from the first to be shed to the one that is never shed.
+ * - `bulk`: a read of a whole line or date. It is delayed while the node is selling.
  * - `wait`: a read that may wait for a change. It is admitted like a query but not counted, because it uses no CPU while it waits.
- * - `query`: a read. Queries may fill only four fifths of the limit, so that sales continue during a flood of queries.
+ * - `query`: a search or a scan. Queries may fill only four fifths of the limit, so that sales continue during a flood of queries.
+ * - `poll`: a gateway's request for the seats that have changed.
+ * - `read`: a read of one run, order or key, such as a sale needs.
  * - `sale`: a command that takes seats or adds work.
  * - `route`: a lookup of nodes or routes. It is rate-limited like a query but never shed, because a client needs it before it can
  *   send a `settle` request. It is not counted, so that lookups that wait for group 0 cannot displace sales.
  * - `settle`: a command that frees resources or resolves an unknown outcome. It is counted but never rejected.
  */
-export type Work = 'wait' | 'query' | 'sale' | 'route' | 'settle';
+export type Work = 'bulk' | 'wait' | 'query' | 'poll' | 'read' | 'sale' | 'route' | 'settle';
 
 export interface RpcRules {
   readonly roles: Roles;
@@ -153,29 +156,29 @@ export const TICKETS = {
   }),
   getRun: unary('Tickets/GetRun', pb.GetRunRequest, pb.GetRunResponse, {
     roles: SEARCHERS,
-    work: 'query',
+    work: 'read',
     batched: 'shared',
   }),
   listRuns: unary('Tickets/ListRuns', pb.ListRunsRequest, pb.ListRunsResponse, {
     roles: SEARCHERS,
-    work: 'query',
+    work: 'bulk',
     batched: 'shared',
   }),
   getTimetable: unary('Tickets/GetTimetable', pb.GetTimetableRequest, pb.GetTimetableResponse, {
     roles: SEARCHERS,
-    work: 'query',
+    work: 'bulk',
     batched: 'shared',
   }),
   readAvailability: unary(
     'Tickets/ReadAvailability',
     pb.ReadAvailabilityRequest,
     pb.ReadAvailabilityResponse,
-    { roles: SEARCHERS, work: 'query' },
+    { roles: SEARCHERS, work: 'poll' },
   ),
   // A caller sees only its own orders, and those of a buyer for whom it may act.
   getOrder: unary('Tickets/GetOrder', pb.GetOrderRequest, pb.GetOrderResponse, {
     roles: [...SALES, 'clerk'],
-    work: 'query',
+    work: 'read',
     batched: 'personal',
   }),
   listOrders: unary('Tickets/ListOrders', pb.ListOrdersRequest, pb.ListOrdersResponse, {
@@ -192,7 +195,7 @@ export const TICKETS = {
 export const KV = {
   get: unary('Kv/Get', pb.KvGetRequest, pb.KvGetResponse, {
     roles: KEY_READERS,
-    work: 'query',
+    work: 'read',
     batched: 'personal',
   }),
   scan: unary('Kv/Scan', pb.KvScanRequest, pb.KvScanResponse, { roles: KEY_READERS, work: 'query' }),
@@ -222,7 +225,7 @@ export const CHANGES = {
 
 export const KEYS = {
   put: unary('Keys/Put', pb.PutKeyRequest, pb.PutKeyResponse, { roles: KEY_WRITERS, work: 'sale' }),
-  get: unary('Keys/Get', pb.GetKeyRequest, pb.GetKeyResponse, { roles: KEY_READERS, work: 'query' }),
+  get: unary('Keys/Get', pb.GetKeyRequest, pb.GetKeyResponse, { roles: KEY_READERS, work: 'read' }),
   delete: unary('Keys/Delete', pb.DeleteKeyRequest, pb.DeleteKeyResponse, {
     roles: KEY_WRITERS,
     work: 'sale',
@@ -245,7 +248,7 @@ export const SALES_CALLS = {
   buy: unary('Sales/Buy', pb.BuyTicketsRequest, pb.TicketOrder, { roles: RUN_SENDERS, work: 'sale' }),
   getOrder: unary('Sales/GetOrder', pb.GetTicketOrderRequest, pb.TicketOrder, {
     roles: TICKETS.getOrder.roles,
-    work: 'query',
+    work: 'read',
   }),
   refund: unary('Sales/Refund', pb.RefundTicketsRequest, pb.TicketOrder, { roles: RUN_SENDERS }),
 } as const;

@@ -7,7 +7,7 @@
 import { RailkvError, type Reason } from '../../proto/errors.js';
 import type { CallerRole } from '../../proto/principal.js';
 import type { Work } from '../../proto/services.js';
-import { NodeLimit } from './node-limit.js';
+import { NodeLimit, READ_SHARES } from './node-limit.js';
 import { TokenBuckets } from './token-bucket.js';
 
 export interface AdmissionLimits {
@@ -56,11 +56,10 @@ export class Admission {
    * @throws RailkvError RATE_LIMITED or SERVER_BUSY, with `retryAfterMs` set.
    */
   admit(work: Work, caller: string, role?: CallerRole): boolean {
-    const isRead = work === 'query' || work === 'wait';
+    const isRead = READ_SHARES[work] !== undefined;
     if ((isRead || work === 'route') && role !== 'service') this.#admitRate(caller);
     if (work === 'route') return false;
-    if (this.#node.capacity(isRead ? 'query' : work, caller) === 0)
-      throw this.refuse(isRead ? 'query' : 'sale', 1);
+    if (this.#node.capacity(work, caller) === 0) throw this.refuse(isRead ? 'query' : 'sale', 1);
     if (work !== 'wait') this.#node.began(caller);
     return work !== 'wait';
   }

@@ -12,7 +12,14 @@
  */
 import type { Work } from '../../proto/services.js';
 
-const QUERY_SHARE = 0.8;
+/** The part of the limit that each class of reads may fill. */
+export const READ_SHARES: Readonly<Partial<Record<Work, number>>> = {
+  read: 0.9,
+  poll: 0.9,
+  query: 0.8,
+  wait: 0.8,
+  bulk: 0.8,
+};
 /** While no request is being rejected, the limit is at least this fraction of the maximum. */
 const BURST_SHARE = 1 / 8;
 /** How often the limit is recomputed. The interval must span several log entries, because one entry can complete a thousand calls. */
@@ -52,8 +59,9 @@ export class NodeLimit {
     if (work === 'settle') return Number.POSITIVE_INFINITY;
     this.#updateLimit();
     const own = this.#inFlightByCaller.get(caller) ?? 0;
+    const share = READ_SHARES[work];
     const limit =
-      work === 'query' ? this.#limit * QUERY_SHARE : this.#limit + Math.max(0, this.#heaviestInFlight - own);
+      share !== undefined ? this.#limit * share : this.#limit + Math.max(0, this.#heaviestInFlight - own);
     const free = Math.ceil(Math.min(this.max, limit)) - this.#running;
     return Math.max(0, Math.ceil((free - own) / 2));
   }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { SLICE_MS, SliceQueue, TASKS_PER_MS, WAIT_MS_MAX } from './slice-queue.js';
+import { SliceQueue, TASKS_PER_MS, WAIT_MS_MAX } from './slice-queue.js';
+import { SLICE_MS } from './slices.js';
 
 const WAITING_MAX = 100;
 

@@ -10,6 +10,8 @@ export interface QueueLimits {
   /** A further request displaces the oldest one. */
   readonly waitingMax: number;
   readonly waitMsMax: number;
+  /** The default is CONGESTED_MS. */
+  readonly congestedMs?: number;
 }
 
 export class WaitQueue<Request> {
@@ -37,7 +39,7 @@ export class WaitQueue<Request> {
   }
 
   isCongested(nowMs: number): boolean {
-    return this.#waitedMs(nowMs) > CONGESTED_MS;
+    return this.#waitedMs(nowMs) > (this.limits.congestedMs ?? CONGESTED_MS);
   }
 
   /** Removes and returns the next request among those that may begin. */
@@ -45,6 +47,7 @@ export class WaitQueue<Request> {
     const at = this.isCongested(nowMs)
       ? this.#entries.findLastIndex(({ request }) => mayBegin(request))
       : this.#entries.findIndex(({ request }) => mayBegin(request));
+    if (at === 0) return this.#entries.shift()?.request;
     return at < 0 ? undefined : this.#entries.splice(at, 1)[0]?.request;
   }
 

@@ -24,7 +24,7 @@ export function takeQueries(parts: HandlerParts, relay: Relay): (stream: BatchSt
     const take = takerOf(stream);
     return (bytes) => {
       take(bytes);
-      if (stream.unanswered >= READ_AHEAD) relay.caughtUp(stream.hold());
+      if (stream.unanswered >= READ_AHEAD) relay.caughtUp(stream.hold(), stream.caller.id);
     };
   };
 }

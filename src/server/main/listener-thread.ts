@@ -1,5 +1,6 @@
 /** The node's handle on the worker thread that runs listener-program.ts. If that thread exits unexpectedly, the process exits. */
 import { MessageChannel, Worker } from 'node:worker_threads';
+import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { ListenError } from '../../edge/grpc/listener.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
@@ -16,6 +17,7 @@ export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' |
   readonly env: Env;
   readonly program: URL;
   readonly methods: ReadonlyMap<string, RelayedMethod>;
+  readonly scheduler?: WorkScheduler;
   readonly credentials: CredentialFiles | undefined;
   readonly audit: Audit;
 }
@@ -46,7 +48,7 @@ export class ListenerThread {
   #isExiting = false;
   #watchTimer: Timer | undefined;
 
-  constructor({ env, program, methods, credentials, audit, ...given }: ListenerThreadParts) {
+  constructor({ env, program, methods, scheduler, credentials, audit, ...given }: ListenerThreadParts) {
     const { port1, port2: scratch } = new MessageChannel();
     this.host = (hosted) => port1.postMessage(hosted, [hosted.port]);
     const setup: ListenerSetup = {
@@ -75,7 +77,7 @@ export class ListenerThread {
     });
     this.loaded = new Promise((loaded) => this.#mailbox.read<Pick<FromListener, 'loaded'>>({ loaded }));
     void this.loaded.then(() => this.#watch(env, setup.taken, 0));
-    serveRelayedCalls(this.#mailbox, methods, env.log);
+    serveRelayedCalls(this.#mailbox, methods, env.log, scheduler);
     credentials?.client.onChange(() => this.#write('tls', credentials.client.current));
     credentials?.onTokenKeys(() => this.#write('tokenKeys', credentials.tokenKeys()));
   }

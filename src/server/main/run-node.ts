@@ -4,6 +4,7 @@
  */
 
 import { dirname, join } from 'node:path';
+import { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { HttpServer } from '../../edge/http/http-server.js';
 import type { Audit } from '../../edge/identity/audit.js';
 import type { Env, Timer } from '../../env/env.js';
@@ -191,13 +192,15 @@ class NodeRun {
         },
       },
     });
+    const scheduler = new WorkScheduler(env.clock, limits);
     this.#clients = new ListenerThread({
       env,
       program: options.listenerProgram ?? LISTENER_PROGRAM,
       clusterId: options.clusterId,
       clusterName: cluster.name,
       limits,
-      methods: methodsOf(this.#node.services, answered),
+      methods: methodsOf(this.#node.services, answered, scheduler),
+      scheduler,
       credentials,
       audit,
     });

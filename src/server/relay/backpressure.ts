@@ -21,6 +21,8 @@ const UNTAKEN_MS_MAX = 1_000;
  * queries.
  */
 const TURN_WEIGHT = 256 * 1_024;
+/** It also stops after it has spent this long on them, because some calls cost far more than their size suggests. */
+const TURN_MS = 25;
 const EMPTY: MessageBatch = { letters: [], bytes: new ArrayBuffer(0) };
 
 const weightOf = ({ letters, bytes }: MessageBatch): number => 16 * (letters.length + 1) + bytes.byteLength;
@@ -34,19 +36,23 @@ export const nothingTaken = (): Taken => new Int32Array(new SharedArrayBuffer(In
 export function takenInTurns(port: Port, taken: Taken): Port {
   const queued: MessageBatch[] = [];
   let left = TURN_WEIGHT;
+  let spentMs = 0;
   const takeShare = (take: (parcel: MessageBatch) => void): void => {
-    while (left > 0) {
+    while (left > 0 && spentMs < TURN_MS) {
       const parcel = queued.shift();
       if (parcel === undefined) return;
       if (left === TURN_WEIGHT)
         setImmediate(() => {
           left = TURN_WEIGHT;
+          spentMs = 0;
           takeShare(take);
         });
       left -= weightOf(parcel);
       Atomics.add(taken, 0, weightOf(parcel));
       Atomics.notify(taken, 0);
+      const beganMs = performance.now();
       take(parcel);
+      spentMs += performance.now() - beganMs;
     }
   };
   return {

@@ -18,8 +18,11 @@ export interface CallToNode {
   more(id: number, request: Buffer): void;
   /** Reports that the caller has closed or cancelled the stream. */
   cancel(id: number): void;
-  /** A barrier. The node responds with `done` once it has begun all earlier calls and answered those that need no waiting. */
-  echo(id: number): void;
+  /**
+   * A barrier. The node responds with `done` once it has begun or queued all earlier calls.
+   * @param reader If set, the node also waits while this caller has a backlog of queued reads.
+   */
+  echo(id: number, reader: string | undefined): void;
 }
 
 export interface CallToListener {

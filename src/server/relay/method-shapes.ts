@@ -2,12 +2,14 @@
  * Adapts functions of the node's API to relayed methods, with one adapter per kind of call. Each decodes requests and encodes
  * responses.
  */
+import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { decodeRequest } from '../../edge/grpc/method-handlers.js';
 import { pb } from '../../proto/index.js';
 import type { Caller } from '../../proto/principal.js';
 import { FORWARDING, type Method, OWED, type Rpc, TICKETS } from '../../proto/services.js';
-import type { ForwardingService, OutboxService, TicketsService, TypedService } from '../node-api.js';
+import type { ForwardingService, OutboxService, Reply, TicketsService, TypedService } from '../node-api.js';
 import type { RelayedMethod, ServedCall } from './relayed-calls.js';
+import { scheduleBatch, scheduleCall } from './scheduling.js';
 
 export type MethodRow = readonly [path: string, serve: RelayedMethod];
 
@@ -66,12 +68,16 @@ export function serverStream<Request, Decoded extends Request, Response, Decoded
 }
 
 /** Serves one message of an ExecuteStream. The message has at least one command. */
-export function commandBatch(tickets: TicketsService, answered: Answered): MethodRow {
+export function commandBatch(
+  tickets: TicketsService,
+  answered: Answered,
+  scheduler?: WorkScheduler,
+): MethodRow {
   const { path, requestDeserialize, responseSerialize } = TICKETS.executeStream;
   const serve: RelayedMethod = (call, request) => {
     const batch = decodeRequest(requestDeserialize, request);
     let open = batch.commands.length;
-    tickets.executeBatch(call.caller, batch, call.deadlineMs, (all) => {
+    const reply: Reply = (all) => {
       open -= all.length;
       if (open < 0) throw new Error(`more outcomes than commands: ${-open} too many in a batch`);
       answered(all);
@@ -80,7 +86,13 @@ export function commandBatch(tickets: TicketsService, answered: Answered): Metho
         call.part(responseSerialize({ outcomes }), outcomes.length);
       }
       if (open === 0) call.done();
-    });
+    };
+    scheduleBatch(scheduler, call, batch.commands, (commands, onReply) =>
+      tickets.executeBatch(call.caller, { commands }, call.deadlineMs, (outcomes) => {
+        reply(outcomes);
+        onReply?.();
+      }),
+    );
   };
   return [path, serve];
 }
@@ -99,15 +111,14 @@ export function forward(forwarding: ForwardingService): MethodRow {
 }
 
 /** Serves a unary typed call. The listener wraps its request like that of Forward. */
-export function typedCall(
-  { path, requestDeserialize, responseSerialize }: Rpc,
-  typed: TypedService,
-): MethodRow {
+export function typedCall(rpc: Rpc, typed: TypedService, scheduler?: WorkScheduler): MethodRow {
+  const { path, requestDeserialize, responseSerialize } = rpc;
   const serve: RelayedMethod = (call, wrapped) => {
     const { asked, from } = pb.ForwardedCall.decode(wrapped);
     const request = decodeRequest(requestDeserialize, Buffer.from(asked?.request ?? []));
-    typed
-      .call(path, call.caller, from, request, call.deadlineMs)
+    scheduleCall(scheduler, rpc, call, request, () =>
+      typed.call(path, call.caller, from, request, call.deadlineMs),
+    )
       .then((response) => call.done(responseSerialize(response)))
       .catch((error: unknown) => call.fail(error));
   };

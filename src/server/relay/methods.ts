@@ -1,4 +1,5 @@
 /** Maps each gRPC method that clients can call to the function of the node's API that serves it. */
+import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import type { Caller } from '../../proto/principal.js';
 import {
   ADMIN,
@@ -24,6 +25,7 @@ import {
   unary,
 } from './method-shapes.js';
 import type { RelayedMethod } from './relayed-calls.js';
+import { scheduleCall } from './scheduling.js';
 
 /** The table of the methods that each part of the node's API serves. */
 const TABLES = [
@@ -58,24 +60,32 @@ export const UNARY_METHODS: readonly UnaryMethod[] = TABLES.flatMap(([part, tabl
 );
 
 /** @returns The relayed methods, by gRPC path. */
-export const methodsOf = (services: Services, answered: Answered): ReadonlyMap<string, RelayedMethod> =>
+export const methodsOf = (
+  services: Services,
+  answered: Answered,
+  scheduler?: WorkScheduler,
+): ReadonlyMap<string, RelayedMethod> =>
   new Map([
     ...UNARY_METHODS.filter(({ rpc }) => rpc !== TICKETS.execute).map((method) =>
-      unary(method.rpc, (request, { caller, deadlineMs }) =>
-        method.run(services, caller, request, deadlineMs),
+      unary(method.rpc, (request, call) =>
+        scheduleCall(scheduler, method.rpc, call, request, () =>
+          method.run(services, call.caller, request, call.deadlineMs),
+        ),
       ),
     ),
-    unary(TICKETS.execute, async (request, { caller, deadlineMs }) => {
-      const outcome = await services.tickets.execute(caller, request, deadlineMs);
+    unary(TICKETS.execute, async (request, call) => {
+      const outcome = await scheduleCall(scheduler, TICKETS.execute, call, request, () =>
+        services.tickets.execute(call.caller, request, call.deadlineMs),
+      );
       answered([outcome]);
       // A failed unary call ends with a gRPC error status. Only a command in a batch returns its failure inside a message.
       if (outcome.failure) throw errorFromFailure(outcome.failure);
       return outcome;
     }),
-    commandBatch(services.tickets, answered),
+    commandBatch(services.tickets, answered, scheduler),
     serverStream(ADMIN.scanReplica, (request) => services.admin.scanReplica(request)),
     serverStream(ADMIN.scrub, (request) => services.admin.scrub(request)),
-    ...TYPED_CALLS.map((rpc) => typedCall(rpc, services.typed)),
+    ...TYPED_CALLS.map((rpc) => typedCall(rpc, services.typed, scheduler)),
     serverStream(KEYS.watch, (request, caller, signal) => services.typed.watch(caller, request, signal)),
     follow(services.owed),
     forward(services.forwarding),

@@ -44,9 +44,9 @@ export class Relay {
     return id;
   }
 
-  /** @param done Called when the node's thread has processed every message sent so far. */
-  caughtUp(done: () => void): void {
-    this.#write('echo', this.#open.add({ done, failed: done }));
+  /** @param done Called when the node's thread has processed every message sent so far, and most queued reads of the caller `reader`. */
+  caughtUp(done: () => void, reader?: string): void {
+    this.#write('echo', this.#open.add({ done, failed: done }), reader);
   }
 
   unary(context: CallContext, request: Buffer): Promise<Buffer> {

@@ -2,6 +2,7 @@
  * The node thread's side of the relay. It dispatches each admitted call to its method, and ends each call exactly once. The other
  * side is relay.ts.
  */
+import type { WorkScheduler } from '../../edge/admission/work-scheduler.js';
 import { failureOf } from '../../edge/failure.js';
 import type { Logger } from '../../env/env.js';
 import { fail } from '../../env/invariant.js';
@@ -28,6 +29,7 @@ export function serveRelayedCalls(
   mailbox: Mailbox,
   methods: ReadonlyMap<string, RelayedMethod>,
   log: Logger,
+  scheduler?: WorkScheduler,
 ): void {
   const calls: Calls = { write: mailbox.writer<CallToListener>(), streams: new Map(), log };
   mailbox.read<CallToNode>({
@@ -42,7 +44,10 @@ export function serveRelayedCalls(
     // The call may already have ended, because these messages can cross the `done` or `failed` message in transit.
     more: (id, request) => calls.streams.get(id)?.more(request),
     cancel: (id) => calls.streams.get(id)?.cancel(),
-    echo: (id) => setImmediate(() => calls.write('done', id, NO_MESSAGE)),
+    echo(id, reader) {
+      const done = (): void => calls.write('done', id, NO_MESSAGE);
+      setImmediate(() => (scheduler && reader !== undefined ? scheduler.whenCaughtUp(reader, done) : done()));
+    },
   });
 }
 

@@ -1,6 +1,9 @@
 /** Test helpers that run both sides of a relay in one thread. */
 import { EventEmitter } from 'node:events';
+import { WorkScheduler } from '../../edge/admission/work-scheduler.js';
+import { testEnv } from '../../edge/grpc/testing.js';
 import { silentLogger } from '../../env/env.js';
+import { DEFAULT_LIMITS } from '../config/limits.js';
 import type { Services } from '../node-api.js';
 import { Mailbox } from './mailbox.js';
 import { methodsOf } from './methods.js';
@@ -22,10 +25,12 @@ export function mailboxes(): [Mailbox, Mailbox] {
 
 export function relayTo(services: Services): Relay {
   const [listener, node] = mailboxes();
+  const scheduler = new WorkScheduler(testEnv.clock, DEFAULT_LIMITS);
   serveRelayedCalls(
     node,
-    methodsOf(services, () => {}),
+    methodsOf(services, () => {}, scheduler),
     silentLogger,
+    scheduler,
   );
   return new Relay(listener);
 }

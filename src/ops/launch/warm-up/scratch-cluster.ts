@@ -1,7 +1,9 @@
 /** A cluster inside this process: production nodes with the production gRPC transport, on loopback ports and on disks in memory. */
+
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { connect, type RailkvClient } from '../../../client/index.js';
+import { WorkScheduler } from '../../../edge/admission/work-scheduler.js';
 import type { SalesMode } from '../../../proto/placement-names.js';
 import type { CallerRole } from '../../../proto/principal.js';
 import { VERSIONS } from '../../../proto/versions.js';
@@ -88,10 +90,12 @@ async function startNode(scratch: Scratch, mailbox: Mailbox, config: NodeConfig)
   });
   const options = { config, env, disk, transport, storeLimits: { reserveBytes: 0 } };
   const node = new RailNode(options);
+  const scheduler = new WorkScheduler(env.clock, SCRATCH_LIMITS);
   serveRelayedCalls(
     mailbox,
-    methodsOf(node.services, () => {}),
+    methodsOf(node.services, () => {}, scheduler),
     env.log,
+    scheduler,
   );
   await RailNode.init(options);
   try {

@@ -31,7 +31,10 @@ import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
 export const LINES_PER_BATCH = 256;
-/** The number of concurrent publish requests. With more, they wait so long in the nodes that the SDK sends them again. */
+/**
+ * The number of concurrent publish requests. With more, they wait so long in the nodes that the SDK sends them again. It need not fall
+ * during a sale, because a node that is selling begins only a few of them at a time (docs/configuration.md#admission).
+ */
 const RUNS_IN_FLIGHT = 256;
 const LISTS_IN_FLIGHT = 32;
 /** The transfers of a date are kept for this many days, because its trains may still be travelling. */
