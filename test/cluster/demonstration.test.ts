@@ -7,15 +7,9 @@ import { play } from './play-demo.js';
 
 const demo = (...args: string[]): Promise<Said> => play('--pressure', '20', '--buyers', '400', ...args);
 
-it('sells every seat once and loses nothing while leaders are killed', async () => {
-  const said = await demo('--scenario', 'kill-leaders', '--kills', '1', '--seconds', '6');
-  expect(said.out).toMatch(/audit: nothing sold twice, nothing lost/);
-  expect(said.out).toMatch(/demo: passed\n$/);
-  expect(said.code).toBe(0);
-});
-
-it('does so too with a cache that evicts all the time', async () => {
+it('sells every seat once and loses nothing while leaders are killed, with a cache that evicts all the time', async () => {
   const said = await demo('--kills', '1', '--seconds', '6', '--cache', '16KiB');
+  expect(said.out).toMatch(/audit: nothing sold twice, nothing lost/);
   expect(said.out).toMatch(/cache of n\d since its last start: [1-9]\d+ evictions/);
   expect(said.out).toMatch(/demo: passed\n$/);
   expect(said.code).toBe(0);

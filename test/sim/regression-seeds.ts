@@ -1,5 +1,5 @@
 /**
- * Seeds that once found a bug in the product or in a checker, each with a description. They run on every change. Each bug also
+ * Seeds that once found a bug in the product or in a checker, each with a description. Each bug also
  * has a unit test beside the fixed code, because a seed's plan changes when the simulator does.
  */
 import type { FaultKind } from './plan.js';
