@@ -112,6 +112,8 @@ const importsDownward = {
       // Only the typed calls of a node use the SDK.
       if (folder === 'server' && target === 'client' && !context.filename.includes(`${sep}typed${sep}`))
         context.report({ node: source, message: 'In src/server, only typed/ may import client.' });
+      // The SDK limits its searches with the same class as the servers. That file imports nothing.
+      if (folder === 'client' && source.value.endsWith('/edge/admission/delay-limit.js')) return;
       if (target === folder || target === '..' || allowed.includes(target)) return;
       const message = `src/${folder} may import only: ${allowed.join(', ') || 'no other folder of src'}.`;
       context.report({ node: source, message });

@@ -62,6 +62,17 @@ describe('a call that failed before a node responded', () => {
     );
   });
 
+  it.each([
+    [13, 'Received RST_STREAM with code 2 (Internal server error)', 'UNREACHABLE'],
+    [13, 'Received RST_STREAM with code 0 (Call ended without gRPC status)', 'UNREACHABLE'],
+    [13, 'Write error: write after end', 'UNREACHABLE'],
+    [1, 'Call cancelled', 'UNREACHABLE'],
+    [13, 'Response message parsing error: index out of range', 'INTERNAL'],
+  ])('counts only a reset as a lost connection: %i %s', (code, details, reason) => {
+    const call = { address: 'h1:7200', isSecure: false };
+    expect(callFailure(call, { code, reason: 'INTERNAL', details }, undefined).reason).toBe(reason);
+  });
+
   it('keeps the gRPC error as the cause', () => {
     const cause = new Error('14 UNAVAILABLE: Connection dropped');
     const call = { address: 'h1:7200', isSecure: false };

@@ -7,6 +7,12 @@ import { connectionHint } from './channel-credentials.js';
 
 const CANCELLED = 1;
 
+/**
+ * Matches the texts with which grpc-js reports a broken HTTP/2 stream or connection as INTERNAL or CANCELLED. Overload causes them: for
+ * example, Node.js ends a connection on which about a thousand calls time out together. As with any lost connection, the call may have run.
+ */
+const RESET = /^(Received RST_STREAM|Failed to start HTTP\/2 stream|Write error|Call cancelled)/;
+
 /** Maps the text of a connection error to an explanation. The first match wins. */
 const CONNECTION: readonly (readonly [RegExp, string])[] = [
   [/ECONNREFUSED/, 'connection refused'],
@@ -29,6 +35,10 @@ export function callFailure(
   cause: unknown,
 ): RailkvError {
   const { reason, code, details } = status;
+  if (reason === 'INTERNAL' && RESET.test(details))
+    return new RailkvError('UNREACHABLE', `${call.address} cannot be reached: the connection was lost`, {
+      cause,
+    });
   return new RailkvError(
     reason,
     code === CANCELLED ? cancelledMessage(call) : failureMessage(call, reason, details),

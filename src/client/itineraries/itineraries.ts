@@ -13,6 +13,7 @@ import { checkInteger, checkObject, checkString, invalidArgument } from '../argu
 import type { CallOptions } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import type { Reads } from '../delivery/reads.js';
+import { SearchGate } from '../delivery/search-gate.js';
 import type { OrdersApi } from '../orders/orders-api.js';
 import type { ServiceCalls } from '../orders/service-calls.js';
 import type { Deadline } from '../retry/deadline.js';
@@ -33,13 +34,18 @@ import { type CheckedItinerary, LegCheck, type PlannedLeg, planEnds, priceOf } f
 import { LegReads } from './leg-reads.js';
 
 export class Itineraries implements ItinerariesApi {
+  /** Connections have their own limit, because they take much longer than a search for direct trains. */
+  readonly #gate: SearchGate;
+
   constructor(
     private readonly context: ClientContext,
     private readonly reads: Reads,
     private readonly searcher: Search,
     private readonly services: Pick<ServiceCalls, 'ask'>,
     private readonly orders: Pick<OrdersApi, 'fares'>,
-  ) {}
+  ) {
+    this.#gate = new SearchGate(context.env.clock);
+  }
 
   async search(request: ItinerarySearchRequest): Promise<ItinerarySearchResult> {
     checkObject(request, 'the request of itineraries.search');
@@ -51,6 +57,16 @@ export class Itineraries implements ItinerariesApi {
       checkInteger(request.afterMs ?? Math.ceil(this.context.env.clock.wallMs()), 'afterMs'),
     );
     const deadline = this.context.commandDeadline(request);
+    return await this.#gate.run(deadline, () =>
+      this.#search(request, { changes, passengers, afterMs }, deadline),
+    );
+  }
+
+  async #search(
+    request: ItinerarySearchRequest,
+    { changes, passengers, afterMs }: Record<'changes' | 'passengers' | 'afterMs', number>,
+    deadline: Deadline,
+  ): Promise<ItinerarySearchResult> {
     const stations = await this.searcher.stations(
       [...new Set([request.from, request.to])],
       deadline,

@@ -75,13 +75,15 @@ export class LegReads implements LegSource<Offer> {
     const { remainingMs, clock } = this.deadline;
     const deadline = this.deadline.lessBy(Math.max(remainingMs / 2, remainingMs - READ_MS_MAX));
     try {
-      const { response } = await this.reads.at(
+      const asked = this.reads.at(
         runKey(line, train, date),
         this.level,
         deadline,
         TICKETS.queryLine,
         (read) => ({ ...query, ...read }),
       );
+      deadline.permit?.watch(line, asked);
+      const { response } = await asked;
       return response.offers.map((offer) => offerFrom(offer, asOfFrom(response.asOf), clock.wallMs()));
     } catch (error) {
       deadline.throwIfEnded();

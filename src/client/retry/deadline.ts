@@ -8,7 +8,17 @@ import type { Attempt, CallMetadata } from '../client-transport.js';
 import { closedError, type Lifetime } from '../lifetime.js';
 import { onAbort } from './on-abort.js';
 
+/** The place that a search holds among the client's searches in flight (delivery/search-gate.ts). */
+export interface SearchPermit {
+  /** Registers the read of a line, so that a line that does not respond cannot hold up other searches. */
+  watch(line: string, read: Promise<unknown>): void;
+  /** Reports that a busy node asked for a retry. Returns true if the retry needs no budget, because the limit on searches bounds it. */
+  coversRetry(afterMs: number): boolean;
+}
+
 export class Deadline {
+  /** Set if the call is a search that has begun. */
+  permit: SearchPermit | undefined;
   /** The deadline in monotonic milliseconds. */
   readonly atMs: number;
 
@@ -39,7 +49,10 @@ export class Deadline {
 
   /** Returns a deadline for the same call that is `reserveMs` earlier. */
   lessBy(reserveMs: number): Deadline {
-    return new Deadline(this.clock, this.lifetime, Math.max(1, this.remainingMs - reserveMs), this.signal);
+    const timeoutMs = Math.max(1, this.remainingMs - reserveMs);
+    const earlier = new Deadline(this.clock, this.lifetime, timeoutMs, this.signal);
+    earlier.permit = this.permit;
+    return earlier;
   }
 
   get ended(): boolean {

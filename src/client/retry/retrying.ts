@@ -172,7 +172,8 @@ class Rounds {
    */
   async #wait(): Promise<void> {
     const last = this.#last ?? this.deadline.exceeded();
-    const affordable = this.context.budget.take();
+    const isCovered = last.reason === 'SERVER_BUSY' && this.deadline.permit?.coversRetry(last.retryAfterMs);
+    const affordable = isCovered || this.context.budget.take();
     if (!affordable && ERRORS[last.reason].grpc === RESOURCE_EXHAUSTED) throw last;
     this.#backoff ??= new Backoff(this.context.env.random);
     const waitMs = affordable

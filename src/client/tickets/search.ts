@@ -11,6 +11,7 @@ import { SUGGESTIONS_MAX } from '../../proto/station-names.js';
 import type { ReadLevel } from '../call-options.js';
 import type { ClientContext } from '../context.js';
 import { asOfFrom, LEVELS, type Reads } from '../delivery/reads.js';
+import { SearchGate } from '../delivery/search-gate.js';
 import type { Deadline } from '../retry/deadline.js';
 import type { Placement } from '../routing/placement.js';
 import type {
@@ -41,6 +42,7 @@ interface LineQuery {
 
 export class Search {
   readonly #cache: StationCache;
+  readonly #gate: SearchGate;
 
   constructor(
     private readonly context: ClientContext,
@@ -48,11 +50,16 @@ export class Search {
     private readonly reads: Reads,
   ) {
     this.#cache = new StationCache(context.env.clock);
+    this.#gate = new SearchGate(context.env.clock);
+  }
+
+  async run(request: SearchRequest): Promise<SearchResult> {
+    const deadline = this.context.readDeadline(request);
+    return await this.#gate.run(deadline, () => this.#search(request, deadline));
   }
 
   /** Only a stale search uses cached stations. If it finds no train, it looks them up after all, because the line may be new. */
-  async run(request: SearchRequest): Promise<SearchResult> {
-    const deadline = this.context.readDeadline(request);
+  async #search(request: SearchRequest, deadline: Deadline): Promise<SearchResult> {
     const level = request.read ?? 'stale';
     const { wider = false } = request;
     const names = [...new Set([request.from, request.to])];
@@ -75,7 +82,13 @@ export class Search {
   ): Promise<SearchResult> {
     const [from, to] = [matchStations(found, request.from), matchStations(found, request.to)];
     const queries = queriesFor(request, from.known, to.known);
-    const asked = await Promise.allSettled(queries.map((query) => this.#line(query, level, deadline)));
+    const asked = await Promise.allSettled(
+      queries.map((query) => {
+        const read = this.#line(query, level, deadline);
+        deadline.permit?.watch(query.line, read);
+        return read;
+      }),
+    );
     deadline.throwIfEnded();
     const result = merge(queries, asked);
     if (!request.wider) return result;
