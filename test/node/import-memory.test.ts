@@ -1,9 +1,10 @@
-/** Tests that runs which were only published do not stay in a node's memory. */
+/** Tests that runs which were only published or scanned do not stay in a node's memory. */
 import { expect, it, onTestFinished } from 'vitest';
+import { readAvailability } from '../../src/server/api/availability.js';
 import { Cluster } from '../sim/cluster.js';
 import { lineEntry, publish, purchase, RUN } from '../sim/sample-commands.js';
 
-it('keeps few published runs in a cache that has space for all, and still sells the first', async () => {
+it('keeps few published or scanned runs in a cache that has space for all, and still sells the first', async () => {
   const cluster = await Cluster.start({ seed: 1 });
   onTestFinished(() => cluster.shutDown());
   const [group = 0] = await cluster.registerLines([lineEntry()]);
@@ -13,7 +14,17 @@ it('keeps few published runs in a cache that has space for all, and still sells 
     for (const _ of ['first attempt', 'retry']) await cluster.execute(group, command);
   }
   await cluster.run(1_000);
-  const { cache } = cluster.leaderOf(group)!.running.core;
+  const { core } = cluster.leaderOf(group)!.running;
+  const { cache } = core;
+  expect(cache.bytes).toBeLessThanOrEqual(4 * 2 ** 20);
+  let scanned = 0;
+  for (let cursor: object = { group }; scanned < runs.length; ) {
+    const { groups } = await readAvailability(core, { cursors: [cursor], dates: [RUN.date!] }, Infinity);
+    expect(groups?.[0]?.runs?.length).toBeGreaterThan(0);
+    scanned += groups![0]!.runs!.length;
+    cursor = groups![0]!.next!;
+  }
+  await cluster.run(1_000);
   expect(cache.bytes).toBeLessThanOrEqual(4 * 2 ** 20);
   const { misses } = cache;
   const { answer } = await cluster.execute(group, purchase(cluster.time.nowMs, 'order', { run: runs[0]! }));

@@ -83,7 +83,7 @@ function pager(
       budget.runs -= taken;
       return state.missingRuns(
         changed.slice(0, taken).map(({ bucket }) => bucket),
-        'seats',
+        'scan',
       );
     },
     read() {

@@ -53,6 +53,7 @@ async function* scrubReplica(
       }
       if (chunk.footer)
         digest = formatDigest({ high: chunk.footer.digestHigh ?? 0, low: chunk.footer.digestLow ?? 0 });
+      await core.background.pauseAfter(chunk, 'bulk');
       if (clock.monotonicMs() - reportedMs < PROGRESS_INTERVAL_MS) continue;
       reportedMs = clock.monotonicMs();
       yield { group, rows, bytes, index };

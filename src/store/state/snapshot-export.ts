@@ -16,7 +16,7 @@ import { StateVerifier } from './state-verifier.js';
 export interface PinnedSnapshot {
   readonly metadata: SnapshotMetadata;
   readonly meta: GroupMeta;
-  /** May be called several times. @throws StoreError DAMAGED if a row is corrupt. The replica then stops. */
+  /** Call it once. @throws StoreError DAMAGED if a row is corrupt. The replica then stops. */
   chunks(): AsyncGenerator<pb.SnapshotChunk.$Properties, void>;
   release(): Promise<void>;
 }
@@ -73,17 +73,19 @@ export async function pinSnapshot(
   group: GroupId,
   limits: StoreLimits,
 ): Promise<PinnedSnapshot> {
-  const snapshot = engine.snapshot(); // taken before the first await, so that it is the state at the time of the call
+  const snapshot = engine.snapshot({ provisional: true }); // before the first await, so that it is the state at the time of the call
+  let closed: Promise<void> | undefined;
+  const release = (): Promise<void> => (closed ??= snapshot.close());
   try {
     const meta = await readMeta(snapshot, group);
     return {
       meta,
       metadata: metadataOf(meta),
-      chunks: () => chunksOf(snapshot, meta, limits),
-      release: () => snapshot.close(),
+      chunks: () => chunksOf(snapshot, meta, limits, release),
+      release,
     };
   } catch (error) {
-    await snapshot.close();
+    await release();
     throw error;
   }
 }
@@ -92,6 +94,7 @@ async function* chunksOf(
   snapshot: EngineSnapshot,
   meta: GroupMeta,
   limits: StoreLimits,
+  release: () => Promise<void>,
 ): AsyncGenerator<pb.SnapshotChunk.$Properties, void> {
   yield { header: headerOf(meta) };
   let bytes = 0;
@@ -105,6 +108,8 @@ async function* chunksOf(
     count += rows.length;
     yield { rows: [...rows] };
   }
+  // Only closing the view reports a skipped table. That must precede the footer, because append-only rows have no digest.
+  await release();
   yield {
     footer: {
       rows: count,

@@ -23,6 +23,7 @@ import type { PlacementDriving } from '../placement/placement-driving.js';
 import type { PlacementReplica } from '../placement/placement-proposals.js';
 import type { StepOrders } from '../placement/step-orders.js';
 import type { GroupHost } from '../replica/group-host.js';
+import type { BackgroundPace } from '../state/background-pace.js';
 import type { Checkpoints } from '../state/checkpoints.js';
 import type { Digests } from '../state/digests.js';
 import type { LogReaders } from '../state/log-readers.js';
@@ -35,6 +36,7 @@ export interface NodeComponents {
   readonly env: Env;
   readonly store: NodeStore;
   readonly cache: RowCache;
+  readonly background: BackgroundPace;
   readonly cachePressure: CachePressure;
   readonly host: GroupHost;
   readonly versions: PeerVersions;

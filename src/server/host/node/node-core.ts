@@ -32,6 +32,7 @@ import type { PlacementReplica } from '../placement/placement-proposals.js';
 import { ReceivedReports } from '../placement/received-reports.js';
 import { StepOrders } from '../placement/step-orders.js';
 import { GroupHost } from '../replica/group-host.js';
+import { BackgroundPace } from '../state/background-pace.js';
 import { Checkpoints } from '../state/checkpoints.js';
 import { Digests } from '../state/digests.js';
 import { LogReaders } from '../state/log-readers.js';
@@ -68,6 +69,7 @@ export class NodeCore implements NodeComponents {
   readonly env: Env;
   readonly store: NodeStore;
   readonly cache: RowCache;
+  readonly background: BackgroundPace;
   readonly cachePressure: CachePressure;
   readonly orderCounts = new OrderCounts();
   stopping = false;
@@ -120,6 +122,7 @@ export class NodeCore implements NodeComponents {
     this.env = env;
     this.store = store;
     this.cache = new RowCache(config.limits.cacheBytesMax, env.clock, config.limits.cacheBytesMin);
+    this.background = new BackgroundPace(env.clock, this.cache);
     this.cachePressure = new CachePressure(this.cache);
     this.#startedMs = env.clock.monotonicMs();
 
@@ -134,7 +137,7 @@ export class NodeCore implements NodeComponents {
     this.outbox = new OutboxDispatcher(this);
 
     this.checkpoints = new Checkpoints(this, onScrub);
-    this.exports = new SnapshotExports(this, this.checkpoints);
+    this.exports = new SnapshotExports(this, this.checkpoints, this.background);
     this.installs = new SnapshotInstalls(this, store, transport);
     this.digests = new Digests(this, this.versions);
     this.disk = new DiskSpace(this, store);

@@ -7,6 +7,7 @@ import type { pb } from '../../../proto/index.js';
 import { leaveJointWithoutLostNodes } from '../membership/leave-joint.js';
 import { AdaptiveTimeout } from '../peers/adaptive-timeout.js';
 import { deposeWithout, replaceLeadersOn, wakeGroupsOf } from '../replica/waking.js';
+import { BUSY_SLOWDOWN } from '../state/background-pace.js';
 import type { NodeComponents } from './node-components.js';
 
 const SWEEP_MS = 1_000;
@@ -21,6 +22,7 @@ export class NodeTicker {
   #nextSweepMs = 0;
   #nextSpreadMs: number;
   #sequence = 0;
+  #sweeps = 0;
   readonly #diskTimeout: AdaptiveTimeout;
 
   constructor(private readonly core: NodeComponents) {
@@ -54,6 +56,7 @@ export class NodeTicker {
     } = this.core;
     const nowMs = env.clock.monotonicMs();
     const { tickMs } = config.limits;
+    this.core.background.tick(nowMs - this.#nextTickMs);
     // Ticks that were missed are not made up. A burst of ticks would time out peers whose messages have not been read yet.
     this.#nextTickMs = Math.max(this.#nextTickMs + tickMs, nowMs + tickMs / 2);
     this.#timer = env.clock.after(this.#nextTickMs - nowMs, () => this.#tick());
@@ -115,7 +118,8 @@ export class NodeTicker {
     this.core.keyMigration.sweep();
     this.core.logReaders.sweep(nowMs);
     checkpoints.sweep();
-    checkpoints.scrubStep();
+    this.#sweeps += 1;
+    if (!this.core.background.isBusy || this.#sweeps % BUSY_SLOWDOWN === 0) checkpoints.scrubStep();
     if (condition.lowOnDisk || condition.impaired) leadership.shed();
     else if (nowMs >= this.#nextSpreadMs) {
       const isUrgent = leadership.spread() && this.core.view.leaderZones.size > 0;

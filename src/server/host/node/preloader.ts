@@ -17,6 +17,7 @@ import type { TicketState } from '../../../store/tickets/ticket-state.js';
 import type { TicketReplica } from '../commands/proposals.js';
 import type { NodeView } from '../node-view.js';
 import { haltIfUnreadable } from '../replica/unreadable.js';
+import { type BackgroundPace, BUSY_SLOWDOWN } from '../state/background-pace.js';
 import type { ReplicaRegistry } from './replica-registry.js';
 
 /** How long before an opening its runs are loaded, and its groups are woken. */
@@ -32,6 +33,7 @@ const DEPARTED_MS = 3 * DAY_MS;
 
 interface PreloadingNode extends Pick<NodeView, 'env' | 'host' | 'view'> {
   readonly registry: Pick<ReplicaRegistry, 'tickets'>;
+  readonly background: Pick<BackgroundPace, 'isBusy'>;
   readonly cache: Pick<RowCache, 'bytesMax' | 'targetBytes' | 'resize'>;
 }
 
@@ -127,7 +129,7 @@ export class Preloader {
   }
 
   #step(): void {
-    const { env, host, view, registry, cache } = this.node;
+    const { env, host, view, registry, cache, background } = this.node;
     const nowMs = env.clock.wallMs();
     this.#readsLeft = STEP_RUNS_MAX;
     this.#loadsLeft = STEP_RUNS_MAX;
@@ -152,7 +154,9 @@ export class Preloader {
     cache.resize(Math.max(cache.targetBytes, loadedBytes / CACHE_FRACTION));
     this.nextOpeningMs = nextMs === Infinity ? undefined : nextMs;
     const isWorking = this.#readsLeft === 0 || this.#loadsLeft === 0 || this.#isLoadingIndexes;
-    this.#timer = env.clock.after(isWorking ? PAUSE_MS.working : PAUSE_MS.idle, () => this.#step());
+    // Loads do not give way, because the sale that is about to open would have to make them itself.
+    const workingMs = PAUSE_MS.working * (background.isBusy && this.#loadsLeft > 0 ? BUSY_SLOWDOWN : 1);
+    this.#timer = env.clock.after(isWorking ? workingMs : PAUSE_MS.idle, () => this.#step());
   }
 
   /** @returns The time of the group's next opening, or Infinity. */

@@ -24,9 +24,12 @@ export function paceOf(
   const others: number[] = [];
   for (const voter of voters) {
     const patience = liveness.patienceWith(members.get(voter)?.node ?? '');
-    if (patience !== undefined) others.push(patience);
+    if (patience === undefined) continue;
+    // This is an insertion sort, because it runs for every group at every tick, and `sort` is slow for so few numbers.
+    let at = others.length;
+    for (; at > 0 && (others[at - 1] ?? 0) > patience; at -= 1) others[at] = others[at - 1] ?? 0;
+    others[at] = patience;
   }
-  others.sort((a, b) => a - b);
   const votes = others.length === 0 ? 0 : quorumSizes(voters.length, ackQuorum).elect - 1;
   const needed = others[votes - 1] ?? others.at(-1) ?? 1;
   const awaited = leaderNode === undefined ? diskPatience : (liveness.patienceWith(leaderNode) ?? 1);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Checkpoints, checkpointDueMs } from './checkpoints.js';
 
 const PERIOD_MS = 60_000;
@@ -56,4 +56,16 @@ describe('the changed rows of a node', () => {
   it('may reach the size of one checkpoint even without a cache', () => {
     expect(checkpointed(0, [1, 3])).toEqual([]);
   });
+});
+
+it('ends the scrub of a replica that closes, so that its view of the database is released', async () => {
+  const steps = { next: () => Promise.resolve({ done: false }), return: vi.fn(() => Promise.resolve()) };
+  const replica = { group: 1, closed: false, state: { scrub: () => steps } };
+  const node = { host: { replicas: () => [replica] } };
+  const checkpoints = new Checkpoints(node as unknown as ConstructorParameters<typeof Checkpoints>[0]);
+  checkpoints.scrubStep();
+  await Promise.resolve();
+  replica.closed = true;
+  checkpoints.scrubStep();
+  expect(steps.return).toHaveBeenCalledOnce();
 });

@@ -279,6 +279,8 @@ export class Checkpoints {
   scrubStep(): void {
     if (this.#scrubbing) return;
     if (this.#scrub === undefined || this.#scrub.replica.closed) {
+      // An unfinished pass has a view of the database, which keeps deleted tables on disk.
+      this.#scrub?.steps.return().catch(() => undefined);
       const next = this.#nextToScrub();
       if (next === undefined) return;
       this.onScrub?.(next.group);

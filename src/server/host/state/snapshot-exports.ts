@@ -5,12 +5,14 @@
 import { RailkvError } from '../../../proto/errors.js';
 import type { pb } from '../../../proto/index.js';
 import type { NodeView } from '../node-view.js';
+import type { BackgroundPace } from './background-pace.js';
 import type { Checkpoints } from './checkpoints.js';
 
 export class SnapshotExports {
   constructor(
     private readonly node: Pick<NodeView, 'host'>,
     private readonly checkpoints: Checkpoints,
+    private readonly pace: BackgroundPace,
   ) {}
 
   /**
@@ -53,7 +55,10 @@ export class SnapshotExports {
     const releaseLog = this.checkpoints.keepLogAfter(group, pin.metadata.index);
     let whole = false;
     try {
-      yield* pin.chunks();
+      for await (const chunk of pin.chunks()) {
+        yield chunk;
+        await this.pace.pauseAfter(chunk, to > 0 ? 'replica' : 'bulk');
+      }
       whole = true;
     } finally {
       releaseLog();

@@ -25,13 +25,12 @@ export function runsAfter(
     .sort((a, b) => a.revision - b.revision || compareText(a.bucket, b.bucket));
 }
 
-/** The run must be open. Unless its orders are in use, it soon leaves the cache, because a gateway reads every run once. */
+/** The run must be open. */
 export function availabilityOf(
   state: TicketState,
   { bucket, line, train: name, date, revision }: RunRevision,
 ): pb.RunAvailability.$Properties {
   const run = state.runs.get(bucket);
-  if (run.table === undefined) run.cached?.demote();
   const train = state.line(line).trains.get(name)!;
   const listed = train.dates.get(date)!;
   const { cancelled, amendments } = run.presentPlan;

@@ -74,15 +74,16 @@ export class OpenRuns {
   open(bucket: BucketId, depth: RunDepth): Run | undefined {
     const { parts } = this;
     const known = this.#runs.get(bucket);
-    known?.cached?.use();
-    if (known !== undefined && (depth === 'seats' || known.table !== undefined)) {
+    if (depth !== 'scan') known?.cached?.use();
+    if (known !== undefined && (depth !== 'orders' || known.table !== undefined)) {
       parts.cache.hit();
       return known;
     }
     return parts.cache.miss(() => {
       if (known !== undefined) known.table = openTable(parts, known);
       const run = known ?? this.#keep(openRun(parts, bucket, depth));
-      return depth === 'seats' || run?.table !== undefined ? run : undefined;
+      if (depth === 'scan') run?.cached?.demote();
+      return depth !== 'orders' || run?.table !== undefined ? run : undefined;
     });
   }
 

@@ -66,8 +66,11 @@ function readHead(store: PagedStore, rows: PagedBucket): pb.RunIndexHead | undef
     : undefined;
 }
 
-/** Queries need the seats of a run. Commands, and reads of orders, need its orders too. */
-export type RunDepth = 'seats' | 'orders';
+/**
+ * Queries need the seats of a run. Commands, and reads of orders, need its orders too. A scan needs the seats and does not count as
+ * a use, because a gateway reads every run once.
+ */
+export type RunDepth = 'scan' | 'seats' | 'orders';
 
 /**
  * Opens the plan and the inventory, and the request table if `depth` asks for it and its index pages are valid.
