@@ -15,6 +15,7 @@ export const PROBLEM_KINDS = [
   'node-silent',
   'node-isolated',
   'network-partition',
+  'node-overloaded',
   'low-disk',
   'cache-too-small',
   'backup-behind',

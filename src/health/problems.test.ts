@@ -52,6 +52,13 @@ describe('the status of a cluster', () => {
     expect(await kindsOf(all)).toEqual([]);
   });
 
+  it('notes an overloaded node with its refusals and its busiest caller, but not as a failure', async () => {
+    const n2 = { ...all.n2!, overload: { refused: ['query'], busiestCaller: 'partner' } };
+    const { stdout, code } = await runWith(['status'], apisOf({ ...all, n2 }));
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/n2 is overloaded, and refuses some searches and scans; the caller\s+partner/);
+  });
+
   it('names a cache as too small only when reloading takes much of the time', async () => {
     const withCache = (reloadShare: number): Nodes => ({
       ...all,

@@ -20,6 +20,7 @@ import { leaderZoneProblems } from './leader-zones.js';
 import { declaredLost, nextForUnreachable } from './lost-nodes.js';
 import { Network, networkProblems } from './network.js';
 import { outboxProblems } from './outbox.js';
+import { overloadNotes } from './overload.js';
 import type { Problem } from './problem.js';
 import { type Replication, replicationNotes, stalledProblems } from './replication.js';
 import { isTimetableNote, type SalesView, salesProblems, unpricedSales } from './sales.js';
@@ -36,6 +37,7 @@ const RELOAD_SHARE_MAX = 0.2;
 const NOTES: readonly string[] = [
   'versions-differ',
   'leaders-outside-zone',
+  'node-overloaded',
   'single-replica',
   'learner-unexplained',
   'nothing-on-sale',
@@ -63,6 +65,7 @@ export const problemsOf = (view: SalesView, replication?: Replication): Problem[
   ...salesProblems(view),
   ...outboxProblems(view),
   ...backupProblems(view),
+  ...overloadNotes(view),
   ...replicationNotes(view, replication),
   ...unpricedSales(view),
 ];

@@ -133,6 +133,9 @@ export function nodeStatusFrom(status: pb.NodeStatusResponse): NodeStatus {
       followers: status.owed?.followers ?? 0,
     },
     ...(status.backup && { backup: backupFrom(status.backup) }),
+    ...(status.overload && {
+      overload: { refused: [...status.overload.refused], busiestCaller: status.overload.busiestCaller },
+    }),
     ...(status.cache && {
       cache: {
         bytes: status.cache.bytes,

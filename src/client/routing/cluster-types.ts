@@ -279,6 +279,13 @@ export interface NodeStatus {
   readonly cache?: CacheStatus;
   /** Absent unless the cluster expects a continuous backup. */
   readonly backup?: BackupStatus;
+  /** Absent unless the node has refused requests as busy within the last 10 seconds. */
+  readonly overload?: {
+    /** The admission classes of the refused requests, such as `query` or `sale`. */
+    readonly refused: readonly string[];
+    /** The caller that has recently sent the most requests, including refused ones. */
+    readonly busiestCaller: string;
+  };
 }
 
 /** A node's record of the continuous backup. */

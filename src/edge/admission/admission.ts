@@ -20,7 +20,14 @@ export interface AdmissionLimits {
   readonly eventLoopDelay: number;
 }
 
+export interface AdmissionObserver {
+  /** Requests have arrived, whether or not they are admitted. */
+  offered(caller: string, count: number): void;
+  refused(work: Work): void;
+}
+
 export interface AdmissionParts {
+  readonly observer?: AdmissionObserver;
   readonly limits: AdmissionLimits;
   /** A monotonic clock. */
   readonly nowMs: () => number;
@@ -56,12 +63,18 @@ export class Admission {
    * @throws RailkvError RATE_LIMITED or SERVER_BUSY, with `retryAfterMs` set.
    */
   admit(work: Work, caller: string, role?: CallerRole): boolean {
+    this.offered(caller, 1);
     const isRead = READ_SHARES[work] !== undefined;
     if ((isRead || work === 'route') && role !== 'service') this.#admitRate(caller);
     if (work === 'route') return false;
-    if (this.#node.capacity(work, caller) === 0) throw this.refuse(isRead ? 'query' : 'sale', 1);
+    if (this.#node.capacity(work, caller) === 0) throw this.refuse(work, 1);
     if (work !== 'wait') this.#node.began(caller);
     return work !== 'wait';
+  }
+
+  /** Reports requests to the observer. `admit` does this itself. */
+  offered(caller: string, count: number): void {
+    this.parts.observer?.offered(caller, count);
   }
 
   /** Returns how many more `sale` requests (commands that take seats or add work) the caller may start now. */
@@ -82,8 +95,9 @@ export class Admission {
   }
 
   /** Counts requests that were rejected at the concurrency limit, and returns the error to send to their caller. */
-  refuse(work: 'query' | 'sale', count: number): RailkvError {
-    this.#refused[work] += count;
+  refuse(work: Work, count: number): RailkvError {
+    this.#refused[work === 'sale' ? 'sale' : 'query'] += count;
+    this.parts.observer?.refused(work);
     this.#node.refused();
     return retryLater(
       'SERVER_BUSY',

@@ -2,7 +2,7 @@
  * Makes a node's reads and bulk work give way to Raft and to sales, which do not wait here. Each class has a queue, and all classes
  * share one slice of each turn of the event loop. docs/configuration.md#admission is the manual.
  *
- * A slice does not see the time that a request uses after it has waited for the disk or the log, so the lower classes also have a
+ * A slice does not see the time that a request uses after it has waited for the disk or the log, so each class also has a
  * limited number of places for requests in progress. The node's admission limit bounds the length of the queues.
  */
 import type { Clock } from '../../env/env.js';
@@ -24,8 +24,8 @@ interface ClassPolicy {
 
 /** Highest first. The delays are shorter than the SDK's timeouts of an attempt. */
 const CLASSES = {
-  read: { weight: 32, places: Infinity, placesInSale: Infinity },
-  poll: { weight: 8, places: Infinity, placesInSale: Infinity },
+  read: { weight: 32, places: 64, placesInSale: 32 },
+  poll: { weight: 8, places: 16, placesInSale: 16 },
   query: { weight: 8, places: 64, placesInSale: 16 },
   bulk: { weight: 1, places: 64, placesInSale: 4, delayMsMax: 500 },
   publish: { weight: 1, places: Infinity, placesInSale: 6, delayMsMax: 1_500 },
@@ -45,7 +45,7 @@ const SALE_MS = 2_000;
 /** How often waiting and running requests are checked for their age. */
 const CHECK_MS = 25;
 /** A cached response takes a few microseconds and frees its place immediately, so one place serves many requests in a slice. */
-const TASKS_PER_PLACE = 16;
+const TASKS_PER_PLACE = 32;
 const TASKS_PER_MS = 128;
 /** A caller with more waiting reads than this should send no more for now. */
 const BACKLOG_MAX = 256;
@@ -64,7 +64,7 @@ export interface Job {
   readonly caller: string;
   /** Wall-clock milliseconds. After this time the job is refused instead of begun. */
   readonly deadlineMs: number;
-  /** Set if the job mostly waits for other nodes. It then occupies no place, because a long round trip is not load. */
+  /** Set if the job may wait for other nodes. It then occupies no place, because a long round trip is not load. */
   readonly isRemote?: boolean;
 }
 
@@ -199,7 +199,7 @@ export class WorkScheduler {
       return;
     }
     lane.credit -= 1;
-    if (job.isRemote !== true && lane.policy.placesInSale < Infinity) lane.running.set(job, nowMs);
+    if (job.isRemote !== true) lane.running.set(job, nowMs);
     waiter.decide(true);
   }
 

@@ -1470,6 +1470,9 @@ export namespace railkv {
             /** NodeStatusResponse backup. */
             backup?: (railkv.v1.BackupStatus|null);
 
+            /** NodeStatusResponse overload. */
+            overload?: (railkv.v1.OverloadStatus|null);
+
             /**
              * Creates a new NodeStatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1595,12 +1598,86 @@ export namespace railkv {
                 /** NodeStatusResponse backup */
                 backup?: (railkv.v1.BackupStatus.$Properties|null);
 
+                /** NodeStatusResponse overload */
+                overload?: (railkv.v1.OverloadStatus.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NodeStatusResponse. */
             type $Shape = railkv.v1.NodeStatusResponse.$Properties;
+        }
+
+        /**
+         * Properties of an OverloadStatus.
+         * @deprecated Use railkv.v1.OverloadStatus.$Properties instead.
+         */
+        interface IOverloadStatus extends railkv.v1.OverloadStatus.$Properties {
+        }
+
+        /** Represents an OverloadStatus. */
+        class OverloadStatus {
+
+            /**
+             * Constructs a new OverloadStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: railkv.v1.OverloadStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OverloadStatus refused. */
+            refused: string[];
+
+            /** OverloadStatus busiestCaller. */
+            busiestCaller: string;
+
+            /**
+             * Creates a new OverloadStatus instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OverloadStatus instance
+             */
+            static create(properties: railkv.v1.OverloadStatus.$Shape): railkv.v1.OverloadStatus & railkv.v1.OverloadStatus.$Shape;
+            static create(properties?: railkv.v1.OverloadStatus.$Properties): railkv.v1.OverloadStatus;
+
+            /**
+             * Encodes the specified OverloadStatus message. Does not implicitly {@link railkv.v1.OverloadStatus.verify|verify} messages.
+             * @param message OverloadStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: railkv.v1.OverloadStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OverloadStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {railkv.v1.OverloadStatus & railkv.v1.OverloadStatus.$Shape} OverloadStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): railkv.v1.OverloadStatus & railkv.v1.OverloadStatus.$Shape;
+        }
+
+        namespace OverloadStatus {
+
+            /** Properties of an OverloadStatus. */
+            interface $Properties {
+
+                /** OverloadStatus refused */
+                refused?: (string[]|null);
+
+                /** OverloadStatus busiestCaller */
+                busiestCaller?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OverloadStatus. */
+            type $Shape = railkv.v1.OverloadStatus.$Properties;
         }
 
         /**

@@ -53,7 +53,7 @@ export class NodeAdminService implements AdminService {
     const core = this.node.core;
     if (request.groups === true) for (const replica of core.host.replicas()) replica.catchUp();
     const replicas = [...core.host.replicas()].sort((a, b) => a.group - b.group);
-    const { rssBytes, cpuSeconds, certificateUntilMs = 0, deployed = null } = this.vitals();
+    const { rssBytes, cpuSeconds, certificateUntilMs = 0, deployed = null, overload = null } = this.vitals();
     const own = core.view.node(core.config.nodeId);
     const { recoveries } = core.store;
     return {
@@ -92,6 +92,7 @@ export class NodeAdminService implements AdminService {
       recoveries: recoveriesToWire(mergeRecoveries(core.view.recoveries, recoveriesOf(recoveries))),
       certificateUntilMs,
       deployed,
+      overload,
       owed: owedStatus(core),
       disconnectedServices: core.outbox.consumers.disconnected(core.env.clock.wallMs()),
       backup: core.logReaders.status() ?? null,

@@ -47,6 +47,7 @@ class CommandsOfStream {
     const { caller } = this.stream;
     const count = countCommands(bytes);
     this.stream.expect(count);
+    admission.offered(caller.id, count);
     const room = admission.salesCapacity(caller.id);
     const taken = count <= room ? bytes : this.#refuseBeyond(room, bytes);
     const { commands } = decodeRequest(requestDeserialize, taken);

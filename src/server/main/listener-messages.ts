@@ -48,6 +48,7 @@ export interface FromListener {
   listening(address: string): void;
   cannotListen(code: ListenError['code'], message: string): void;
   reported(report: ListenerReport): void;
+  load(busiestCaller: string, refused: readonly string[]): void;
   drained(): void;
   /** The last message that the listener thread sends. */
   finished(): void;

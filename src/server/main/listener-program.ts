@@ -24,6 +24,7 @@ import type {
   LogLevel,
   ToListener,
 } from './listener-messages.js';
+import { observeLoad } from './overload.js';
 import { cryptoRandom, realClock } from './real-env.js';
 import { hostScratchListener } from './scratch-listener.js';
 import { raisePriority } from './thread-priority.js';
@@ -62,7 +63,12 @@ function securityOf(first: NonNullable<ListenerSetup['credentials']>): ClientSec
 
 const calls = new CallMetrics();
 let refusedCommands = 0;
-const admission = new Admission({ limits, nowMs: env.clock.monotonicMs, random: () => env.random.next() });
+const admission = new Admission({
+  limits,
+  nowMs: env.clock.monotonicMs,
+  random: () => env.random.next(),
+  observer: observeLoad(env.clock, (...load) => write('load', ...load)),
+});
 const server = new ClientServer({
   env,
   clusterId,

@@ -18,6 +18,7 @@ export interface ListenerThreadParts extends Omit<ListenerSetup, 'credentials' |
   readonly program: URL;
   readonly methods: ReadonlyMap<string, RelayedMethod>;
   readonly scheduler?: WorkScheduler;
+  readonly load?: FromListener['load'];
   readonly credentials: CredentialFiles | undefined;
   readonly audit: Audit;
 }
@@ -48,7 +49,16 @@ export class ListenerThread {
   #isExiting = false;
   #watchTimer: Timer | undefined;
 
-  constructor({ env, program, methods, scheduler, credentials, audit, ...given }: ListenerThreadParts) {
+  constructor({
+    env,
+    program,
+    methods,
+    scheduler,
+    load = () => {},
+    credentials,
+    audit,
+    ...given
+  }: ListenerThreadParts) {
     const { port1, port2: scratch } = new MessageChannel();
     this.host = (hosted) => port1.postMessage(hosted, [hosted.port]);
     const setup: ListenerSetup = {
@@ -70,7 +80,8 @@ export class ListenerThread {
     this.#worker = worker;
     this.#mailbox = new Mailbox(takenInTurns(worker, setup.taken));
     this.#write = this.#mailbox.writer<ToListener>();
-    this.#mailbox.read<Pick<FromListener, 'audit' | 'log' | 'reported'>>({
+    this.#mailbox.read<Pick<FromListener, 'audit' | 'load' | 'log' | 'reported'>>({
+      load,
       audit,
       log: (level, fields, message) => env.log[level](fields, message),
       reported: (report) => this.#reports.shift()?.(report),

@@ -33,6 +33,7 @@ import { hostLimits } from './host-limits.js';
 import { type KnownCluster, readKnownCluster, writeKnownCluster } from './known-cluster.js';
 import { LISTENER_PROGRAM, ListenerThread } from './listener-thread.js';
 import { measuredDisk } from './measured-disk.js';
+import { OverloadRecord } from './overload.js';
 import { certificateProblem, labelProblem } from './own-entry.js';
 import { processMemory } from './process-memory.js';
 import { realEnv } from './real-env.js';
@@ -171,6 +172,7 @@ class NodeRun {
     this.#remembered = readKnownCluster(options.directory, options.clusterId);
     const audit: Audit = (line) => this.#auditLog.record(line);
     const answered: Answered = (outcomes) => this.#metrics.outcomes(outcomes);
+    const overload = new OverloadRecord(env.clock);
     this.#node = createNode({
       forwarded: { audit, answered },
       config: asRemembered(nodeConfig(options), this.#remembered, options.peers),
@@ -180,7 +182,12 @@ class NodeRun {
       ),
       transport: this.#transport,
       onScrub: (group) => this.#scrubNote.write(group),
-      vitals: () => ({ ...processVitals(), ...certificateEnd(credentials), ...this.#deployed() }),
+      vitals: () => ({
+        ...processVitals(),
+        ...certificateEnd(credentials),
+        ...this.#deployed(),
+        ...overload.vitals(),
+      }),
       memory: {
         known: (nodes, revision) => {
           this.#remember({ nodes, revision });
@@ -192,7 +199,7 @@ class NodeRun {
         },
       },
     });
-    const scheduler = new WorkScheduler(env.clock, limits);
+    const scheduler = new WorkScheduler(env.clock, limits, overload.refused);
     this.#clients = new ListenerThread({
       env,
       program: options.listenerProgram ?? LISTENER_PROGRAM,
@@ -201,6 +208,7 @@ class NodeRun {
       limits,
       methods: methodsOf(this.#node.services, answered, scheduler),
       scheduler,
+      load: overload.report,
       credentials,
       audit,
     });

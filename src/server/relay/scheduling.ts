@@ -46,7 +46,9 @@ export function scheduleCall<Response>(
   if (isCommand && isPublication(request)) return schedulePublication(scheduler, caller.id, run);
   const work = rpc === TICKETS.readAvailability && isLoad(request) ? 'bulk' : rpc.work;
   if (!isQueued(work)) return run();
-  const isRemote = (request.read?.level ?? request.level) === pb.ReadLevel.READ_LEVEL_LINEARIZABLE;
+  const isRemote =
+    (request.read?.level ?? request.level) === pb.ReadLevel.READ_LEVEL_LINEARIZABLE ||
+    Boolean(request.read?.minPosition);
   return scheduler.run({ work, caller: caller.id, deadlineMs, isRemote }, run);
 }
 
