@@ -7,6 +7,7 @@ import {
   printCoreFigures,
   printFailure,
   printFigures,
+  printOverloadFigures,
   printRailwayFigures,
   type RunFlags,
 } from './cli/report.js';
@@ -35,6 +36,7 @@ interface Flags {
   readonly keepGoing?: true;
   readonly menu?: true;
   readonly core?: true;
+  readonly overload?: true;
   readonly railway?: true;
   readonly diary?: true;
   /** The names of the planted bugs to look for, or parts of their names. `true` selects all of them. */
@@ -96,6 +98,7 @@ const program = developmentCommand('sim')
     '--railway',
     'three weeks of a railway: changing feeds, late trains, refunds, archives and restores',
   )
+  .option('--overload', 'the admission control of one node, with more work than it has time for')
   .option('--diary', 'with --railway, print every event')
   .option('--menu', 'print every kind of fault and how often it is drawn, as test/sim/FAULTS.md has it')
   .option(
@@ -128,6 +131,7 @@ async function main(flags: Flags): Promise<number> {
     ...(flags.shared !== undefined && { shared: flags.shared }),
     ...(flags.duration !== undefined && { durationMs: flags.duration }),
     ...(flags.core && { core: true as const }),
+    ...(flags.overload && { overload: true as const }),
     ...(flags.railway && { railway: true as const, diary: flags.diary === true }),
   };
   const progress = new Progress(count, flags.minutes);
@@ -148,9 +152,12 @@ async function main(flags: Flags): Promise<number> {
   progress.clear();
   const [failure] = result.failures;
   if (flags.railway) return printRailwayFigures(result, first) && failure === undefined ? 0 : 1;
-  if (flags.shrink === true && flags.core !== true && failure !== undefined) await shrink(failure, run);
-  if (flags.core) printCoreFigures(result, first);
-  else printFigures(result, first);
+  if (flags.overload) printOverloadFigures(result, first);
+  else if (flags.core) printCoreFigures(result, first);
+  else {
+    if (flags.shrink === true && failure !== undefined) await shrink(failure, run);
+    printFigures(result, first);
+  }
   return result.failures.length === 0 ? 0 : 1;
 }
 

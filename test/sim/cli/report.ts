@@ -10,6 +10,8 @@ import type { Report } from './worker.js';
 export interface RunFlags extends PlanOptions {
   /** Simulates only Raft cores, without nodes or clients. See `test/sim/core/`. */
   readonly core?: true;
+  /** Simulates a flood at one node. See `test/sim/overload/`. */
+  readonly overload?: true;
   /** Simulates weeks of a railway. See `test/sim/railway/`. */
   readonly railway?: true;
   /** Prints every event of the railway. */
@@ -18,6 +20,7 @@ export interface RunFlags extends PlanOptions {
 
 /** Returns the shell command that replays the seed with the same options. */
 export function replayCommand(seed: number, run: RunFlags): string {
+  if (run.overload) return `npm run sim -- --overload --seed ${seed}`;
   if (run.railway) return `npm run sim -- --railway --seed ${seed} --diary`;
   const parts = [`npm run sim -- ${run.core ? '--core ' : ''}--seed ${seed}`];
   if (run.durationMs !== undefined) parts.push(`--duration ${run.durationMs}`);
@@ -57,6 +60,14 @@ export function printCoreFigures({ figures, failures, tookMs }: PoolResult, firs
   ];
   console.log();
   for (const [name, value] of rows) console.log(`${name.padEnd(16)} ${value}`);
+  printVerdict(failures);
+}
+
+export function printOverloadFigures({ figures, failures }: PoolResult, first: number): void {
+  const { seeds, messages, dropped } = figures;
+  console.log(
+    `\n${count(seeds)} seeds from ${first}: ${count(messages)} requests, ${count(dropped)} refused`,
+  );
   printVerdict(failures);
 }
 

@@ -2,6 +2,7 @@
 
 import { simulateCore } from '../core/core-simulation.js';
 import type { Figures } from '../figures.js';
+import { simulateOverload } from '../overload/overload.js';
 import { type Failure, simulate } from '../simulation.js';
 import type { RunFlags } from './report.js';
 
@@ -37,6 +38,7 @@ async function runOnce(seed: number, run: RunFlags): Promise<Ran> {
     if (run.diary) process.stdout.write(`${diary.join('\n')}\n`);
     return { ...ran, faults: [] };
   }
+  if (run.overload) return { ...(await simulateOverload(seed)), faults: [] };
   if (run.core) {
     const { schedule, hash, figures, failure } = simulateCore(seed);
     const shape = `${schedule.voters} cores, ack quorum ${schedule.ackQuorum}, ${schedule.steps} steps`;

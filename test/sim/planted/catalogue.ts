@@ -28,9 +28,9 @@ export type Where = (typeof PLACES)[number];
 
 /**
  * `nodes` simulates whole clusters with clients. `core` simulates only Raft, and runs many more schedules in the same time.
- * `railway` simulates weeks of feeds, trains and payments.
+ * `railway` simulates weeks of feeds, trains and payments. `overload` simulates a flood at one node.
  */
-const STAGES = ['nodes', 'core', 'railway'] as const;
+const STAGES = ['nodes', 'core', 'railway', 'overload'] as const;
 export type Stage = (typeof STAGES)[number];
 
 export interface PlantedBug {
