@@ -28,7 +28,7 @@ const CLASSES = {
   poll: { weight: 8, places: 16, placesInSale: 16 },
   query: { weight: 8, places: 64, placesInSale: 16 },
   bulk: { weight: 1, places: 64, placesInSale: 4, delayMsMax: 500 },
-  publish: { weight: 1, places: Infinity, placesInSale: 6, delayMsMax: 1_500 },
+  publish: { weight: 1, places: Infinity, placesInSale: 2, delayMsMax: 1_500 },
 } as const satisfies Record<string, ClassPolicy>;
 
 export type QueuedClass = keyof typeof CLASSES;

@@ -26,16 +26,12 @@ import { publishedNumbers } from '../match/likeness.js';
 import type { MatchedFeed } from '../match/match-feed.js';
 import type { Retry } from '../match/published.js';
 import { compareRun, type Verdict } from './plan-difference.js';
+import { PublishWindow, RUNS_IN_FLIGHT_MAX } from './publish-window.js';
 import { hasSameSchedule, nameOf } from './published-runs.js';
 import { countRefused, newTally, type Tally } from './tally.js';
 
 /** The maximum number of lines that the placement driver accepts in one request. */
 export const LINES_PER_BATCH = 256;
-/**
- * The number of concurrent publish requests. With more, they wait so long in the nodes that the SDK sends them again. It need not fall
- * during a sale, because a node that is selling begins only a few of them at a time (docs/configuration.md#admission).
- */
-const RUNS_IN_FLIGHT = 256;
 const LISTS_IN_FLIGHT = 32;
 /** The transfers of a date are kept for this many days, because its trains may still be travelling. */
 const TRANSFER_DAYS_KEPT = 7;
@@ -170,11 +166,13 @@ class Publication {
 
   /** Publishes the new runs. @returns the published runs whose summaries do not show whether they match the timetable */
   async #publishRuns(feed: MatchedFeed): Promise<readonly Match[]> {
-    const { saleOf } = this.#options;
+    const { saleOf, nowMs } = this.#options;
+    const window = new PublishWindow(nowMs);
     const unclear: Match[] = [];
     this.#answeredMs = this.#options.nowMs();
-    await inParallel(feed.runs(), RUNS_IN_FLIGHT, async ({ plan, source, number, there, isForeign }) => {
-      if (there === undefined) await this.#publish(saleOf ? { ...plan, sale: saleOf(source) } : plan);
+    await inParallel(feed.runs(), RUNS_IN_FLIGHT_MAX, async ({ plan, source, number, there, isForeign }) => {
+      if (there === undefined)
+        await window.run(() => this.#publish(saleOf ? { ...plan, sale: saleOf(source) } : plan));
       else {
         if (number !== '' && !publishedNumbers(there.run.train).some((each) => matchesTrain(number, each)))
           this.#tally.renumbered.push(`${nameOf(there.run)} is ${number}`);
